@@ -4,6 +4,8 @@ import type { Observation } from '../domain/cluster/observation.ts';
 import type { Reading } from '../domain/cluster/reading.ts';
 import type { OpenWork } from '../domain/diagnosis/entry.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
+import type { QuorumActs } from '../domain/etcd-quorum-restore/acts.ts';
+import type { Survey } from '../domain/etcd-quorum-restore/survey.ts';
 import type { EtcdPolicy } from '../domain/etcd-recovery/policy.ts';
 import type { EtcdSpaceActs } from '../domain/etcd-space/acts.ts';
 import type { SpaceMeasured } from '../domain/etcd-space/look.ts';
@@ -74,6 +76,8 @@ export interface CloserLooks {
   examineKubelets(input: CloserLookInput): Promise<KubeletsExamined>;
   readAwaitedCertificates(input: CloserLookInput): Promise<AwaitedCertificates>;
   measureEtcdSpace(input: CloserLookInput): Promise<SpaceMeasured>;
+  /** `snapshot`: the path of the only one that is looked for. */
+  surveyEtcd(input: CloserLookInput & { snapshot?: string }): Promise<Survey>;
 }
 
 export interface CloserLookInput {
@@ -209,4 +213,5 @@ export type Activities = ObserveActivities &
   KubeletRestartActs &
   NodeCertificateActs &
   EtcdSpaceActs &
+  QuorumActs &
   RunHistoryActivities;

@@ -6,6 +6,7 @@ import { findAddressesInCluster } from './connections/node/find-addresses.ts';
 import type { NodeLane } from './connections/node/lane.ts';
 import { createNodeLane } from './connections/node/node-lane.ts';
 import { createPodLane } from './connections/pod/pod-lane.ts';
+import { createQuorumActivities } from './etcd-quorum/activities.ts';
 import { createEtcdSpaceActivities } from './etcd-space/activities.ts';
 import { createEtcdActivities } from './etcd/activities.ts';
 import { createKubeletRestartActivities } from './kubelet-restart/activities.ts';
@@ -37,5 +38,6 @@ export function createClusterActivities(
     ...createKubeletRestartActivities(access),
     ...createNodeCertificateActivities(access),
     ...createEtcdSpaceActivities(access),
+...createQuorumActivities(access),
   };
 }

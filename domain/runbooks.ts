@@ -1,4 +1,5 @@
 import { cleanup } from './cleanup/runbook.ts';
+import { etcdQuorumRestore } from './etcd-quorum-restore/runbook.ts';
 import { etcdRecovery } from './etcd-recovery/runbook.ts';
 import { etcdSpace } from './etcd-space/runbook.ts';
 import { kubeletAuthRecovery } from './kubelet-auth-recovery/runbook.ts';
@@ -16,6 +17,7 @@ export const runbooks: readonly Runbook[] = [
   kubeletRestart,
   etcdSpace,
   etcdRecovery,
+  etcdQuorumRestore,
   cleanup,
 ];
 

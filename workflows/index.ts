@@ -8,11 +8,13 @@ import { runRunbook } from './run/run-runbook.ts';
 export { AccessCheck } from './access-check.ts';
 export { Brake } from './brake.ts';
 export { Cleanup } from './cleanup.ts';
+export { EtcdQuorumRestore } from './etcd-quorum-restore.ts';
 export { EtcdRecovery } from './etcd-recovery.ts';
 export { HealthCheck } from './health-check.ts';
 export { KubeletAuthRecovery } from './kubelet-auth-recovery.ts';
 export { KubeletFollowUp } from './kubelet-follow-up.ts';
 export { Notification } from './notification.ts';
+export { OldMemberGuard } from './old-member-guard.ts';
 export { OverrideLease } from './override-lease.ts';
 export { ReportCopy } from './report-copy.ts';
 

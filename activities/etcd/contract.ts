@@ -1,10 +1,10 @@
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import type { Unknown } from '../../domain/cluster/reading.ts';
-import type { EtcdActInput, EtcdActs } from '../../domain/etcd-recovery/acts.ts';
+import type { EtcdActs } from '../../domain/etcd-recovery/acts.ts';
 import type { Touches } from '../../domain/etcd-recovery/before-change.ts';
 import type { EtcdDecision } from '../../domain/etcd-recovery/decide.ts';
-import type { EtcdPlan } from '../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdPlan, GoalPins } from '../../domain/etcd-recovery/plan/pins.ts';
 
 /**
  * The activities of EtcdRecovery, in addition to those of all runbooks. They ask members on their own masters, by
@@ -33,7 +33,9 @@ export interface Silent {
   masters: Record<string, Unknown>;
 }
 
-export interface AwaitEtcdInput extends EtcdActInput {
+export interface AwaitEtcdInput {
+  cluster: string;
+  pins: GoalPins;
   /**
    * `revision`: there is one newer than `after`, and valid certificates if the plan renews them. `rolled-out`: the
    * target's pod has the newest revision and the right addresses. `voter`: every survivor reaches a voter at the

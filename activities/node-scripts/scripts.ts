@@ -34,6 +34,17 @@ export const nodeScripts = [
   'restart-runtime.sh',
   'await-certificate.sh',
   'restart-waiting-kubelet.sh',
+  'survey-etcd.sh',
+  'prepare-restore.sh',
+  'note-loss.sh',
+  'fence-etcd.sh',
+  'unfence-etcd.sh',
+  'start-etcd.sh',
+  'wake-control-plane.sh',
+  'release-etcd.sh',
+  'promote-learner.sh',
+  'compare-api.sh',
+  'probe-controller.sh',
 ] as const;
 
 export type NodeScriptName = (typeof nodeScripts)[number];
@@ -45,6 +56,8 @@ export interface ScriptCall {
   args: string[];
   input: string;
 }
+
+const quorumParts = ['etcd-member.sh', 'etcd-manifest.sh', 'etcd-quorum.sh'];
 
 /** What some scripts have in common, between the prelude and their own text. */
 const parts: Partial<Record<NodeScriptName, string[]>> = {
@@ -89,6 +102,16 @@ const parts: Partial<Record<NodeScriptName, string[]>> = {
   'compact-etcd.sh': ['etcd-member.sh', 'etcd-space.sh'],
   'defragment-etcd.sh': ['etcd-member.sh', 'etcd-space.sh'],
   'disarm-etcd.sh': ['etcd-member.sh', 'etcd-space.sh'],
+  'survey-etcd.sh': [...quorumParts, 'etcd-files.sh'],
+  'prepare-restore.sh': [...quorumParts, 'etcd-files.sh'],
+  'note-loss.sh': ['etcd-member.sh'],
+  'fence-etcd.sh': [...quorumParts, 'etcd-files.sh'],
+  'unfence-etcd.sh': quorumParts,
+  'start-etcd.sh': quorumParts,
+  'release-etcd.sh': quorumParts,
+  'promote-learner.sh': quorumParts,
+  'compare-api.sh': [...quorumParts, 'own-api.sh'],
+  'probe-controller.sh': ['own-api.sh'],
 };
 
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));

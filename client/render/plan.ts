@@ -1,5 +1,5 @@
 import { renderPlan, shortHashes } from '../../domain/pages/plan-text.ts';
-import { headingOf, isDangerous, summaryOf } from '../../domain/pages/summaries.ts';
+import { headingOf, isDangerous, lendsAdmin, summaryOf } from '../../domain/pages/summaries.ts';
 import type { Plan, PlanStep } from '../../domain/run/plan.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { labelled } from './labelled.ts';
@@ -35,7 +35,7 @@ function legend(plan: Plan): string[] {
 }
 
 function graveText({ steps }: Plan): string {
-  return steps.some(({ risk }) => risk === 'break-glass')
+  return steps.some(lendsAdmin)
     ? 'Cannot be undone, or lends cluster-admin'
     : 'Cannot be undone';
 }

@@ -15,9 +15,9 @@ export async function startRun(
   context: Context,
   runbook: string,
   cluster: string,
-  options: StartOptions,
+  options: StartOptions & Pick<RecoveryRequest, 'restore'>,
 ): Promise<ExitCode> {
-  const { node, by, dryRun, breakGlass } = options;
+  const { node, by, dryRun, breakGlass, restore } = options;
   const request: RecoveryRequest = {
     cluster,
     requester: claimedName(context, by),
@@ -25,6 +25,7 @@ export async function startRun(
     ...(node === undefined ? {} : { node }),
     ...(dryRun ? { dryRun } : {}),
     ...(breakGlass ? { breakGlass } : {}),
+...(restore && { restore }),
   };
   const gateway = await context.connect();
   const follow = () => startAndFollow(context, gateway, runbook, request, options);

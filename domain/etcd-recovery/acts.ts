@@ -36,5 +36,5 @@ export interface EtcdActs extends RemediatorActs {
   /** Gives the approved member the peer URLs `to`: the plan's new one, or its old ones again. */
   updateMember(input: EtcdActInput & { to: string[] }): Promise<ActResult>;
   /** Sets `forceRedeploymentReason` to a value with this run's id. */
-  forceRedeployment(input: EtcdActInput): Promise<ActResult>;
+  forceRedeployment(input: { cluster: string; pins: Pick<EtcdPins, 'runId'> }): Promise<ActResult>;
 }

@@ -6,7 +6,7 @@ import { ipVariable, urlHostVariable } from '../cluster/etcd/names.ts';
 import type { EtcdMaster, EtcdMember, EtcdPod, NodeCertificates } from '../cluster/etcd/observation.ts';
 import type { EtcdOperator } from '../cluster/etcd/operator.ts';
 import { type Reading, valueOf } from '../cluster/reading.ts';
-import type { EtcdPins } from './plan/pins.ts';
+import type { GoalPins } from './plan/pins.ts';
 
 /**
  * What is still missing before a goal is reached, a sentence each; empty: it is reached. What could not be read counts as
@@ -16,7 +16,7 @@ import type { EtcdPins } from './plan/pins.ts';
 /** A revision newer than `after`; and, if the plan asks for them, certificates for the node's present addresses. */
 export function missingForRevision(
   seen: { operator: Reading<EtcdOperator>; target: Pick<EtcdMaster, 'name' | 'node' | 'certificates'> },
-  { after, pins, at }: { after: number; pins: EtcdPins; at: string },
+  { after, pins, at }: { after: number; pins: GoalPins; at: string },
 ): string[] {
   const { operator, target } = seen;
   const newest = operator.known
@@ -46,7 +46,7 @@ function staleCertificates(
 export function missingForRollOut(
   operator: Reading<EtcdOperator>,
   pod: Reading<EtcdPod>,
-  { target: { node, addresses } }: EtcdPins,
+  { target: { node, addresses } }: GoalPins,
 ): string[] {
   if (!operator.known) return [`etcds/cluster could not be read (${operator.why})`];
   if (!pod.known) return [`pod etcd-${node} could not be read (${pod.why})`];
@@ -67,7 +67,7 @@ export function missingForRollOut(
 type Asked = Pick<EtcdMaster, 'name' | 'view'>;
 
 /** One voter at the target's addresses, which all survivors of the plan list and reach. */
-export function missingForVoter(masters: Asked[], pins: EtcdPins): string[] {
+export function missingForVoter(masters: Asked[], pins: GoalPins): string[] {
   const reports = pins.survivors.map(({ node }) =>
     reportOf(
       masters.find(({ name }) => name === node),
@@ -87,7 +87,7 @@ interface Report {
   missing?: string;
 }
 
-function reportOf(survivor: Asked | undefined, name: string, pins: EtcdPins): Report {
+function reportOf(survivor: Asked | undefined, name: string, pins: GoalPins): Report {
   const { addresses } = pins.target;
   const where = addresses.join(' or ');
   if (!survivor) return { missing: `${name} was not looked at` };
@@ -106,7 +106,7 @@ function reportOf(survivor: Asked | undefined, name: string, pins: EtcdPins): Re
 function reportOn(
   member: EtcdMember,
   { name, view }: Asked,
-  { strategy, target: { addresses, member: old } }: EtcdPins,
+  { strategy, target: { addresses, member: old } }: GoalPins,
 ): Report {
   const { id, learner } = member;
   const what = `${id} at ${addresses.join(' or ')}`;
@@ -122,7 +122,7 @@ function reportOn(
 /** While the Machine's status has an old address, the operator adds no member, and says so only in a verbose log. */
 export function waitsForMachine(
   masters: EtcdMaster[],
-  { strategy, target: { node: name }, survivors }: EtcdPins,
+  { strategy, target: { node: name }, survivors }: GoalPins,
 ): string | undefined {
   const target = masters.find((one) => one.name === name);
   const machine = target && valueOf(target.machine);

@@ -1,7 +1,9 @@
-/** Tunables of one cluster's EtcdRecovery. Durations in milliseconds. */
+/** Tunables of one cluster's recoveries of etcd. Durations in milliseconds. */
 export interface EtcdPolicy {
   /** How long a fault must have been seen before it counts. The operator itself needs up to two minutes to notice one. */
   seenForMs: number;
+  /** How long the quorum must have been away, and every master up, before it is restored: longer than a restart takes. */
+  quorumAwayForMs: number;
   /** How long the operator has to heal the cluster by itself before a recovery is proposed. */
   operatorGraceMs: number;
   /** A roll-out that waits for the broken member alone, and has not moved for so long, will not go on by itself. */
@@ -18,6 +20,7 @@ export interface EtcdPolicy {
 
 export const defaultEtcdPolicy: EtcdPolicy = {
   seenForMs: 2 * 60_000,
+  quorumAwayForMs: 10 * 60_000,
   operatorGraceMs: 3 * 60_000,
   rollOutStandstillMs: 5 * 60_000,
   patienceMs: 30 * 60_000,

@@ -10,7 +10,7 @@ import type { RollOut } from '../cluster/etcd/roll-out.ts';
 import { valueOf } from '../cluster/reading.ts';
 import { faultOf, prove, type Proved } from '../run/proof/claims.ts';
 import { overridesForm } from './plan/pinning.ts';
-import type { EtcdPins } from './plan/pins.ts';
+import type { GoalPins } from './plan/pins.ts';
 
 /** `etcdctl endpoint hashkv --rev`: hashes can be compared only at the same revision. */
 export interface DataHash {
@@ -21,7 +21,7 @@ export interface DataHash {
 }
 
 export interface EtcdProofExpected {
-  pins: EtcdPins;
+  pins: GoalPins;
   raftGapAtMost: number;
 }
 
@@ -74,7 +74,7 @@ function unreadFault({ masters, operator }: EtcdObservation): string | undefined
   return faultOf(unread.map(({ fact }) => fact));
 }
 
-function clusterFault({ survey }: Assessment, { clusterId }: EtcdPins): string | undefined {
+function clusterFault({ survey }: Assessment, { clusterId }: GoalPins): string | undefined {
   return survey.disagreement ?? (survey.clusterId === clusterId ? undefined : `it is ${survey.clusterId}`);
 }
 
@@ -99,7 +99,7 @@ function healthFault({ standings, survey }: Assessment): string | undefined {
   ]);
 }
 
-function memberClaim({ strategy, target }: EtcdPins): string {
+function memberClaim({ strategy, target }: GoalPins): string {
   const where = `a voter is at ${target.addresses.join(' or ')}`;
   if (!target.member) return where;
   return strategy === 'replace'
@@ -110,7 +110,7 @@ function memberClaim({ strategy, target }: EtcdPins): string {
 /** By the pinned id and not by name: the old member has the same name, and may still be listed. */
 function memberFault(
   { survey, observation }: Assessment,
-  { target, strategy }: EtcdPins,
+  { target, strategy }: GoalPins,
 ): string | undefined {
   const there = survey.voters.filter(({ peerUrls }) =>
     hostsOf(peerUrls).some((host) => includesHost(target.addresses, host)),
@@ -209,7 +209,7 @@ export function unsettledIn({ conditions }: EtcdOperator, rollOut: RollOut | und
 
 function overrideFault(
   operator: EtcdOperator | undefined,
-  { overrides: before }: EtcdPins,
+  { overrides: before }: GoalPins,
 ): string | undefined {
   if (!operator) return 'etcds/cluster could not be read';
   if (operator.lease.state !== 'free') return `${overrideKey} is still set`;

@@ -11,7 +11,7 @@ export const etcdRefusals = {
   },
   QuorumLost: {
     handOver:
-      'Do not remove or restart anything. Bring a second member back, else follow the procedure for a lost quorum (quorum-restore.sh from 4.18, else a restore from a backup).',
+      'Do not remove or restart anything. Bring a second member back; else `cpr recover` with `--runbook EtcdQuorumRestore` finds the way that loses least.',
   },
   TwoMembersBad: {
     handOver:

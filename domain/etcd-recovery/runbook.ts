@@ -5,7 +5,7 @@ import { summaryOfEtcdPlan } from './plan/summary.ts';
 import { etcdRefusals } from './refusals.ts';
 import { etcdSteps } from './steps/index.ts';
 
-/** What stops etcd as a whole. No runbook mends it, and the refusal says what to do. */
+/** What stops etcd as a whole. Where no runbook mends it, the refusal says what to do. */
 const refused: readonly string[] = [
   'EtcdDataInconsistent',
   'EtcdSplit',

@@ -13,6 +13,7 @@ import { briefOf, endingOf, titleOf } from './run-summary.ts';
 export function renderReport(state: RunState): string {
   const text = paragraphs(
     summary(state),
+    state.lost && paragraphs('## What was lost', list(state.lost.map((line) => safe(line, 800)))),
     facts(state),
     found(state),
     planned(state),

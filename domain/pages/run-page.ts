@@ -5,7 +5,7 @@ import { clock, code, list, paragraphs, safe, span, table } from './markdown.ts'
 import { evidenceTable, refusedMessages } from './parts.ts';
 import { planNotes, planTable } from './plan-text.ts';
 import { briefOf, phases } from './run-summary.ts';
-import { headingOf, isDangerous, summaryOf } from './summaries.ts';
+import { headingOf, isDangerous, lendsAdmin, summaryOf } from './summaries.ts';
 import { shellWord, waitingSections } from './waiting.ts';
 
 export { renderPlan } from './plan-text.ts';
@@ -63,7 +63,7 @@ function shortPlan({ phase, plan: asked }: RunState): string {
   const { steps: titles } = summaryOf(asked);
   const lines = asked.steps.slice(0, 16).map((step, index) => {
     const told = safe(titles[step.id] ?? step.sentence, 200);
-    const grave = step.risk === 'break-glass' ? 'lends cluster-admin' : 'cannot be undone';
+    const grave = lendsAdmin(step) ? 'lends cluster-admin' : 'cannot be undone';
     return `${index + 1}. ${told}${isDangerous(step) ? ` (**${grave}**)` : ''}`;
   });
   const left = asked.steps.length - lines.length;

@@ -33,6 +33,11 @@ export function isDangerous({ risk, undo }: Pick<PlanStep, 'risk' | 'undo'>): bo
   return risk !== 'reversible' || undo === undefined;
 }
 
+/** The other kind of break-glass, a restore of etcd, is never taken back. */
+export function lendsAdmin({ risk, undo }: Pick<PlanStep, 'risk' | 'undo'>): boolean {
+  return risk === 'break-glass' && undo !== undefined;
+}
+
 /** "KubeletAuthRecovery for master-1 of prod-eu-1", "Cleanup of prod-eu-1". */
 export function headingOf(run: { runbook: string; cluster: string; node?: string | undefined }): string {
   const { runbook, cluster, node } = run;

@@ -53,7 +53,7 @@ export type GateState = 'open' | 'approved' | 'rejected' | 'expired';
 
 export function votesNeededFor(plan: Plan, policy: Policy): number {
   const risk = riskOf(plan);
-  return risk === 'break-glass' ? policy.votes.breakGlass : policy.votes[risk];
+  return Math.max(plan.votesAtLeast ?? 0, policy.votes[risk === 'break-glass' ? 'breakGlass' : risk]);
 }
 
 /**

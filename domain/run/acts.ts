@@ -21,4 +21,6 @@ export interface ActResult {
   proofs?: string[];
   /** Of a step that verifies: what people should know or do once all is healed. */
   next?: string;
+  /** Of a step that gives data up, for the report: a line each. */
+  lost?: string[];
 }

@@ -13,6 +13,8 @@ export interface Plan<Name extends string = string, Pins extends RunPins = RunPi
   target: string;
   /** One sentence: why this is done, and not something else. */
   because: string;
+  /** So many people must approve it, even where the inventory asks for fewer. */
+  votesAtLeast?: number;
   steps: PlanStep[];
   /** What must be seen before the run calls it healed. */
   proof: string[];

@@ -1,4 +1,5 @@
 import type { Evidence } from '../cluster/reading.ts';
+import type { RestoreChoices } from '../etcd-quorum-restore/choices.ts';
 import type { CastVote, Gate } from '../people/gate.ts';
 import type { Proof, SignedFields } from '../people/signed-fields.ts';
 import type { Plan } from './plan.ts';
@@ -15,6 +16,8 @@ export interface RecoveryRequest {
   dryRun?: boolean;
   /** Allows a plan that lends cluster-admin to a kubelet, if nothing safer fits. */
   breakGlass?: boolean;
+  /** What a person knows or has chosen, where etcd has lost its quorum. */
+  restore?: RestoreChoices;
   /** Why, in the words of whoever asked. */
   reason?: string;
   /** `trigger`: another program asked for it, as `cpr serve` hears it. */
@@ -53,6 +56,8 @@ export interface RunState {
   blocked?: BlockedStep;
   /** What the run leaves on purpose, and how to remove it; a sentence each. */
   kept?: string[];
+  /** What the run has given up, as far as that can be known; a line each. */
+  lost?: string[];
   /** Plans that another one replaced, oldest first; at most one for each gate. */
   drifts?: Drift[];
   /** The brake is on: no act begins before it is released. */
@@ -155,7 +160,7 @@ export interface TimelineEntry {
 
 export type OutcomeStatus =
   | 'healed'
-  /** The node works, but only on a credential that it was lent: `owed` says what is still to be done. */
+  /** It works, but on a credential that it was lent, or with a member less: `owed` says what is still to be done. */
   | 'owed'
   | 'refused'
   | 'rejected'

@@ -57,7 +57,7 @@ export interface Runbook {
 export interface Achieved {
   sentence: string;
   owed?: Owed;
-  /** The node works only on a credential that it was lent, so it is not called healed. */
+  /** It works on a credential that it was lent, or with a member less, so it is not called healed. */
   serving?: true;
   handOver?: string;
 }

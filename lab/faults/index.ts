@@ -8,6 +8,7 @@ import { etcdFull, etcdFullOfObjects } from './etcd/full.ts';
 import { etcdMemberStopped } from './etcd/member-stopped.ts';
 import { etcdLearnerLeft, etcdNoSpace } from './etcd/obstacles.ts';
 import { etcdAllCorrupt, etcdQuorumLost } from './etcd/outage.ts';
+import { powerCutOneDisk, powerCutTwoDisks } from './etcd/power-cut.ts';
 import { etcdSplit } from './etcd/split.ts';
 import type { Fault } from './fault.ts';
 import { kubeletAdminIdentity } from './kubelet/admin-identity.ts';
@@ -75,6 +76,8 @@ export const faults: readonly Fault[] = [
   etcdMemberStopped,
   etcdQuorumLost,
   etcdAllCorrupt,
+  powerCutOneDisk,
+  powerCutTwoDisks,
   etcdSplit,
   etcdAddressChange,
   etcdAddressChangeFast,

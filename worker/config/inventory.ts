@@ -152,6 +152,7 @@ function toAftermath(
 function toEtcdPolicy(written: WrittenCluster['policy']['etcd']): EtcdPolicy {
   return {
     seenForMs: written.seenFor,
+    quorumAwayForMs: written.quorumAwayFor,
     operatorGraceMs: written.operatorGrace,
     rollOutStandstillMs: written.rollOutStandstill,
     patienceMs: written.patience,

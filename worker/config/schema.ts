@@ -51,6 +51,7 @@ const votes = z.strictObject({
 
 const etcd = z.strictObject({
   seenFor: duration({ min: '0s', max: '1h' }).default(defaultEtcdPolicy.seenForMs),
+  quorumAwayFor: duration({ min: '0s', max: '1h' }).default(defaultEtcdPolicy.quorumAwayForMs),
   operatorGrace: duration({ min: '0s', max: '1d' }).default(defaultEtcdPolicy.operatorGraceMs),
   rollOutStandstill: duration({ min: '30s', max: '1d' }).default(defaultEtcdPolicy.rollOutStandstillMs),
   patience: duration({ min: '0s', max: '1d' }).default(defaultEtcdPolicy.patienceMs),

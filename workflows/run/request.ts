@@ -1,4 +1,5 @@
 import { ApplicationFailure } from '@temporalio/workflow';
+import { choicesFault, type RestoreChoices } from '../../domain/etcd-quorum-restore/choices.ts';
 import { fieldsOf, textOf } from '../../domain/people/input.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
@@ -35,7 +36,14 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
       throw badRequest(`"${flag}" must be true or false`);
     if (value !== undefined) request[flag] = value;
   }
-  return request;
+  return { ...request, ...choicesIn(fields) };
+}
+
+function choicesIn({ restore }: Record<string, unknown>): Pick<RecoveryRequest, 'restore'> {
+  if (restore === undefined) return {};
+  const fault = choicesFault(restore, (field) => `"restore.${field}"`);
+  if (fault !== undefined) throw badRequest(fault);
+  return { restore: restore as RestoreChoices };
 }
 
 function nameIn(fields: Record<string, unknown>, field: string): string {

@@ -5,8 +5,9 @@ import {
   proxyActivities,
   proxyLocalActivities,
 } from '@temporalio/workflow';
-import type { DecideActivities, ObserveActivities, RunHistoryActivities } from '../../activities/contract.ts';
+import type { CloserLooks, DecideActivities, ObserveActivities, RunHistoryActivities } from '../../activities/contract.ts';
 import type { EtcdDecideActivities, EtcdObserveActivities } from '../../activities/etcd/contract.ts';
+import type { QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
 import type { EtcdActs } from '../../domain/etcd-recovery/acts.ts';
 import type { KubeletActs } from '../../domain/kubelet-auth-recovery/acts.ts';
 import type { BrakeReading } from '../../domain/people/brake.ts';
@@ -80,9 +81,9 @@ const decide: ActivityOptions = {
 export function handsOn(cluster: string) {
   const taskQueue = clusterQueue(cluster);
   return {
-    observe: proxyActivities<ObserveActivities>({ ...look, taskQueue }),
+    observe: proxyActivities<ObserveActivities & CloserLooks>({ ...look, taskQueue }),
     etcd: proxyActivities<EtcdObserveActivities>({ ...look, taskQueue }),
-    act: proxyActivities<KubeletActs & EtcdActs>({ ...act, taskQueue }),
+    act: proxyActivities<KubeletActs & EtcdActs & QuorumActs>({ ...act, taskQueue }),
   };
 }
 

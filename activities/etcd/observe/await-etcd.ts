@@ -7,7 +7,7 @@ import {
   missingForVoter,
   waitsForMachine,
 } from '../../../domain/etcd-recovery/goals.ts';
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { GoalPins } from '../../../domain/etcd-recovery/plan/pins.ts';
 import { type DataHash, proveEtcdRecovered, unsettledIn } from '../../../domain/etcd-recovery/proof.ts';
 import type { Proved } from '../../../domain/run/proof/claims.ts';
 import { type ApiLook, lookAtApi, read } from '../../cluster/api-look.ts';
@@ -192,7 +192,7 @@ async function lookForMachineToo(
   return { ...look, machine: waitsForMachine(masters, pins) };
 }
 
-function voterAmong(masters: Parameters<typeof missingForVoter>[0], pins: EtcdPins): Look {
+function voterAmong(masters: Parameters<typeof missingForVoter>[0], pins: GoalPins): Look {
   const proof = `every survivor reaches a voter at ${pins.target.addresses.join(' or ')}`;
   return { missing: missingForVoter(masters, pins), proofs: [proof] };
 }

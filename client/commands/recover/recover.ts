@@ -1,5 +1,6 @@
 import { type Declare, examples } from '../../declare-command.ts';
 import { addStartOptions } from '../../runs/start-options.ts';
+import { addRestoreOptions } from './restore-options.ts';
 import type { RecoverOptions } from './start-recovery.ts';
 
 export const declareRecover: Declare = (parent, withContext) => {
@@ -18,7 +19,8 @@ export const declareRecover: Declare = (parent, withContext) => {
     )
     .option('--supersede', 'end the open recovery first, if it waits at its gate and has changed nothing')
     .option('--reason <text>', 'with --supersede: why; goes into the report of the recovery that ends')
-    .option('--key <file>', 'with --supersede, where approvals are signed: as for `cpr abort`')
+    .option('--key <file>', 'with --supersede, where approvals are signed: as for `cpr abort`');
+  addRestoreOptions(command)
     .addHelpText(
       'after',
       examples(
@@ -26,6 +28,7 @@ export const declareRecover: Declare = (parent, withContext) => {
         ['cpr recover prod-eu-1 --dry-run', 'only show the plan'],
         ['cpr recover prod-eu-1 --node master-1 --wait', 'and follow it to its end'],
         ['cpr recover prod-eu-1 --runbook EtcdRecovery', 'this runbook, whatever is wrong'],
+['cpr recover prod-eu-1 --way snapshot --dry-run', 'what a restore of the newest snapshot would lose'],
         [
           "cpr recover prod-eu-1 --node master-2 --supersede --reason 'wrong node'",
           'instead of the one that waits',

@@ -1,3 +1,6 @@
+import type { RestoreChoices } from '../../../domain/etcd-quorum-restore/choices.ts';
+import type { Gateway } from '../../gateway.ts';
+import { restoreChoices, restoreRunbook } from './restore-options.ts';
 import { recoveries, runbookNamed } from '../../../domain/runbooks.ts';
 import type { Context } from '../../context.ts';
 import type { ExitCode } from '../../exit-codes.ts';
@@ -9,7 +12,7 @@ import { startRun } from '../../runs/start-run.ts';
 import { chooseRunbook } from './choose-runbook.ts';
 import { supersedeOpenRun } from './supersede.ts';
 
-export interface RecoverOptions extends StartOptions {
+export interface RecoverOptions extends StartOptions, RestoreChoices {
   runbook?: string;
   supersede?: boolean;
   reason?: string;
@@ -23,13 +26,26 @@ export async function startRecovery(
 ): Promise<ExitCode> {
   requireRunbook(options.runbook);
   requireReason(options);
+  const restore = restoreChoices(options);
   const gateway = await connectFor(context, cluster);
-  const runbook = options.runbook ?? (await chooseRunbook(context, gateway, cluster, options));
+  const named = restore ? restoreRunbook : options.runbook;
+  const runbook = named ?? (await chooseRunbook(context, gateway, cluster, options));
   // The inventory names masters alone; whether there is such a worker the run itself finds out.
-  const andNot = options.runbook ? '' : ', and no worker of that name is known to need a recovery';
+  const andNot = named ? '' : ', and no worker of that name is known to need a recovery';
   if (!runbookNamed(runbook)?.alsoWorkers) await requireKnown(context, cluster, options.node, andNot);
   if (options.supersede) await supersedeOpenRun(context, gateway, cluster, options);
-  return startRun(context, runbook, cluster, options);
+  else if (restore) await requireNoneOpen(gateway, cluster);
+  return startRun(context, runbook, cluster, { ...options, ...(restore && { restore }) });
+}
+
+/** Joining it would show a plan that knows nothing of what this person has said. */
+async function requireNoneOpen(gateway: Gateway, cluster: string): Promise<void> {
+  const open = await gateway.newestRun(cluster);
+  if (open?.status !== 'RUNNING') return;
+  throw failure('BadUsage', {
+    what: `${open.runbook} of ${cluster} is open, and takes no new choices.`,
+    next: `Add --supersede --reason '…' to plan anew; \`cpr status ${cluster}\` shows the open one.`,
+  });
 }
 
 function requireRunbook(written: string | undefined): void {

@@ -41,6 +41,12 @@ export interface EtcdPins extends RunPins {
   recipient: string;
 }
 
+/** As much of them as tells whether a goal is reached. */
+export interface GoalPins extends Pick<EtcdPins, 'clusterId' | 'strategy' | 'survivors' | 'overrides'> {
+  target: Omit<EtcdPins['target'], 'nodeUid'>;
+  certificates: Pick<CertificateCure, 'cure'>;
+}
+
 export interface MemberPin {
   node: string;
   memberId: string;

@@ -3,7 +3,7 @@ import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import { isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
-import { forgetData, isDataKept, keepData, putDataBack } from '../shared/kept-data.ts';
+import { forgetData, isDataKept, keepData, putDataBack, stillDamaged } from '../shared/kept-data.ts';
 import { type ManifestFault, putManifestBack, takeManifest } from '../shared/manifest.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 import { OVERWRITE_DATABASE } from './data.ts';
@@ -51,6 +51,7 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
 
     async break(lab, node, { progress, signal }) {
       const damaged = victims(lab, node);
+      await stillDamaged(lab, name, damaged);
       for (const master of damaged) await requireGoodData(lab, name, master);
       await during(progress, `${damaged.join(', ')}: data of etcd damaged`, async () => {
         await whileStopped(lab, damaged, { ...manifest, signal }, async (master) => {
@@ -69,7 +70,7 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
 
     async healByForce(lab, node, { progress, signal }) {
       const since = new Date();
-      const damaged = victims(lab, node).filter((master) => isDataKept(lab, name, master));
+      const damaged = await stillDamaged(lab, name, victims(lab, node));
       await during(progress, `${damaged.join(', ')}: data put back`, () =>
         whileStopped(lab, damaged, { ...manifest, signal }, (master) => putDataBack(lab, name, master)),
       );

@@ -1,9 +1,10 @@
 import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { plugCable } from '../../node/network.ts';
-import { pullPlug, startNode } from '../../node/node.ts';
+import { startNode } from '../../node/node.ts';
 import type { Fault } from '../fault.ts';
 import { showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
+import { switchOff } from '../shared/power.ts';
 
 export const nodeOff: Fault = {
   name: 'node-off',
@@ -17,9 +18,7 @@ export const nodeOff: Fault = {
   async break(lab, node, options) {
     const { progress, signal } = options;
     await during(progress, `${node}: off`, async () => {
-      await pullPlug(lab.settings, node);
-      // The network namespace survives, and the kernel would still answer for the node.
-      await plugCable(lab.settings, node, 'down');
+      await switchOff(lab, [node]);
       const probe = async () =>
         (await lab.ssh(node, ['true'], { signal })).code === 255 || 'ssh still answers';
       await waitUntil(`${node}: off`, probe, { withinMs: 30_000, signal });

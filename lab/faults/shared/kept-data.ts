@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import type { Lab } from '../../handle.ts';
 import { mustRun } from '../../host/run.ts';
 import { nodeDir } from '../../settings.ts';
+import { isEtcdHealthy } from './etcd-members.ts';
 import { forget, savedDir } from './saved-files.ts';
 
 /**
@@ -25,14 +26,23 @@ export function isDataKept(lab: Lab, fault: string, node: string): boolean {
 
 /** Puts a stopped member's data back. The copy stays until `forgetData`, so that an interrupted healing can be repeated. */
 export async function putDataBack(lab: Lab, fault: string, node: string): Promise<void> {
-  const data = etcdData(lab, node);
-  // The directory itself is mounted on the node, so only its content is replaced.
-  await mustRun(['find', data, '-mindepth', '1', '-delete']);
-  await mustRun(['cp', '-a', '--reflink=auto', `${keptData(lab, fault, node)}/.`, data]);
+  await eraseData(lab, node);
+  await mustRun(['cp', '-a', '--reflink=auto', `${keptData(lab, fault, node)}/.`, etcdData(lab, node)]);
+}
+
+/** The directory itself is mounted on the node, so only its content goes. */
+export async function eraseData(lab: Lab, node: string): Promise<void> {
+  await mustRun(['find', etcdData(lab, node), '-mindepth', '1', '-delete']);
 }
 
 export function forgetData(lab: Lab, fault: string, node: string): void {
   forget(lab, dataOf(fault), node);
+}
+
+/** Those that need their data back. One that works again forgets it: after a restore it is the data of another cluster. */
+export async function stillDamaged(lab: Lab, fault: string, nodes: readonly string[]): Promise<string[]> {
+  for (const node of nodes) if (await isEtcdHealthy(lab, node)) forgetData(lab, fault, node);
+  return nodes.filter((node) => isDataKept(lab, fault, node));
 }
 
 /** Apart from the manifests that the same fault takes. */

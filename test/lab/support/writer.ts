@@ -9,6 +9,8 @@ export interface WriterRecord {
   failed: string[];
   /** Acknowledged, and not there as it was written. */
   lost: string[];
+  /** When each write was acknowledged, in ms, and at which revision. */
+  writes: { key: string; at: number; revision: number }[];
 }
 
 export interface Writer {
@@ -28,6 +30,7 @@ export async function startWriter(lab: Lab): Promise<Writer> {
   const post = await etcdClient(lab);
   const acknowledged = new Map<string, string>();
   const failed: string[] = [];
+  const writes: WriterRecord['writes'] = [];
   const stop = new AbortController();
   const work = (async () => {
     for (let number = 0; !stop.signal.aborted; number++) {
@@ -35,8 +38,9 @@ export async function startWriter(lab: Lab): Promise<Writer> {
       const key = `${prefix}${String(number).padStart(6, '0')}`;
       const value = `${number} at ${Date.now()}`;
       try {
-        await post(member, '/v3/kv/put', { key: base64(key), value: base64(value) });
+        const { header } = await post(member, '/v3/kv/put', { key: base64(key), value: base64(value) });
         acknowledged.set(key, value);
+writes.push({ key, at: Date.now(), revision: Number(header?.revision) });
       } catch (error) {
         failed.push(`${key} to ${member}: ${String(error)}`);
       }
@@ -55,7 +59,7 @@ export async function startWriter(lab: Lab): Promise<Writer> {
       );
       await post(lab.masters[0], '/v3/kv/deleterange', range);
       const lost = [...acknowledged].filter(([key, value]) => there.get(key) !== value).map(([key]) => key);
-      return { acknowledged: acknowledged.size, failed, lost };
+      return { acknowledged: acknowledged.size, failed, lost, writes };
     },
   };
 }
@@ -65,7 +69,7 @@ interface KeyValue {
   value: string;
 }
 
-type Post = (member: string | undefined, path: string, body: object) => Promise<{ kvs?: unknown }>;
+type Post = (member: string | undefined, path: string, body: object) => Promise<{ kvs?: unknown; header?: { revision: string } }>;
 
 async function etcdClient(lab: Lab): Promise<Post> {
   const file = async (path: string) => (await lab.sh('master-0', ['cat', `${ETCD_CERTS}/${path}`])).stdout;

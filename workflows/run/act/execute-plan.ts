@@ -121,7 +121,8 @@ async function attempt(run: Run, perform: Perform, plan: Plan, step: PlanStep): 
 }
 
 /** For the end: the newest check that says something counts. */
-function remember(run: Run, { proofs, next }: ActResult): void {
+function remember(run: Run, { proofs, next, lost }: ActResult): void {
+  if (lost) run.state.lost = lost;
   if (proofs) run.proofs = proofs;
   if (next !== undefined) run.next = next;
 }

@@ -1,0 +1,39 @@
+import { quarantineDirectory } from '../../domain/cluster/etcd/names.ts';
+import type { QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
+import { ownDirectory } from '../../domain/etcd-quorum-restore/survey.ts';
+import type { ActResult } from '../../domain/run/acts.ts';
+import { listOf } from '../../domain/text.ts';
+import { failure } from '../failure.ts';
+import { pause } from '../heartbeat.ts';
+import { type Hands, memberOn, runOn } from './hands.ts';
+
+const POLL_MS = 3000;
+
+export async function awaitOldMembers(hands: Hands, nodes: string[], forMs: number): ReturnType<QuorumActs['awaitOldMembers']> {
+  const { cluster, pins, signal } = hands;
+  const listed = nodes.filter((node) => Object.hasOwn(cluster.masters, node));
+  if (listed.length === 0) return { back: [], over: `The inventory no longer has ${listOf(nodes)}.` };
+  const deadline = Date.now() + forMs;
+  let run = 'open';
+  do {
+    if (run === 'open') ({ run } = await memberOn(hands, pins.first));
+    if (run === 'aborted') return { back: [], over: 'The run was aborted before it restored anything.' };
+    const answers = run === 'started' ? await Promise.allSettled(listed.map((node) => memberOn(hands, node))) : [];
+    const back = listed.filter((_, at) => answers[at]?.status === 'fulfilled');
+    if (back.length > 0) return { back };
+    await pause(POLL_MS, signal);
+  } while (Date.now() < deadline);
+  return { back: [] };
+}
+
+/** Whoever reaches Temporal can start a guard. So it acts only on what the restored master itself says of an approved run. */
+export async function fenceOldMember(hands: Hands, node: string): Promise<ActResult> {
+  const { first, runId } = hands.pins;
+  const restored = await memberOn(hands, first);
+  const clusterId = restored.answer?.hasLeader && ownDirectory(restored)?.log?.clusterId;
+  if (restored.run !== 'started' || !clusterId)
+    throw failure('OutcomeUnknown', `no cluster that run ${runId} has restored serves on ${first}`);
+  const { changed, data } = await runOn(hands, node, ['fence-etcd.sh', 0, clusterId]);
+  const found = data === 'moved' ? `its old data is in ${quarantineDirectory(runId)}` : 'it has no old data in place';
+  return { changed: changed === 'yes', sentence: `${node} is back; ${found}.` };
+}

@@ -1,0 +1,108 @@
+import { hostOf } from '../../domain/cluster/etcd/addresses.ts';
+import { urlHostVariable } from '../../domain/cluster/etcd/names.ts';
+import type { Directory, Remains, SnapshotFile } from '../../domain/etcd-quorum-restore/survey.ts';
+import { count, linesOf, need, type Values } from '../connections/node/script-values.ts';
+import { parseStatus } from '../etcd/parse/etcdctl.ts';
+import { verbatim } from '../redact.ts';
+
+/** Reads what `survey-etcd.sh` says. Throws an Error that names what is missing or invalid: then none of it is used. */
+export function parseRemains(values: Values, masters: string[], nowMs: number): Remains {
+  const is = (key: string) => oneOf(need(values, key), ['yes', 'no']) === 'yes';
+  const numbered = (kind: string) =>
+    Object.keys(values).filter((key) => key.startsWith(`${kind}.`)).map((key) => factsIn(need(values, key)));
+  const status = need(values, 'status');
+  const lastWriteAt = secondOf(Date.parse(values['lastWrite'] ?? '') / 1000);
+  return {
+    bootedAt: new Date(nowMs - 1000 * count(need(values, 'uptime'), 'uptime')).toISOString(),
+    kubeletRuns: is('kubelet'),
+    unmounted: is('unmounted'),
+    listening: is('listening'),
+    hasApiServer: is('apiServer'),
+    installed: is('installed'),
+    manifest: oneOf(need(values, 'manifest'), ['in-place', 'held', 'missing']),
+    run: oneOf(need(values, 'run'), ['open', 'started', 'aborted']),
+    restoredAt: count(need(values, 'restoredAt') || '0', 'restoredAt'),
+    ...(status && { answer: answerIn(status) }),
+    peers: peersIn(need(values, 'peers'), masters),
+    directories: numbered('directory').map(directoryOf),
+    snapshots: numbered('snapshot').map(snapshotOf),
+    ...(lastWriteAt && { lastWriteAt }),
+  };
+}
+
+function oneOf<const Word extends string>(said: string, words: Word[]): Word {
+  const word = words.find((one) => one === said);
+  if (word === undefined) throw new Error(`expected ${words.join(' or ')}, got '${verbatim(said, 40)}'`);
+  return word;
+}
+
+function secondOf(seconds: number): string | undefined {
+  return seconds > 0 ? new Date(Math.floor(seconds) * 1000).toISOString() : undefined;
+}
+
+function answerIn(text: string): NonNullable<Remains['answer']> {
+  const { self, status } = parseStatus(`[{"Status":${text}}]`);
+  // A learner remembers its last leader for ever.
+  const hasLeader = status.leader !== '0' && !status.learner;
+  return { clusterId: self.clusterId, hasLeader, revision: status.revision, bytes: status.dbSizeBytes };
+}
+
+function peersIn(text: string, masters: string[]): Remains['peers'] {
+  const lines = linesOf(text).map((line) => line.split(' '));
+  return masters.flatMap((node) => {
+    const [, host = '', port = ''] = lines.find(([name]) => name === urlHostVariable(node)) ?? [];
+    return /^[\w.:[\]-]+$/.test(host) ? [{ node, host, port: oneOf(port, ['open', 'refused', 'silent']) }] : [];
+  });
+}
+
+type Facts = ReturnType<typeof factsIn>;
+
+/** Lines of a name and its value. Half of them would make good data look unreadable. */
+function factsIn(text: string) {
+  const all = (name: string) =>
+    linesOf(text).filter((line) => line.startsWith(`${name} `)).map((line) => line.slice(name.length + 1));
+  const first = (name: string) => verbatim(all(name)[0] ?? '');
+  if (first('end') !== 'yes') throw new Error(`${first('path')} was not read to its end`);
+  return { all, first, number: (name: string) => count(first(name) || '0', name) };
+}
+
+function fileOf({ first, number }: Facts) {
+  const until = secondOf(number('heartbeat'));
+  return { path: first('path'), bytes: number('bytes'), ...(until && { until }) };
+}
+
+function directoryOf(facts: Facts): Directory {
+  const { all, first, number } = facts;
+  const log = {
+    clusterId: first('cluster'),
+    memberId: first('member'),
+    term: number('term'),
+    index: number('index'),
+    commit: number('commit'),
+  };
+  const removed = all('removed').map((id) => verbatim(id, 16));
+  const database = { revision: number('revision'), members: membersIn(facts), removed };
+  return {
+    ...fileOf(facts),
+    ...(log.clusterId !== '' && log.index > 0 && { log }),
+    ...(database.revision > 0 && { database }),
+  };
+}
+
+function snapshotOf(facts: Facts): SnapshotFile {
+  return {
+    ...fileOf(facts),
+    revision: facts.number('revision'),
+    trailer: facts.first('trailer'),
+    whole: oneOf(facts.first('whole'), ['yes', 'no', 'unchecked']),
+    hosts: membersIn(facts).map(({ host }) => host),
+  };
+}
+
+/** An id and etcd's JSON, which may be anything in a damaged database. */
+function membersIn({ all }: Facts): { id: string; host: string }[] {
+  return all('listed').flatMap((line) => {
+    const [, id, url = ''] = /^([0-9a-f]{1,16}) .*"peerURLs":\["([^"]{1,300})"/.exec(line) ?? [];
+    return id === undefined ? [] : [{ id, host: hostOf(url) }];
+  });
+}

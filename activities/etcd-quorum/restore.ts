@@ -1,0 +1,91 @@
+import { quarantineDirectory } from '../../domain/cluster/etcd/names.ts';
+import { objectionToFence, objectionToStart } from '../../domain/etcd-quorum-restore/guards/before-act.ts';
+import { peerUrlOf, type QuorumPins } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import { reachedIn, type Survey } from '../../domain/etcd-quorum-restore/survey.ts';
+import type { ActResult } from '../../domain/run/acts.ts';
+import { listOf } from '../../domain/text.ts';
+import { failure, messageOf } from '../failure.ts';
+import { untilHeld } from '../until-held.ts';
+import { answering, type Hands, memberOn, runOn } from './hands.ts';
+import { readFromEtcd, surveyEtcd } from './survey.ts';
+
+export async function prepareRestore(hands: Hands): Promise<ActResult> {
+  const { restore, first } = hands.pins;
+  if (!restore) throw failure('PreconditionFailed', 'the plan restores nothing');
+  const { way, path, identity, revision } = restore.source;
+  const args = [way, path, identity, revision, restore.raisedTo, peerUrlOf(hands.pins, first)];
+  const said = await runOn(hands, first, ['prepare-restore.sh', ...args], 55);
+  return {
+    changed: said['changed'] === 'yes',
+    sentence: `A verified snapshot of revision ${said['revision']} is ready on ${first} as cluster ${said['cluster']}, raised to ${restore.raisedTo}.`,
+  };
+}
+
+export async function fenceMasters(hands: Hands): Promise<ActResult> {
+  const { fenced, restore, runId } = hands.pins;
+  if ((await lookAgain(hands, objectionToFence)) === 'started')
+    return { changed: false, sentence: 'This run has started etcd already.' };
+  const moved: string[] = [];
+  for (const node of fenced) {
+    const { data } = await runOn(hands, node, ['fence-etcd.sh', restore?.raisedTo ?? 0]);
+    if (data === 'moved') moved.push(node);
+  }
+  const where = moved.length > 0 ? `the data of ${listOf(moved)} is in ${quarantineDirectory(runId)}` : 'there was no data to move';
+  return { changed: true, sentence: `No etcd runs on ${listOf(fenced)}; ${where}.` };
+}
+
+/** Begins where etcd was to be started: that master refuses if it was, and otherwise never starts it afterwards. */
+export async function unfenceMasters(hands: Hands, nodes: string[]): Promise<ActResult> {
+  let changed = false;
+  for (const node of new Set([...startsOf(hands.pins).map((start) => start.node), ...nodes]))
+    if ((await runOn(hands, node, ['unfence-etcd.sh']))['changed'] === 'yes') changed = true;
+  return { changed, sentence: `Data and manifest of etcd are as they were on ${listOf(nodes)}.` };
+}
+
+export async function startQuorum(hands: Hands): Promise<ActResult> {
+  const { restore, fenced } = hands.pins;
+  const starts = startsOf(hands.pins);
+  await lookAgain(hands, objectionToStart);
+  for (const { node, path } of starts) await runOn(hands, node, ['start-etcd.sh', path], 15);
+  // Without its data it harms nobody, and EtcdRecovery finds it as it expects.
+  if (!restore) for (const node of fenced) await runOn(hands, node, ['release-etcd.sh']);
+  const nodes = listOf(starts.map(({ node }) => node));
+  return { changed: true, sentence: `The kubelet starts etcd on ${nodes}, with ${restore ? 'the restored' : 'its old'} data.` };
+}
+
+function startsOf({ restore, first, asTheyAre }: QuorumPins): QuorumPins['asTheyAre'] {
+  return restore ? [{ node: first, path: 'restored' }] : asTheyAre;
+}
+
+/** Within the act's own attempt, so that no wait in a queue lies between the two. Once etcd was started there is only the way on. */
+async function lookAgain(
+  hands: Hands,
+  objectionTo: (survey: Survey, pins: QuorumPins) => string | undefined,
+): Promise<'started' | 'due'> {
+  const { pins } = hands;
+  const survey = await surveyEtcd(hands, { scope: 'data', runId: pins.runId });
+  if (reachedIn(survey).some(({ run }) => run === 'started')) return 'started';
+  const because = objectionTo(survey, pins);
+  if (because === undefined) return 'due';
+  const unread = survey.masters.filter(({ name, seen }) => !seen.known && !pins.silent.includes(name));
+  const unbegun = !unread.some(({ name }) => name === pins.first);
+  throw failure(unread.length > 0 ? 'NodeUnreachable' : 'PreconditionFailed', because, { unbegun });
+}
+
+export async function bringApiBack(hands: Hands, timeoutMs: number): Promise<ActResult> {
+  const { pins, signal } = hands;
+  const deadline = Date.now() + timeoutMs;
+  const until = (succeeds: () => Promise<unknown>) =>
+    untilHeld(
+      async () => ({ missing: await succeeds().then(() => [], (error: unknown) => [messageOf(error)]) }),
+      (missing) => failure('NotYetHealthy', missing),
+      { soakMs: 0, timeoutMs: deadline - Date.now(), pollMs: 1000, signal },
+    );
+  await until(async () => {
+    if (!(await memberOn(hands, pins.first)).answer?.hasLeader) throw new Error(`etcd on ${pins.first} has no leader`);
+  });
+  // It only saves time.
+  await Promise.allSettled(answering(pins).map((node) => runOn(hands, node, ['wake-control-plane.sh'], 1)));
+  await until(() => readFromEtcd(hands));
+  return { changed: true, sentence: `etcd on ${pins.first} has a leader, and the API answers.` };
+}

@@ -1,0 +1,58 @@
+import { type Reading, valueOf } from '../../domain/cluster/reading.ts';
+import type { Remains, Survey } from '../../domain/etcd-quorum-restore/survey.ts';
+import { mapReading, readingOf } from '../cluster/readings.ts';
+import { type Reach, withApi } from '../connections/api/cluster-api.ts';
+import { listCopies } from '../connections/copy-store.ts';
+import { readNode } from '../connections/objects/reads.ts';
+import { lookAtMember } from '../etcd/observe/look-at-member.ts';
+import { parseRemains } from './parse-survey.ts';
+
+/** A look has a minute for everything. */
+const SURVEY_MS = 50_000;
+
+interface Asked {
+  /** As `survey-etcd.sh` has it. */
+  scope: 'member' | 'data' | 'all';
+  runId: string;
+  snapshot?: string | undefined;
+}
+
+/** What cannot be read is unknown, with the reason; only an abort by `signal` throws. */
+export async function surveyEtcd(reach: Reach, asked: Asked): Promise<Survey> {
+  const { name: cluster, masters: all, snapshots } = reach.cluster;
+  const at = new Date().toISOString();
+  const [masters, read, [copy]] = await Promise.all([
+    Promise.all(Object.keys(all).map(async (name) => ({ name, seen: await lookAtMaster(reach, name, asked) }))),
+    // At its endpoint alone: the masters that answer are asked for their leader.
+    readingOf(readFromEtcd({ ...reach, lane: {} }), 'the API'),
+    snapshots ? listCopies(snapshots.directory, cluster).catch(() => []) : [],
+  ]);
+  reach.signal.throwIfAborted();
+  const encryptedCopy = copy && { path: copy.path, revision: copy.record.revision, until: copy.record.time };
+  return { cluster, at, masters, apiReads: read.known, ...(encryptedCopy && { encryptedCopy }) };
+}
+
+/** One object without a version is never read from an API server's memory. */
+export function readFromEtcd(reach: Parameters<typeof withApi>[0]): Promise<unknown> {
+  return withApi(reach, (api) => readNode(api, Object.keys(reach.cluster.masters)[0] ?? ''));
+}
+
+async function lookAtMaster(reach: Reach, node: string, asked: Asked): Promise<Reading<Remains>> {
+  const [seen, member] = await Promise.all([
+    readingOf(surveyMaster(reach, node, asked), `${node}: survey-etcd.sh`),
+    asked.scope === 'all' ? lookAtMember(reach.lane, node, reach.signal) : undefined,
+  ]);
+  const host = member && valueOf(member.host);
+  // It has answered one of the two, so it is not silent.
+  if (host && !seen.known) return { ...seen, cause: 'OutcomeUnknown' };
+  return mapReading(seen, (remains) => ({ ...remains, ...(host && { host }) }));
+}
+
+/** Throws what the lane throws. */
+export async function surveyMaster({ cluster, lane, signal }: Reach, node: string, { scope, runId, snapshot = '' }: Asked): Promise<Remains> {
+  const masters = Object.keys(cluster.masters);
+  const args = [node, scope, masters.join('|'), snapshot];
+  const began = Date.now();
+  const said = await lane.run({ node, script: 'survey-etcd.sh', runId, args, timeoutMs: SURVEY_MS, signal });
+  return parseRemains(said, masters, began);
+}

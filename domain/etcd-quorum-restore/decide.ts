@@ -1,0 +1,82 @@
+import type { EtcdPolicy } from '../etcd-recovery/policy.ts';
+import { ageObjection } from '../run/guards/look.ts';
+import { scriptsObjection } from '../run/guards/scripts.ts';
+import type { Question } from '../run/runbook.ts';
+import { scriptsOf } from '../run/step.ts';
+import { type Verdict, wait } from '../run/verdict.ts';
+import { surveyFacts } from './facts.ts';
+import { mastersObjection, namesObjection } from './guards/masters.ts';
+import { quorumObjection, silenceObjection, tooEarly } from './guards/quorum.ts';
+import { chooseWay, type Chosen } from './plan/choose-way.ts';
+import type { QuorumPins, QuorumPlan } from './plan/pins.ts';
+import { planQuorumRestore } from './plan/plan.ts';
+import { type Against, refuse } from './refusals.ts';
+import { quorumSteps } from './steps/index.ts';
+import { highestRevision, lastWriteIn, reachedIn, silentIn, type Survey } from './survey.ts';
+
+export interface QuorumDecision extends Question<Survey> {
+  etcdPolicy: EtcdPolicy;
+  /** Since when every look of this run has missed the quorum. Absent: this is the first. */
+  firstSeen?: string | undefined;
+  /** Only of a health check: whether EtcdRecovery refuses with `QuorumLost`. */
+  recoveryRefuses?: boolean;
+}
+
+/**
+ * May the quorum be restored, and from what? Only if all of this is true, checked in this order:
+ *
+ * 1. No member has a leader (`EtcdHasQuorum`), and the API reads nothing (`QuorumElsewhere`).
+ * 2. At most one master is silent, or two people sign that they are off (`MastersSilent`, `SignaturesNeeded`).
+ * 3. There are three masters with an operator (`TopologyNotSupported`), nothing but its data keeps etcd from running on any
+ *    (`MasterUnfit`), and that data is of one cluster (`TwoPasts`).
+ * 4. The old members can be started (`NothingNeedsLosing`, `DataMayBeSetBack`), or else there is something to restore
+ *    (`SnapshotEncrypted`, `NothingToRestore`).
+ * 5. The quorum has been away for longer than a restart takes, and was missed twice: waited for.
+ *
+ * Never throws; `digestOf` is SHA-256 of the canonical JSON.
+ */
+export function decideQuorumRestore(decision: QuorumDecision, digestOf: (plan: QuorumPlan) => string): Verdict<QuorumPlan> {
+  const { observation: survey, request, now, firstSeen = survey.at } = decision;
+  const unusable = ageObjection(survey, now) ?? scriptsObjection(scriptsOf(quorumSteps), decision);
+  if (unusable) return refuse(unusable.reason, unusable.because, unusable.evidence);
+
+  const evidence = surveyFacts(survey, request.restore ?? {});
+  const chosen = firstAgainst(decision) ?? chooseWay(survey, request);
+  if (Array.isArray(chosen)) return refuse(...chosen, evidence);
+  const early = tooEarly(survey, firstSeen, decision.etcdPolicy);
+  if (early !== undefined) return wait('QuorumMayReturn', early, evidence);
+  if (decision.recoveryRefuses === false)
+    return refuse('EvidenceIncomplete', 'the look at the members does not show that the quorum is lost', evidence);
+
+  const { because, ...way } = chosen;
+  const pins = pinsFor(decision, way);
+  const unnamed = survey.masters.find(({ name }) => pins.hosts[name] === undefined);
+  if (unnamed) return refuse('EvidenceIncomplete', `the manifest of etcd on ${pins.first} does not name ${unnamed.name}`, evidence);
+  const plan = planQuorumRestore({ cluster: survey.cluster, pins }, because);
+  return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
+}
+
+function firstAgainst({ observation: survey, request, policy }: QuorumDecision): Against | undefined {
+  const { intact = [], setBack = [], off = [] } = request.restore ?? {};
+  return (
+    namesObjection(survey, [request.node ?? [], intact, setBack, off].flat()) ??
+    quorumObjection(survey) ??
+    silenceObjection(survey, off, policy.approvals) ??
+    mastersObjection(survey)
+  );
+}
+
+function pinsFor({ observation: survey, request, runId, scripts }: QuorumDecision, chosen: Omit<Chosen, 'because'>): QuorumPins {
+  const peers = reachedIn(survey).find(({ name }) => name === chosen.first)?.peers ?? [];
+  const silent = silentIn(survey);
+  const until = lastWriteIn(survey);
+  return {
+    ...chosen,
+    runId,
+    scripts: Object.fromEntries(scriptsOf(quorumSteps).map((name) => [name, scripts[name] ?? ''])),
+    hosts: Object.fromEntries(peers.map(({ node, host }) => [node, host])),
+    silent,
+    off: silent.filter((node) => request.restore?.off?.includes(node)),
+    lastSeen: { revision: highestRevision(survey), ...(until && { until }) },
+  };
+}

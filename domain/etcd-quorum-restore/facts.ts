@@ -1,0 +1,46 @@
+import { type Evidence, evidenceFrom } from '../cluster/reading.ts';
+import type { RestoreChoices } from './choices.ts';
+import { type Past, rankedPasts, readablePasts, whyLost } from './pasts.ts';
+import { snapshotFault } from './sources.ts';
+import { ownDirectory, type Progress, type Remains, type Survey } from './survey.ts';
+
+/** What each master has, a line for its member and for each directory and snapshot. */
+export function surveyFacts(survey: Survey, choices: RestoreChoices): Evidence[] {
+  return survey.masters.flatMap(({ name, seen }) => {
+    if (!seen.known) return [{ fact: seen.why, source: seen.source }];
+    const { directories, snapshots, answer } = seen.value;
+    const files = [
+      ...directories.map(({ path }) => `${path}: ${directoryFact(name, path, survey, choices)}`),
+      ...snapshots.map((file) => `${file.path}: ${snapshotFault(file, survey) ?? progressText(file)}`),
+    ];
+    const facts = [memberFact(seen.value), ...(answer?.hasLeader ? [] : files)];
+    return evidenceFrom(seen.source, facts.map((fact) => `${name}: ${fact}`));
+  });
+}
+
+function memberFact(remains: Remains): string {
+  const { answer, listening, manifest } = remains;
+  if (answer) return `etcd runs, ${answer.hasLeader ? 'with' : 'without'} a leader`;
+  if (listening) return 'etcd runs, and answers nobody';
+  const lacks = [manifest !== 'in-place' && 'no manifest', !ownDirectory(remains) && 'no data'].filter(Boolean);
+  return `etcd does not run${lacks.length > 0 ? `; it has ${lacks.join(' and ')}` : ''}`;
+}
+
+function directoryFact(node: string, path: string, survey: Survey, choices: RestoreChoices): string {
+  const isIt = (past: Past) => past.master.name === node && past.path === path;
+  const past = readablePasts(survey).find(isIt);
+  if (!past) return 'it cannot be read';
+  const lost = rankedPasts(survey).some(isIt) ? whyLost(past, survey, choices) : 'it is of a removed member or an earlier cluster';
+  const { term, index, commit } = past.log;
+  const open = index > commit ? ` (committed ${commit})` : '';
+  return `term ${term}, index ${index}${open}, ${progressText(past)}${lost ? `; ${lost}` : ''}`;
+}
+
+/** `revision 5918 of 2026-12-18 02:04:31 UTC`. */
+export function progressText({ revision, until }: Progress): string {
+  return `revision ${revision} of ${until === undefined ? 'an unknown time' : timeText(until)}`;
+}
+
+export function timeText(time: string): string {
+  return `${time.slice(0, 19).replace('T', ' ')} UTC`;
+}

@@ -1,0 +1,57 @@
+import { listOf, sizeOf } from '../../text.ts';
+import { readablePasts } from '../pasts.ts';
+import type { Against } from '../refusals.ts';
+import type { Sized } from '../sources.ts';
+import { dataDirectory, type Reached, reachedIn, type Survey } from '../survey.ts';
+
+/** etcd makes two files of its log in advance. */
+const logBytes = 128 * 1024 ** 2;
+
+/** What keeps etcd from running on a master, with old data as with restored data. */
+const obstacles: [is: (master: Reached) => boolean, what: string][] = [
+  [({ kubeletRuns }) => !kubeletRuns, 'the kubelet does not run (`sudo systemctl start kubelet`)'],
+  [({ host }) => host === undefined, 'the container runtime does not answer'],
+  [({ unmounted }) => unmounted, 'the disk of /var/lib/etcd is not mounted'],
+  [({ host }) => host?.data.writable === false, '/var/lib/etcd is missing or read-only'],
+  [({ host }) => (host?.data.freeBytes ?? 0) < logBytes, 'the disk of /var/lib/etcd is full'],
+  [({ host }) => host?.certificates.state !== 'usable', 'the certificates of etcd are missing, damaged or expired'],
+  [({ host }) => host?.log.addressRefused !== 0, 'etcd is set up for another address than the machine has'],
+  [
+    ({ host }) => host?.manifest.state === 'differs' || host?.manifest.state === 'unparsable',
+    'the manifest of etcd is not as the operator wrote it (it has a copy in /etc/kubernetes/static-pod-resources)',
+  ],
+  [({ hasApiServer }) => !hasApiServer, 'kube-apiserver-pod.yaml is not in /etc/kubernetes/manifests'],
+];
+
+export function mastersObjection(survey: Survey): Against | undefined {
+  const masters = reachedIn(survey);
+  if (survey.masters.length !== 3)
+    return ['TopologyNotSupported', `a quorum is restored on three masters, and the inventory has ${survey.masters.length}`];
+  if (!masters.some(({ installed }) => installed))
+    return ['TopologyNotSupported', 'no etcd operator has installed these masters, so nobody would add members again'];
+  const found = masters.flatMap((master) => {
+    const [, what] = obstacles.find(([is]) => is(master)) ?? [];
+    return what === undefined ? [] : [`on ${master.name} ${what}`];
+  });
+  return found.length > 0 ? ['MasterUnfit', found.join('; ')] : pastsObjection(survey);
+}
+
+function pastsObjection(survey: Survey): Against | undefined {
+  const own = readablePasts(survey).filter(({ path }) => path === dataDirectory);
+  if (new Set(own.map(({ log }) => log.clusterId)).size < 2) return undefined;
+  const each = own.map(({ master, log }) => `${log.clusterId} on ${master.name}`);
+  return ['TwoPasts', `the masters have data of different clusters: ${listOf(each)}`];
+}
+
+export function namesObjection({ masters, cluster }: Survey, named: string[]): Against | undefined {
+  const strange = named.find((node) => !masters.some(({ name }) => name === node));
+  return strange === undefined ? undefined : ['UnknownNode', `${cluster} has no master ${strange}`];
+}
+
+/** The snapshot and what is restored from it lie beside the old data. */
+export function roomObjection(survey: Survey, { node, bytes }: Pick<Sized, 'node' | 'bytes'>): Against | undefined {
+  const free = reachedIn(survey).find(({ name }) => name === node)?.host?.data.freeBytes ?? 0;
+  const needed = 2 * (bytes + logBytes);
+  if (free >= needed) return undefined;
+  return ['MasterUnfit', `on ${node} /var/lib/etcd has ${sizeOf(free)} free, and a restore needs ${sizeOf(needed)}`];
+}

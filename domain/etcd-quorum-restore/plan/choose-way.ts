@@ -1,0 +1,81 @@
+import type { RecoveryRequest } from '../../run/run.ts';
+import { listOf } from '../../text.ts';
+import type { RestoreChoices } from '../choices.ts';
+import { progressText } from '../facts.ts';
+import { roomObjection } from '../guards/masters.ts';
+import { isRunning, newestFirst, type Past, quorumAmong, readablePasts, restoredAt } from '../pasts.ts';
+import type { Against } from '../refusals.ts';
+import { type Sized, sourcesIn } from '../sources.ts';
+import { dataDirectory, highestRevision, reachedIn, type Survey } from '../survey.ts';
+import type { QuorumPins } from './pins.ts';
+import { sourceText, whyThisSource } from './words.ts';
+
+export interface Chosen extends Pick<QuorumPins, 'first' | 'asTheyAre' | 'restore' | 'fenced' | 'intact'> {
+  because: string;
+}
+
+/** As the platform's own scripts: more than a cluster writes in ten days at a thousand a second. */
+const raiseBy = 1_000_000_000;
+
+/** The way that loses least, or the one that a person has chosen. Nothing is restored while the old members can be a quorum. */
+export function chooseWay(survey: Survey, { restore: choices = {}, node }: RecoveryRequest): Chosen | Against {
+  const quorum = quorumAmong(survey, choices);
+  const way = choices.snapshot === undefined ? choices.way : 'snapshot';
+  if (quorum.length > 0) return asTheyAre(survey, quorum, { ...choices, ...(way && { way }) });
+
+  const all = sourcesIn(survey);
+  const source = all.find((one) => one.way === (way ?? one.way) && one.node === (node ?? one.node));
+  const encrypted = way === undefined ? encryptedObjection(survey, source) : undefined;
+  if (encrypted) return encrypted;
+  if (!source) return ['NothingToRestore', nothingLike(all[0])];
+  return roomObjection(survey, source) ?? restoreFrom(survey, source, all);
+}
+
+function asTheyAre(survey: Survey, quorum: Past[], { way = 'as-they-are', intact = [] }: RestoreChoices): Chosen | Against {
+  const nodes = quorum.map(({ master }) => master.name);
+  const readable = `the data on ${listOf(nodes)} can be read, and is a quorum`;
+  if (way !== 'as-they-are') return ['NothingNeedsLosing', `${readable}: no way that loses writes is taken`];
+  if (quorum.every(({ path, master }) => path === dataDirectory && master.manifest === 'in-place'))
+    return ['NothingNeedsLosing', `${readable}; these members only do not start, or do not reach each other`];
+  const stopped = quorum.filter((past) => !isRunning(past)).map(({ master }) => master.name);
+  const doubtful = stopped.filter((name) => !intact.includes(name));
+  if (doubtful.length > 0)
+    return ['DataMayBeSetBack', `${readable}. Nothing is lost by starting it, unless it was set back on ${listOf(doubtful)}`];
+  return {
+    because: `The data on ${listOf(nodes)} can be read, and is a quorum: nothing has to be restored.`,
+    first: nodes[0]!,
+    asTheyAre: quorum.map(({ master, path }) => ({ node: master.name, path })),
+    // It would vote with what it has forgotten.
+    fenced: readablePasts(survey)
+      .filter(({ master, path }) => path === dataDirectory && !nodes.includes(master.name))
+      .map(({ master }) => master.name),
+    intact: stopped,
+  };
+}
+
+function encryptedObjection({ encryptedCopy: copy }: Survey, source: Sized | undefined): Against | undefined {
+  if (!copy || (source && (source.revision === copy.revision || newestFirst(source, copy) <= 0))) return undefined;
+  return ['SnapshotEncrypted', `the newest data is the encrypted copy ${copy.path}, with ${progressText(copy)}`];
+}
+
+function nothingLike(best: Sized | undefined): string {
+  if (!best) return 'no master has a data directory or a snapshot that can be read';
+  return `there is nothing of what was chosen; the best that there is, is ${sourceText(best)}`;
+}
+
+function restoreFrom(survey: Survey, chosen: Sized, all: Sized[]): Chosen {
+  // Without its size, which changes while the data does not.
+  const { way, node, path, identity, revision, until } = chosen;
+  const source = { way, node, path, identity, revision, ...(until && { until }) };
+  const others = reachedIn(survey).map(({ name }) => name).filter((name) => name !== source.node);
+  const known = [highestRevision(survey), restoredAt(survey), ...all.map(({ revision }) => revision)];
+  return {
+    because: whyThisSource(chosen, all),
+    first: source.node,
+    asTheyAre: [],
+    restore: { source, raisedTo: Math.max(...known) + raiseBy },
+    // A survivor that is stopped answers nobody afterwards, so it comes last.
+    fenced: [...others, source.node],
+    intact: [],
+  };
+}

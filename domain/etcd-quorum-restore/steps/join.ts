@@ -1,0 +1,69 @@
+import { overrideKey, quarantineDirectory } from '../../cluster/etcd/names.ts';
+import type { ActResult } from '../../run/acts.ts';
+import { listOf } from '../../text.ts';
+import type { Admission } from '../acts.ts';
+import { joining } from '../plan/pins.ts';
+import { approved, type QuorumStage, type QuorumStep, upTo } from '../stage.ts';
+import { abortMeans } from './start.ts';
+
+/** Rounds of a minute. The operator's own pod may have to start first, and a learner of eight gigabytes takes minutes. */
+const roundsBeforeRevision = 8;
+const roundsAtMost = 25;
+
+export const join: QuorumStep = {
+  id: 'join',
+  title: ({ pins }) => `Have the operator add ${listOf(joining(pins))}${joining(pins).length > 1 ? ', one at a time' : ''}`,
+  needed: ({ pins }) => joining(pins).length > 0,
+  text: ({ pins }) => ({
+    sentence: `Have the operator add ${listOf(joining(pins))}, never two at once`,
+    changes: [
+      ...joining(pins).map((node) => ({
+        what: `etcd on ${node}`,
+        from: 'no manifest, no data',
+        to: 'a learner, promoted as soon as it has caught up',
+      })),
+      {
+        what: `${overrideKey} and forceRedeploymentReason of etcds/cluster`,
+        from: 'as they are',
+        to: 'set only if a master needs a new revision; the override as a lease, until that revision is there',
+      },
+    ],
+    undo: 'not needed: the members stay, and a watchdog puts the override back',
+    proof: `${pins.first} lists each of them as a voter`,
+  }),
+  script: 'release-etcd.sh',
+  alsoRuns: ['promote-learner.sh'],
+  act: joinAll,
+  advice: ({ pins: { first, runId } }) =>
+    `etcd serves on ${first}. The operator adds a master whose kubelet reaches the API and whose Machine has its address: \`cpr diagnose\` says what is missing. Then retry. By hand: copy ${quarantineDirectory(runId)}/etcd-pod.yaml to /etc/kubernetes/manifests, on one master at a time.`,
+};
+
+const stuck = {
+  'no-manifest': 'the operator has installed no etcd on',
+  'not-added': 'the operator has added no learner for',
+  learner: 'the learner does not start or catch up on',
+};
+
+async function joinAll(stage: QuorumStage): Promise<ActResult> {
+  const nodes = joining(stage.plan.pins);
+  const admit = () => stage.do.admitNext({ ...approved(stage), nodes }, upTo(5));
+  for (let rounds = 1; ; rounds++) {
+    // An abort counts between two rounds.
+    const { waiting, turn } = await stage.beyondReturn(admit, abortMeans);
+    if (!turn || waiting.length === 0) return { changed: true, sentence: `etcd has a voter on ${listOf(nodes)} again.` };
+    if (turn.state === 'joined') {
+      stage.tell(`${turn.node} is a voter; next is ${listOf(waiting)}`);
+      rounds = 0;
+    } else if (rounds >= roundsAtMost) throw stage.fail(`${stuck[turn.state]} ${turn.node}`, 'NotYetHealthy');
+    else if (!stage.memory.askedForRevision && needsRevision(turn, rounds)) {
+      stage.tell(`${turn.node} needs a new revision from the operator`);
+      await stage.bringRevision();
+      stage.memory.askedForRevision = true;
+    }
+  }
+}
+
+/** A revision restarts every member, and with fewer than three that is an outage. So the old manifest is tried first. */
+function needsRevision({ state }: NonNullable<Admission['turn']>, rounds: number): boolean {
+  return state === 'no-manifest' || (state === 'not-added' && rounds >= roundsBeforeRevision);
+}

@@ -1,0 +1,51 @@
+import type { ActResult } from '../../run/acts.ts';
+import { withoutMember } from '../plan/pins.ts';
+import { approved, type QuorumStage, type QuorumStep, upTo } from '../stage.ts';
+
+export const verifyServing: QuorumStep = {
+  id: 'verify-serving',
+  title: 'Check that API servers and controllers see what etcd holds',
+  text: () => ({
+    sentence: 'Prove that every API server lists what etcd holds, that a controller acts, and that the members are one cluster',
+    undo: 'nothing to undo: its probe, an empty ConfigMap in kube-system, is deleted within seconds',
+    proof: 'names and versions of eight kinds of objects, asked on each master with its own localhost-recovery.kubeconfig',
+  }),
+  script: 'compare-api.sh',
+  alsoRuns: ['probe-controller.sh', 'hash-etcd.sh'],
+  verifies: true,
+  act: async (stage) => {
+    // Where the next step follows, it has the soak time: the operator restarts the members meanwhile.
+    const soakMs = withoutMember(stage.plan.pins).length > 0 ? stage.soakMs : 0;
+    stage.memory.proofs = await held(stage, 'proveQuorumServes', 15, soakMs);
+    return proved(stage.memory.proofs);
+  },
+  advice: () =>
+    'If an API server differs from etcd, look for an old member that runs and stop it; then restart that API server and the controllers (`crictl stop`), and retry. If a lease is not renewed or no controller acts, `cpr diagnose` says why.',
+};
+
+export const verifyWhole: QuorumStep = {
+  id: 'verify',
+  title: 'Check that three members are healthy, and stay so',
+  needed: ({ pins }) => withoutMember(pins).length === 0,
+  text: () => ({
+    sentence: 'Prove that there are three healthy voters, and that the operator has settled',
+    proof: 'the proof of EtcdRecovery, held for the soak time',
+  }),
+  alsoRuns: ['observe-etcd.sh'],
+  verifies: true,
+  act: async (stage) => {
+    const proofs = await held(stage, 'proveEtcdWhole', 30, stage.soakMs);
+    return { ...proved(proofs), proofs: [...(stage.memory.proofs ?? []), ...proofs] };
+  },
+  advice: () => 'The cluster serves. The operator rolls out one or two revisions after a restore: see what it waits for, then retry.',
+};
+
+async function held(stage: QuorumStage, proof: 'proveQuorumServes' | 'proveEtcdWhole', minutes: number, soakMs: number) {
+  const timeoutMs = minutes * 60_000 + soakMs;
+  const { proofs } = await stage.do[proof]({ ...approved(stage), soakMs, timeoutMs }, upTo(Math.ceil(timeoutMs / 60_000) + 8));
+  return proofs;
+}
+
+function proved(proofs: string[]): ActResult {
+  return { changed: false, sentence: `Proved: ${proofs.join('; ')}`, proofs };
+}

@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { after, type TestContext } from 'node:test';
+import type { QuorumPlan } from '../../../../domain/etcd-quorum-restore/plan/pins.ts';
+import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
+import { faultNamed } from '../../../../lab/faults/index.ts';
+import { silentProgress } from '../../../../lab/host/progress.ts';
+import { changeDelays } from '../../../../lab/platform/delays.ts';
+import type { Platform } from '../../../../lab/platforms.ts';
+import type { RecoveryResult } from '../../../../workflows/messages.ts';
+import { cpr, runCpr } from '../../../lab/support/cpr.ts';
+import { ended } from '../../../lab/support/stage.ts';
+import type { Writer } from '../../../lab/support/writer.ts';
+import { keyRing } from '../../../support/signing-keys.ts';
+import type { Recovery } from '../../../temporal/support/recoveries.ts';
+import { openEtcdStage, stepTimes, untilEtcdGate } from '../../support/etcd-recoveries.ts';
+import { ownLab } from '../../support/own-lab.ts';
+
+export type Night = Awaited<ReturnType<typeof openNight>>;
+
+/** A lab whose operator is quick, and two people with keys who use `cpr`. */
+export async function openNight(name: string, subnet: string, platform: Platform, policy = {}) {
+  const { lab, close } = await ownLab(name, subnet, platform);
+  changeDelays(lab.settings, { installerWaitSeconds: 2, etcdWaitsForClosedConnections: false });
+  const keys = keyRing();
+  const people = ['ada', 'grace'];
+  for (const person of people) keys.make(person);
+  const allowedSigners = keys.write('allowed', people.map((person) => `${person} ${keys.publicKey(person)}\n`).join(''));
+  const stage = await openEtcdStage(
+    { quorumAwayFor: '30s', seenFor: '5s', ...policy },
+    { approvals: 'signed', approvers: { allowedSigners } },
+  );
+  after(async () => {
+    await stage[Symbol.asyncDispose]();
+    keys.remove();
+    await close();
+  });
+  const current = () => stage.temporal.client.workflow.getHandle(recoveryWorkflowId(lab.name)) as Recovery;
+  const say = (by: string, ...args: string[]) => cpr(stage, [...args, `--by=${by}`, `--key=${keys.path(by)}`, '--reason=as planned']);
+  return {
+    lab,
+    stage,
+    current,
+    say,
+    break: (fault: string, node: string) => faultNamed(fault).break(lab, node, { progress: silentProgress() }),
+    heal: (fault: string, node: string) => faultNamed(fault).healByForce(lab, node, { progress: silentProgress() }),
+    async recover(...flags: string[]) {
+      await runCpr(stage, ['recover', lab.name, '--by=ada', '--timeout=1s', ...flags]);
+      return current();
+    },
+    /** By both; returns what they have approved. */
+    async approve(t: TestContext) {
+      const { digest, plan, gate } = await untilEtcdGate(current());
+      assert.equal(gate?.votesNeeded, 2);
+      t.diagnostic(await cpr(stage, ['recover', lab.name], 6));
+      for (const by of people) await say(by, 'approve', lab.name, `--digest=${digest}`);
+      return (plan as QuorumPlan).pins;
+    },
+    async ends(t: TestContext, status: string): Promise<RecoveryResult> {
+      const result = await ended(current(), 30 * 60_000);
+      t.diagnostic(stepTimes(result.state) || result.outcome.sentence);
+      const { outcome } = result;
+      assert.ok([outcome.status, outcome.reason].includes(status), `${outcome.reason}: ${outcome.sentence}`);
+      return result;
+    },
+  };
+}
+
+/** Every write that the plan has promised is there, by revision and by time; and no later one, unless a log had it. */
+export async function assertAsPromised(t: TestContext, writer: Writer, { restore }: QuorumPlan['pins']) {
+  const { writes, lost } = await writer.finish();
+  t.diagnostic(`${writes.length} writes were acknowledged, ${lost.length} are lost`);
+  assert.ok(writes.length > 0);
+  if (!restore) return assert.deepEqual(lost, []);
+  const { way, revision, until } = restore.source;
+  assert.ok(until);
+  for (const write of writes) {
+    const isPromised = write.revision <= revision || write.at < Date.parse(until) || write.revision > restore.raisedTo;
+    if (isPromised || way !== 'copy') assert.equal(!lost.includes(write.key), isPromised, JSON.stringify(write));
+  }
+}

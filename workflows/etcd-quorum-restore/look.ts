@@ -1,0 +1,29 @@
+import type { QuorumDecision } from '../../domain/etcd-quorum-restore/decide.ts';
+import { etcdQuorumRestore } from '../../domain/etcd-quorum-restore/runbook.ts';
+import { highestRevision } from '../../domain/etcd-quorum-restore/survey.ts';
+import type { Verdict } from '../../domain/run/verdict.ts';
+import { now, type Run, setPolicy } from '../run/run.ts';
+import { decisionOf, handsOn, labelled } from '../temporal/activities.ts';
+
+/** Asks the masters alone: the usual look would wait for an API that is down. */
+export function lookForQuorum(): (run: Run) => Promise<Verdict> {
+  let first: { at: string; revision: number } | undefined;
+  return async (run) => {
+    const { request, runId } = run;
+    const { cluster } = request;
+    const { observe } = handsOn(cluster);
+    const snapshot = request.restore?.snapshot;
+    const [{ policy, etcd: etcdPolicy, scripts }, observation] = await Promise.all([
+      observe.readPolicy.executeWithOptions(labelled('Read the policy'), [{ cluster }]),
+      observe.surveyEtcd.executeWithOptions(labelled(`Look what is left of etcd on ${cluster}`), [
+        { cluster, ...(snapshot && { snapshot }) },
+      ]),
+    ]);
+    setPolicy(run, policy);
+    const revision = highestRevision(observation);
+    // A write since the first look: there was a quorum in between.
+    if (!first || revision > first.revision || observation.apiReads) first = { at: observation.at, revision };
+    const question: QuorumDecision = { observation, request, policy, etcdPolicy, runId, scripts, firstSeen: first.at, now: now() };
+    return await decisionOf(etcdQuorumRestore, labelled('Decide'), question);
+  };
+}

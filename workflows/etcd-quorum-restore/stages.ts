@@ -1,0 +1,47 @@
+import { type ActivityOptions, ApplicationFailure, sleep } from '@temporalio/workflow';
+import { guardWorkflowId, type QuorumPlan } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import type { QuorumStage } from '../../domain/etcd-quorum-restore/stage.ts';
+import type { ActResult } from '../../domain/run/acts.ts';
+import { type Plan, planOf } from '../../domain/run/plan.ts';
+import { listOf } from '../../domain/text.ts';
+import { underLease } from '../lease/lease.ts';
+import { postpone } from '../run/act/beyond-return.ts';
+import { type Run, tell } from '../run/run.ts';
+import { handsOn, labelled } from '../temporal/activities.ts';
+import { startBeside } from '../temporal/start-beside.ts';
+
+/** The deadline of the lease. */
+const holdMs = 5 * 60_000;
+
+/** What the steps of EtcdQuorumRestore do besides their acts. */
+export function quorumStages(run: Run, whole: Plan): (label: ActivityOptions) => Pick<QuorumStage, 'postGuard' | 'bringRevision'> {
+  const plan = planOf<QuorumPlan>('EtcdQuorumRestore', whole);
+  return ({ summary = '' }) => ({
+    postGuard: () => postGuard(plan),
+    bringRevision: () => bringRevision(run, plan, summary),
+  });
+}
+
+async function postGuard({ cluster, pins }: QuorumPlan): Promise<ActResult> {
+  const id = guardWorkflowId(cluster, pins.runId);
+  const silent = listOf(pins.silent);
+  const started = await startBeside('OldMemberGuard', id, { cluster, pins }, [
+    `OldMemberGuard ${cluster}: ${silent}`,
+    'When a master comes back that was silent during the restore, this moves its old data into quarantine and lets it join.',
+  ]);
+  return { changed: started !== undefined, sentence: `Workflow ${id} waits for ${silent}.` };
+}
+
+/** With fewer than three members the quorum guard is on, or soon will be: what the operator says of it may be as old as the snapshot. */
+async function bringRevision(run: Run, { cluster, pins }: QuorumPlan, line: string): Promise<void> {
+  const { etcd, act } = handsOn(cluster);
+  const read = () => etcd.readEtcdGate.executeWithOptions(labelled(`${line}: read the newest revision`), [{ cluster }]);
+  const { latestAvailableRevision: before, because } = await read();
+  if (before === 0) throw ApplicationFailure.nonRetryable(`etcds/cluster could not be read: ${because}`, 'PreconditionFailed');
+  const leased = await underLease(run, { target: 'etcd-unsafe-override', holdMs }, async () => {
+    await act.forceRedeployment.executeWithOptions(labelled(`${line}: ask for a revision`), [{ cluster, pins }]);
+    while ((await read()).latestAvailableRevision <= before) await sleep('3s');
+  });
+  if (!leased.done) throw postpone('stopped while it waited for a revision');
+  tell(run, `A revision newer than ${before} came while the quorum guard was off. ${leased.end.sentence}.`);
+}
