@@ -9,6 +9,7 @@ import type { Share } from './bench/etcd-shares.ts';
 import { type EtcdTimes, measureEtcd } from './bench/etcd.ts';
 import { incidents } from './bench/incidents.ts';
 import { type KubeletTimes, measureKubelet } from './bench/kubelet.ts';
+import { measureQuorum, type QuorumTimes } from './bench/quorum.ts';
 import { measureResume, type ResumeTimes } from './bench/resume.ts';
 import { measureRunbook } from './bench/runbook.ts';
 import { measureStart } from './bench/start.ts';
@@ -22,7 +23,7 @@ const { values, positionals } = parseArgs({
   options: { help: { type: 'boolean', short: 'h' }, output: { type: 'string', short: 'o' } },
 });
 if (values.help) {
-  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|start|checks] [-- -o json]
+  console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|start|checks] [-- -o json]
 
 restart, certificates, space: break a kubelet that hangs, a cluster that was off for weeks, or an etcd that is full; end it once with a bare script
 that checks nothing and once with the runbook, and compare their phases from the vote to the end.
@@ -30,6 +31,9 @@ that checks nothing and once with the runbook, and compare their phases from the
 etcd: replaces a member that has lost its data, once with a bare script and once with the runbook, and compares their phases from the vote to
 the end. A witness that watches the cluster, and the times of the script, show how much of the run's time is its own and how much etcd, the
 operator and the kubelet need. Uses a running lab with platform main; otherwise starts one and takes it down again.
+
+quorum: restores a lost quorum from the survivor, once with a bare script and once with the runbook, and compares their steps.
+Uses the same lab as etcd.
 
 checks: health checks per second of one worker, and the same API calls without it. Needs no lab. Real are the worker with all that it does for
 a check, Temporal's dev server, TLS, and a process for each node script. Not real are the clusters: one process answers for all API servers, and a
@@ -73,6 +77,7 @@ try {
     printRunbook(await measureRunbook(incident, lab, say));
   } else if (positionals[0] === 'etcd')
     printEtcd(await measureEtcd(await labUp({ progress, signal, platform: 'main' }), say));
+  else if (positionals[0] === 'quorum') printQuorum(await measureQuorum(await labUp({ progress, signal, platform: 'main' }), say));
   else {
     await labUp({ progress, signal });
     print(await measureResume(say), await measureKubelet(say));
@@ -128,6 +133,20 @@ function printEtcd({ shares, look, lookAtDead }: EtcdTimes): void {
   printShares(shares);
   console.log(`${'one look, all healthy'.padEnd(32)}${secondsOf(look)}`);
   console.log(`${'slowest look, a member dead'.padEnd(32)}${secondsOf(lookAtDead)}`);
+}
+
+function printQuorum(steps: QuorumTimes): void {
+  const toApi = steps.slice(0, steps.findIndex(({ step }) => step === 'api') + 1);
+  const sum = (of: 'run' | 'bare') => toApi.reduce((all, step) => all + (step[of] ?? 0), 0);
+  const ratio = sum('run') / sum('bare');
+  if (values.output === 'json') {
+    console.log(JSON.stringify({ milliseconds: { steps }, ratio }, null, 2));
+    return;
+  }
+  row('seconds', 'run', 'bare');
+  for (const { step, run, bare } of steps) row(step, secondsOf(run), secondsOf(bare));
+  row('from the snapshot to the API', secondsOf(sum('run')), secondsOf(sum('bare')));
+  console.log(`Until then the run took ${ratio.toFixed(1)} times as long as the script.`);
 }
 
 function printShares(shares: readonly Share[]): void {

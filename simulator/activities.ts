@@ -2,6 +2,9 @@ import type { CloserLooks, ObserveActivities, VerifyInput, VerifyResult } from '
 import type { EtcdObserveActivities } from '../activities/etcd/contract.ts';
 import { failure } from '../activities/failure.ts';
 import type { LeaseActivities } from '../activities/lease/contract.ts';
+import type { QuorumActs } from '../domain/etcd-quorum-restore/acts.ts';
+import { simulatedQuorumActs } from './etcd/quorum-acts.ts';
+import { surveyOf } from './etcd/survey.ts';
 import type { EtcdActs } from '../domain/etcd-recovery/acts.ts';
 import type { EtcdSpaceActs } from '../domain/etcd-space/acts.ts';
 import type { KubeletActs } from '../domain/kubelet-auth-recovery/acts.ts';
@@ -30,7 +33,7 @@ export type SimulatedActivities = Omit<ObserveActivities, 'readPolicy'> &
   CloserLooks &
   KubeletRestartActs &
   NodeCertificateActs &
-  EtcdSpaceActs;
+  EtcdSpaceActs & QuorumActs;
 
 /** The activities on the model of one cluster, with the same contract as the real ones. */
 export function activitiesOn(
@@ -47,6 +50,8 @@ export function activitiesOn(
     ...simulatedKubeletRestart(cluster, clock),
     ...simulatedNodeCertificate(cluster, clock),
     ...simulatedEtcdSpace(cluster),
+...simulatedQuorumActs(() => withModel(cluster), clock),
+surveyEtcd: async () => surveyOf(withModel(cluster), clock()),
   };
 }
 

@@ -41,7 +41,7 @@ export const quorumRefusals = {
   },
   SnapshotEncrypted: {
     handOver:
-      'The worker has no key for it. Run `cpr snapshots decrypt`, copy the file to /home/core/assets/backup/snapshot_cpr.db on a master, and start again. `--way` chooses something older.',
+      'The worker has no key for it. Run `cpr snapshots decrypt`, copy the file to a master, and start again with `--snapshot <path>`. `--way` chooses something older.',
   },
   NothingToRestore: {
     handOver:

@@ -31,7 +31,7 @@ export async function measureRunbook(
   return shares;
 }
 
-async function timesOf(acts: Record<string, () => Promise<unknown>>): Promise<Map<string, number>> {
+export async function timesOf(acts: Record<string, () => Promise<unknown>>): Promise<Map<string, number>> {
   const times = new Map<string, number>();
   for (const [step, act] of Object.entries(acts)) {
     const began = Date.now();

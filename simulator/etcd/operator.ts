@@ -18,7 +18,7 @@ export function serving(cluster: EtcdModel, name: string): SimulatedMember | und
   return member?.started === true && isReached ? member : undefined;
 }
 
-function healthyVoters(cluster: EtcdModel): SimulatedMember[] {
+export function healthyVoters(cluster: EtcdModel): SimulatedMember[] {
   return Object.keys(cluster.model.masters).flatMap((name) => {
     const member = serving(cluster, name);
     return member && !member.learner ? [member] : [];

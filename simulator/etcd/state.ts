@@ -25,6 +25,8 @@ export interface SimulatedEtcd {
   paused: { name: string; by?: string }[];
   snapshots: string[];
   copies: string[];
+  /** By run: how far its restore of the quorum has come. */
+  restores?: Record<string, 'prepared' | 'started' | 'aborted'>;
   alarms: 'NOSPACE' | 'CORRUPT' | undefined;
   /** Absent: a healthy one. */
   database?: SimulatedDatabase;

@@ -29,6 +29,10 @@ const outcomes = [
   'etcd-aborted-after-removal',
   'restart-healed',
   'restart-refused',
+  'quorum-restored',
+  'quorum-aborted',
+  'quorum-owed',
+  'quorum-guard',
   'space-healed',
   'space-blocked-then-retried',
 ];

@@ -20,6 +20,7 @@ export type Runbook =
   | 'KubeletRestart'
   | 'EtcdSpace'
   | 'EtcdRecovery'
+  | 'EtcdQuorumRestore'
   | 'Cleanup';
 
 export function startRecovery(

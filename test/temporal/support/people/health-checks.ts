@@ -6,7 +6,7 @@ import type { Recoveries } from '../served-clusters.ts';
 
 /** One check of that cluster, now. */
 export function checkHealth(
-  { temporal }: Recoveries,
+  { temporal }: Pick<Recoveries, 'temporal'>,
   cluster: string,
   propose = true,
 ): Promise<HealthCheckResult> {

@@ -1,0 +1,72 @@
+import { faultNamed } from '../../lab/faults/index.ts';
+import { peerUrlOf } from '../../lab/faults/shared/etcd-members.ts';
+import { on } from '../../lab/faults/shared/node-health.ts';
+import { silentProgress } from '../../lab/host/progress.ts';
+import { waitUntil } from '../../lab/host/wait.ts';
+import type { Lab } from '../../lab/lab.ts';
+import { requireSteady } from '../../test/lab-long/support/etcd-cases.ts';
+import { assertHealed, openEtcdStage, untilEtcdGate } from '../../test/lab-long/support/etcd-recoveries.ts';
+import { ended } from '../../test/lab/support/stage.ts';
+import { approve } from '../../test/temporal/support/people/commands.ts';
+import { startRecovery } from '../../test/temporal/support/recoveries.ts';
+import { timesOf } from './runbook.ts';
+
+const SURVIVOR = 'master-1';
+const MANIFEST = '/etc/kubernetes/manifests/etcd-pod.yaml';
+const SNAPSHOT = '/root/survivor.db';
+
+/** Milliseconds; `bare` is absent where the script has no such step. */
+export type QuorumTimes = { step: string; run: number; bare?: number | undefined }[];
+
+/** Loses the quorum twice, and restores it from the survivor once with bare commands and once with the runbook. */
+export async function measureQuorum(lab: Lab, say: (text: string) => void): Promise<QuorumTimes> {
+  const lose = async (by: string) => {
+    say(`etcd-quorum-lost, ended by ${by}`);
+    await requireSteady(lab);
+    await faultNamed('etcd-quorum-lost').break(lab, SURVIVOR, { progress: silentProgress() });
+  };
+  await lose('a bare script');
+  const bare = await timesOf(bareSteps(lab));
+
+  await using stage = await openEtcdStage({ quorumAwayFor: '0s', seenFor: '0s' });
+  await stage.startWorker();
+  await lose('EtcdQuorumRestore');
+  const recovery = await startRecovery(stage.temporal, { cluster: lab.name }, 'EtcdQuorumRestore');
+  const { gate } = await untilEtcdGate(recovery);
+  for (const by of ['ada', 'grace']) await approve(recovery, gate?.id, by);
+  const result = await ended(recovery, 30 * 60_000);
+  assertHealed(result);
+  return result.state.steps.map(({ id, startedAt = '', endedAt = '' }) => ({
+    step: id,
+    run: Date.parse(endedAt) - Date.parse(startedAt),
+    bare: bare.get(id),
+  }));
+}
+
+function bareSteps(lab: Lab): Record<string, () => Promise<unknown>> {
+  const sh = (node: string, script: string) => on(lab, node, 'sh', '-ec', script);
+  const url = peerUrlOf(lab.address(SURVIVOR));
+  const putBack = `mv /root/etcd-pod.yaml ${MANIFEST}`;
+  const stop = `mv ${MANIFEST} /root; while pidof etcd; do sleep 0.2; done; cd /var/lib/etcd; rm -rf member revision.json`;
+  return {
+    prepare: async () => {
+      await lab.etcdctl(SURVIVOR, ['snapshot', 'save', SNAPSHOT]);
+      const member = `--name ${SURVIVOR} --initial-cluster ${SURVIVOR}=${url} --initial-advertise-peer-urls ${url}`;
+      const anew = `--initial-cluster-token ${Date.now()} --bump-revision 1000000000 --mark-compacted`;
+      await sh(SURVIVOR, `etcdutl snapshot restore ${SNAPSHOT} --data-dir /var/lib/etcd/new ${member} ${anew}`);
+    },
+    fence: () => Promise.all(lab.masters.map((node) => sh(node, stop))),
+    restore: () => sh(SURVIVOR, `cd /var/lib/etcd; mv new/member .; rm -r new ${SNAPSHOT}; ${putBack}`),
+    api: () => until('the API answers', () => lab.api.get(`/api/v1/nodes/${SURVIVOR}`)),
+    join: async () => {
+      for (const node of lab.masters.filter((master) => master !== SURVIVOR)) {
+        await sh(node, putBack);
+        await until(`${node} is a voter`, () => lab.etcdctl(node, ['endpoint', 'health']));
+      }
+    },
+  };
+}
+
+function until(what: string, succeeds: () => Promise<unknown>): Promise<unknown> {
+  return waitUntil(what, () => succeeds().then(() => true), { withinMs: 10 * 60_000, everyMs: 500 });
+}

@@ -1,0 +1,111 @@
+import { failure } from '../../activities/failure.ts';
+import { heartbeating, pause } from '../../activities/heartbeat.ts';
+import type { Admission, QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
+import { objectionToFence, objectionToStart } from '../../domain/etcd-quorum-restore/guards/before-act.ts';
+import { membersAtEnd, type QuorumPins } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import type { ActResult } from '../../domain/run/acts.ts';
+import { change, unchanged } from '../acts.ts';
+import { serving, tick } from './operator.ts';
+import { etcdMasterIn, type EtcdModel } from './state.ts';
+import { hasQuorum, surveyOf } from './survey.ts';
+
+const ticksOfRound = 12;
+
+/** The acts of EtcdQuorumRestore on the model. Like the real ones they look first, so that repeating them is safe. */
+export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): QuorumActs {
+  const restores = () => (load().model.restores ??= {});
+  const lookAgain = (objectionTo: typeof objectionToFence, pins: QuorumPins) => {
+    const because = objectionTo(surveyOf(load(), clock()), pins);
+    if (because !== undefined) throw failure('PreconditionFailed', because, { unbegun: true });
+  };
+  return {
+    prepareRestore: async ({ pins }) => {
+      if (restores()[pins.runId]) return unchanged('The new data is ready.');
+      restores()[pins.runId] = 'prepared';
+      return change(load(), `prepare ${pins.first}`, 'The new data is ready.');
+    },
+    noteLoss: async () => ({ changed: true, sentence: 'Nobody writes to the model.', changes: [] }),
+    fenceMasters: async ({ pins }) => {
+      if (restores()[pins.runId] === 'started') return unchanged('This run has started etcd already.');
+      lookAgain(objectionToFence, pins);
+      for (const node of pins.fenced) fence(load(), node, pins.runId);
+      return { changed: true, sentence: 'The old data is in quarantine.' };
+    },
+    unfenceMasters: async ({ pins, nodes }) => {
+      if (restores()[pins.runId] === 'started') throw failure('PreconditionFailed', 'this run has started etcd');
+      restores()[pins.runId] = 'aborted';
+      for (const node of nodes) unfence(load(), node, pins.runId);
+      return { changed: true, sentence: 'The old data is back.' };
+    },
+    startQuorum: async ({ pins }) => {
+      if (restores()[pins.runId] === 'started') return unchanged('This run has started etcd already.');
+      lookAgain(objectionToStart, pins);
+      restores()[pins.runId] = 'started';
+      return start(load(), pins);
+    },
+    bringApiBack: async () => {
+      if (!hasQuorum(load())) throw failure('NotYetHealthy', 'etcd has no leader');
+      Object.assign(load(), { apiReachable: true, signerAlive: true });
+      return { changed: true, sentence: 'The API answers.' };
+    },
+    admitNext: async ({ nodes }) => admit(load(), nodes),
+    proveQuorumServes: async ({ pins }) => proveVoters(load(), membersAtEnd(pins)),
+    proveEtcdWhole: async ({ pins }) => proveVoters(load(), Object.keys(pins.hosts)),
+    awaitOldMembers: async ({ pins, nodes }) => {
+      await heartbeating((signal) => pause(1000, signal));
+      const state = restores()[pins.runId];
+      if (state === 'aborted') return { back: [], over: 'The run was aborted before it restored anything.' };
+      return { back: nodes.filter((node) => state === 'started' && etcdMasterIn(load(), node).ssh) };
+    },
+    fenceOldMember: async ({ pins, node }) => fence(load(), node, pins.runId),
+  };
+}
+
+function fence(cluster: EtcdModel, node: string, runId: string): ActResult {
+  const master = etcdMasterIn(cluster, node);
+  if (master.quarantine[runId]) return unchanged(`${node} is fenced already.`);
+  master.quarantine[runId] = master.data === 'aside' ? 'lost' : master.data;
+  Object.assign(master, { data: 'aside', stopped: true });
+  return change(cluster, `fence ${node}`, `${node} is fenced.`);
+}
+
+function unfence(cluster: EtcdModel, node: string, runId: string): void {
+  const master = etcdMasterIn(cluster, node);
+  if (!master.quarantine[runId]) return;
+  Object.assign(master, { data: master.quarantine[runId], stopped: false });
+  delete master.quarantine[runId];
+  cluster.effects.push(`unfence ${node}`);
+}
+
+function start(cluster: EtcdModel, pins: QuorumPins): ActResult {
+  const { restore, first, runId } = pins;
+  const nodes = restore ? [first] : membersAtEnd(pins);
+  for (const node of nodes) Object.assign(etcdMasterIn(cluster, node), { data: 'sound', stopped: false, behind: 0 });
+  if (restore) {
+    const { address, memberId: id } = Object.assign(etcdMasterIn(cluster, first), { memberId: `b${runId}` });
+    cluster.model.clusterId = `c${runId}`;
+    cluster.model.members = [{ id, name: first, address, learner: false, started: true }];
+  }
+  return change(cluster, `start ${nodes.join(', ')}`, 'etcd is started.');
+}
+
+function waitingAmong(cluster: EtcdModel, nodes: string[]): string[] {
+  return nodes.filter((node) => serving(cluster, node)?.learner !== false);
+}
+
+function admit(cluster: EtcdModel, nodes: string[]): Admission {
+  const [node] = waitingAmong(cluster, nodes);
+  if (node === undefined) return { waiting: [] };
+  const master = etcdMasterIn(cluster, node);
+  if (master.stopped) cluster.effects.push(`release ${node}`);
+  master.stopped = false;
+  for (let ticks = 0; ticks < ticksOfRound; ticks++) tick(cluster);
+  const waiting = waitingAmong(cluster, nodes);
+  return { waiting, turn: { node, state: waiting.includes(node) ? 'not-added' : 'joined' } };
+}
+
+function proveVoters(cluster: EtcdModel, nodes: string[]): { proofs: string[] } {
+  const [missing] = waitingAmong(cluster, nodes);
+  if (missing !== undefined) throw failure('NotYetHealthy', `no voter is on ${missing}`);
+  return { proofs: nodes.map((node) => `a voter is on ${node}`) };
+}

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { proveQuorumServes } from '../../../activities/etcd-quorum/prove.ts';
+import { laneTo } from '../../../activities/index.ts';
+import { peerUrlOf, untilEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
+import { on } from '../../../lab/faults/shared/node-health.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
+import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
+import { ownLab } from '../support/own-lab.ts';
+
+const { lab, close } = await ownLab('quofalse', '10.75.0', 'main');
+after(close);
+const cluster = realClusters(await loadInventory(lab.inventory))[lab.name];
+const hosts = Object.fromEntries(lab.masters.map((node) => [node, lab.address(node)]));
+/** Without a revision that was promised: the API servers alone must show it. */
+const pins = { runId: 'false', hosts, first: 'master-0', silent: [], asTheyAre: lab.masters.map((node) => ({ node })) };
+const prove = (timeoutMs: number) =>
+  proveQuorumServes({ cluster, lane: laneTo(cluster), signal: new AbortController().signal, pins }, { soakMs: 0, timeoutMs });
+const onAll = (script: string) => Promise.all(lab.masters.map((node) => on(lab, node, 'sh', '-ec', script)));
+
+/** So many revisions, quickly. */
+async function write(times: number): Promise<void> {
+  const pair = '/etc/kubernetes/static-pod-resources/etcd-certs/secrets/etcd-all-certs/etcd-peer-master-0';
+  const url = `https://localhost:2379/v3/kv/put?[1-${times}]`;
+  await on(lab, 'master-0', 'curl', '-sfk', '--cert', `${pair}.crt`, '--key', `${pair}.key`, '-d', '{"key":"dGVzdA=="}', url);
+}
+
+test('the proof fails on a cluster that was restored without raising its revision', async () => {
+  await lab.etcdctl('master-0', ['snapshot', 'save', '/root/by-hand.db']);
+  const input = await on(lab, 'master-0', 'base64', '/root/by-hand.db');
+  const members = lab.masters.map((node) => `${node}=${peerUrlOf(lab.address(node))}`).join();
+  for (const node of lab.masters) {
+    await lab.sh(node, ['sh', '-c', 'base64 -d >/root/by-hand.db'], { input });
+    const own = `--name ${node} --initial-cluster ${members} --initial-advertise-peer-urls ${peerUrlOf(lab.address(node))}`;
+    await on(lab, node, 'sh', '-c', `etcdutl snapshot restore /root/by-hand.db --data-dir /var/lib/etcd/new ${own}`);
+  }
+  await write(2000);
+  await lab.kubectl(['create', 'configmap', 'phantom']);
+  await sleep(2000);
+  await onAll('pkill -STOP -x etcd');
+  await onAll('cd /var/lib/etcd; rm -rf member revision.json; mv new/member .; rmdir new; pkill -KILL -x etcd');
+  for (const node of lab.masters) await untilEtcdHealthy(lab, node);
+  await waitUntil('it looks healthy', () => lab.api.get('/readyz').then(() => true), { withinMs: 180_000 });
+
+  await assert.rejects(prove(0), /the revision was not raised/);
+});
+
+test('the proof fails on an object that only the API servers still list, though the revisions look right', async () => {
+  await write(3000);
+  await assert.rejects(prove(0), /phantom configmaps\/default\/phantom/);
+});
+
+test('the proof holds once the API servers and controllers were restarted', async () => {
+  await onAll("crictl ps -q --name '^kube-' | xargs crictl stop");
+  assert.equal((await prove(10 * 60_000)).proofs.length, 6);
+});

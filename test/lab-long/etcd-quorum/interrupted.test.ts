@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { on } from '../../../lab/faults/shared/node-health.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
+import { makeSshShim } from '../../lab/support/interrupt/ssh-shim.ts';
+import { startWriter } from '../../lab/support/writer.ts';
+import { assertWhole } from '../support/etcd-health.ts';
+import { watchClusters } from './support/clusters.ts';
+import { assertAsPromised, openNight } from './support/night.ts';
+
+const night = await openNight('quokill', '10.72.0', 'main');
+const { lab, stage } = night;
+const shim = makeSshShim();
+const startWorker = () => stage.startWorker({ path: shim.directory });
+const sprung = () => waitUntil('the instruction', async () => shim.sprung() || 'not reached', { withinMs: 480_000, everyMs: 50 });
+let worker = await startWorker();
+const writer = await startWriter(lab);
+after(() => {
+  writer.stop();
+  shim.remove();
+});
+await night.break('etcd-quorum-lost', 'master-0');
+writer.stop();
+
+test('an abort after the fence puts data and manifests back', async (t) => {
+  await night.recover();
+  shim.holdAt({ script: 'fence-etcd', when: 'ended', address: lab.address('master-0') });
+  const { runId } = await night.approve(t);
+  await sprung();
+  assert.doesNotMatch(await on(lab, 'master-0', 'ls', '/var/lib/etcd'), /^member$/m);
+  await night.say('ada', 'abort', lab.name);
+  shim.release();
+  await night.ends(t, 'aborted');
+  await on(lab, 'master-0', 'test', '-s', '/var/lib/etcd/member/snap/db');
+  for (const node of lab.masters) {
+    await on(lab, node, 'test', '-s', '/etc/kubernetes/manifests/etcd-pod.yaml');
+    await on(lab, node, 'test', '!', '-e', `/var/lib/etcd/quarantine-${runId}`);
+  }
+});
+
+/** Each makes its step begin again, which then comes to the next. During `holdAt` Temporal is killed. */
+const blows = [
+  ['killAt', 'prepare-restore', 'begun'],
+  ['killAt', 'fence-etcd', 'begun'],
+  ['cutAt', 'fence-etcd', 'begun'],
+  ['holdAt', 'fence-etcd', 'ended'],
+  ['cutAt', 'start-etcd', 'begun'],
+  ['killAt', 'start-etcd', 'ended'],
+  ['holdAt', 'start-etcd', 'ended'],
+  ['killAt', 'wake-control-plane', 'begun'],
+  ['cutAt', 'survey-etcd', 'begun'],
+  ['holdAt', 'wake-control-plane', 'begun'],
+  ['killAt', 'release-etcd', 'ended'],
+] as const;
+
+test('a worker is killed, ssh is cut and Temporal restarted at each step up to the first write: one cluster', async (t) => {
+  using clusters = watchClusters(lab);
+  // The snapshot then needs a pod of its own.
+  await on(lab, 'master-0', 'rm', '/etc/kubernetes/manifests/etcd-pod.yaml');
+  await night.recover();
+  const arm = (at: number) => {
+    const [how, script, when] = blows[at] ?? [];
+    if (how) shim[how]({ script, when });
+  };
+  arm(0);
+  const pins = await night.approve(t);
+  for (const [at, [how]] of blows.entries()) {
+    await sprung();
+    if (how === 'holdAt') {
+      await stage.temporal.killServer();
+      shim.release();
+      await stage.temporal.startServerAgain();
+    }
+    arm(at + 1);
+    if (how !== 'killAt') continue;
+    await worker.kill();
+    worker = await startWorker();
+  }
+  await night.ends(t, 'healed');
+  assert.equal((await clusters.finish()).length, 1);
+  await assertAsPromised(t, writer, pins);
+  await assertWhole(lab);
+  const journal = await on(lab, 'master-0', 'journalctl', '-t', 'control-plane-recovery');
+  for (const act of ['prepared a restore', 'moved /var/lib/etcd/member', 'put the data to start with'])
+    assert.equal(journal.split(`run ${pins.runId}: ${act}`).length - 1, 1, act);
+  assert.doesNotMatch(await on(lab, 'master-0', 'ls', '-a', '/etc/kubernetes/manifests'), /cpr/);
+});

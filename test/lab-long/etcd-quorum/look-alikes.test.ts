@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { afterEach, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { untilEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
+import { on } from '../../../lab/faults/shared/node-health.ts';
+import { switchOff, switchOn } from '../../../lab/faults/shared/power.ts';
+import { whileAlso } from '../../lab/support/broken.ts';
+import { checkHealth } from '../../temporal/support/people/health-checks.ts';
+import { untilEtcdGate } from '../support/etcd-recoveries.ts';
+import { keptOn } from '../support/left-behind.ts';
+import { openNight } from './support/night.ts';
+
+const night = await openNight('quono', '10.74.0', 'main');
+const { lab, stage } = night;
+await stage.startWorker();
+const kept = await keptOn(lab);
+afterEach(async () => {
+  await stage.endRecovery();
+  for (const node of lab.masters) await untilEtcdHealthy(lab, node);
+  assert.deepEqual(await keptOn(lab), kept);
+});
+
+async function assertStartsNothing(t: TestContext, reason: string, ...flags: string[]): Promise<void> {
+  assert.equal((await checkHealth(stage, lab.name)).recovery, undefined);
+  await night.recover('--runbook=EtcdQuorumRestore', ...flags);
+  await night.ends(t, reason);
+}
+
+test('the health check proposes it, and the run ends by itself when the quorum is back before the vote', async (t) => {
+  await whileAlso(lab, 'etcd-quorum-lost', 'master-1', async () => {
+    await sleep(30_000);
+    const { recovery, notProposed } = await checkHealth(stage, lab.name);
+    assert.equal(recovery?.started, true, notProposed);
+    assert.equal((await untilEtcdGate(night.current())).runbook, 'EtcdQuorumRestore');
+  });
+  await night.ends(t, 'resolved');
+});
+
+test('one member is so slow that it answers nothing', async (t) => {
+  await on(lab, 'master-1', 'pkill', '-STOP', '-x', 'etcd');
+  try {
+    await assertStartsNothing(t, 'EtcdHasQuorum');
+  } finally {
+    await lab.sh('master-1', ['pkill', '-CONT', '-x', 'etcd']);
+  }
+});
+
+/** The worker is on the side of master-1. */
+async function partition(how: '-I' | '-D'): Promise<void> {
+  for (const node of ['master-0', 'master-2']) {
+    await on(lab, node, 'iptables', how, 'INPUT', '-s', lab.address('master-1'), '-j', 'DROP');
+    await on(lab, 'master-1', 'iptables', how, 'INPUT', '-s', lab.address(node), '-j', 'DROP');
+    await on(lab, node, 'iptables', how, 'INPUT', '-p', 'tcp', '--dport', '22', '-j', 'DROP');
+  }
+}
+
+test('two masters serve behind a partition: refused, also if people say that they are off', async (t) => {
+  await partition('-I');
+  try {
+    await sleep(45_000);
+    await assertStartsNothing(t, 'QuorumElsewhere', '--off=master-0,master-2');
+    await whileAlso(lab, 'api-endpoint-down', 'master-0', () => assertStartsNothing(t, 'MastersSilent'));
+  } finally {
+    await partition('-D');
+  }
+});
+
+test('all masters reboot, and one is up before the others', async (t) => {
+  await switchOff(lab, lab.masters);
+  try {
+    await assertStartsNothing(t, 'MastersSilent');
+    await switchOn(lab, ['master-0']);
+    await assertStartsNothing(t, 'MastersSilent');
+  } finally {
+    await switchOn(lab, lab.masters);
+  }
+});

@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { digestOf } from '../../../activities/decide/index.ts';
+import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
+import type { RestoreChoices } from '../../../domain/etcd-quorum-restore/choices.ts';
+import { decideQuorumRestore, type QuorumDecision } from '../../../domain/etcd-quorum-restore/decide.ts';
+import type { SnapshotFile, Survey } from '../../../domain/etcd-quorum-restore/survey.ts';
+import { defaultEtcdPolicy } from '../../../domain/etcd-recovery/policy.ts';
+import { defaultPolicy } from '../../../domain/run/policy.ts';
+import { surveyOf } from '../../../simulator/etcd/survey.ts';
+import { inside } from '../../../simulator/looks/etcd.ts';
+import { etcdMasterIn, healthyEtcd } from '../../simulator/etcd/state.ts';
+
+export const fates = {
+  runs: {},
+  stopped: { stopped: true },
+  lost: { data: 'lost' },
+  corrupt: { data: 'corrupt' },
+  off: { ssh: false, stopped: true },
+  unreached: { ssh: false },
+} as const;
+
+type Fate = keyof typeof fates;
+
+/** A cluster without an API, and what has become of master-0, master-1 and master-2. */
+export function afterOutage(name: string, ...each: Fate[]) {
+  const cluster = healthyEtcd(name);
+  for (const [at, fate] of each.entries()) {
+    Object.assign(etcdMasterIn(cluster, `master-${at}`), fates[fate]);
+    cluster.nodes[`master-${at}`]!.etcdHealthy = fate === 'runs';
+  }
+  return Object.assign(cluster, { scripts: scriptHashes(), apiReachable: false, signerAlive: false });
+}
+
+/** An hour after the last write. */
+export const now = '2026-11-22T09:00:00.000Z';
+
+export function surveyed(...each: Fate[]): Survey {
+  return surveyOf(afterOutage('prod', ...each), new Date(now));
+}
+
+export function on(survey: Survey, master: number) {
+  return inside(survey.masters[master]!.seen);
+}
+
+export function snapshotFile(more: Partial<SnapshotFile> = {}): SnapshotFile {
+  const file = { path: '/home/core/backup/snapshot_1.db', bytes: 4128, trailer: 'ab'.repeat(32), hosts: [] };
+  return { ...file, whole: 'yes', revision: 70_000, until: '2026-11-21T08:00:00.000Z', ...more };
+}
+
+export function decideQuorum(observation: Survey, restore: RestoreChoices = {}, more: Partial<QuorumDecision> = {}) {
+  return decideQuorumRestore(
+    {
+      observation,
+      request: { cluster: 'prod', requester: 'ada', origin: 'cli', restore },
+      policy: { ...defaultPolicy, approvals: 'signed' },
+      etcdPolicy: defaultEtcdPolicy,
+      runId: 'a1b2c3d4e5f6',
+      scripts: scriptHashes(),
+      firstSeen: '2026-11-22T08:57:00.000Z',
+      now,
+      ...more,
+    },
+    digestOf,
+  );
+}
+
+export function quorumPlan(...args: Parameters<typeof decideQuorum>) {
+  const verdict = decideQuorum(...args);
+  assert.equal(verdict.kind, 'proceed', verdict.because);
+  return verdict.plan;
+}
