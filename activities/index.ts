@@ -38,6 +38,6 @@ export function createClusterActivities(
     ...createKubeletRestartActivities(access),
     ...createNodeCertificateActivities(access),
     ...createEtcdSpaceActivities(access),
-...createQuorumActivities(access),
+    ...createQuorumActivities(access),
   };
 }

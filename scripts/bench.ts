@@ -77,7 +77,8 @@ try {
     printRunbook(await measureRunbook(incident, lab, say));
   } else if (positionals[0] === 'etcd')
     printEtcd(await measureEtcd(await labUp({ progress, signal, platform: 'main' }), say));
-  else if (positionals[0] === 'quorum') printQuorum(await measureQuorum(await labUp({ progress, signal, platform: 'main' }), say));
+  else if (positionals[0] === 'quorum')
+    printQuorum(await measureQuorum(await labUp({ progress, signal, platform: 'main' }), say));
   else {
     await labUp({ progress, signal });
     print(await measureResume(say), await measureKubelet(say));

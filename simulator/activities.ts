@@ -3,8 +3,6 @@ import type { EtcdObserveActivities } from '../activities/etcd/contract.ts';
 import { failure } from '../activities/failure.ts';
 import type { LeaseActivities } from '../activities/lease/contract.ts';
 import type { QuorumActs } from '../domain/etcd-quorum-restore/acts.ts';
-import { simulatedQuorumActs } from './etcd/quorum-acts.ts';
-import { surveyOf } from './etcd/survey.ts';
 import type { EtcdActs } from '../domain/etcd-recovery/acts.ts';
 import type { EtcdSpaceActs } from '../domain/etcd-space/acts.ts';
 import type { KubeletActs } from '../domain/kubelet-auth-recovery/acts.ts';
@@ -15,7 +13,9 @@ import { provePlatform } from '../domain/run/proof/platform.ts';
 import { simulatedActs } from './acts.ts';
 import { simulatedEtcdSpace } from './etcd-space.ts';
 import { simulatedEtcdActs, simulatedEtcdObserve } from './etcd/activities.ts';
+import { simulatedQuorumActs } from './etcd/quorum-acts.ts';
 import type { EtcdModel } from './etcd/state.ts';
+import { surveyOf } from './etcd/survey.ts';
 import { simulatedKubeletRestart } from './kubelet-restart.ts';
 import { simulatedLadder } from './ladder.ts';
 import { simulatedLeases } from './leases.ts';
@@ -33,7 +33,8 @@ export type SimulatedActivities = Omit<ObserveActivities, 'readPolicy'> &
   CloserLooks &
   KubeletRestartActs &
   NodeCertificateActs &
-  EtcdSpaceActs & QuorumActs;
+  EtcdSpaceActs &
+  QuorumActs;
 
 /** The activities on the model of one cluster, with the same contract as the real ones. */
 export function activitiesOn(
@@ -50,8 +51,8 @@ export function activitiesOn(
     ...simulatedKubeletRestart(cluster, clock),
     ...simulatedNodeCertificate(cluster, clock),
     ...simulatedEtcdSpace(cluster),
-...simulatedQuorumActs(() => withModel(cluster), clock),
-surveyEtcd: async () => surveyOf(withModel(cluster), clock()),
+    ...simulatedQuorumActs(() => withModel(cluster), clock),
+    surveyEtcd: async () => surveyOf(withModel(cluster), clock()),
   };
 }
 

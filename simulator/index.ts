@@ -15,7 +15,10 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
   const names = Object.keys(activitiesOn(healthyCluster('', {}))) as Name[];
   const activity = (name: Name) => (input: { cluster: string }) =>
     heartbeating(async (signal) => {
-      await pause(/^(observe|read|record|examine|measure|survey)/.test(name) ? lookTakesMs : actTakesMs, signal);
+      await pause(
+        /^(observe|read|record|examine|measure|survey)/.test(name) ? lookTakesMs : actTakesMs,
+        signal,
+      );
       const file = { path: fileOf(input.cluster), name: input.cluster, scripts: scriptHashes() };
       const work = (cluster: SimulatedCluster): Promise<unknown> =>
         activitiesOn(cluster)[name](input as never);

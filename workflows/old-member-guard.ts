@@ -1,4 +1,11 @@
-import { ApplicationFailure, continueAsNew, isCancellation, setCurrentDetails, sleep, workflowInfo } from '@temporalio/workflow';
+import {
+  ApplicationFailure,
+  continueAsNew,
+  isCancellation,
+  setCurrentDetails,
+  sleep,
+  workflowInfo,
+} from '@temporalio/workflow';
 import type { QuorumActInput } from '../domain/etcd-quorum-restore/acts.ts';
 import { joining } from '../domain/etcd-quorum-restore/plan/pins.ts';
 import { upTo } from '../domain/etcd-quorum-restore/stage.ts';
@@ -21,10 +28,14 @@ interface Watch {
  */
 export async function OldMemberGuard(input: QuorumActInput & { watch?: Watch }): Promise<string[]> {
   if (!Array.isArray(fieldsOf(fieldsOf(input)?.['pins'])?.['silent']))
-    throw ApplicationFailure.nonRetryable('Only a run of EtcdQuorumRestore starts this workflow.', 'BadRequest');
+    throw ApplicationFailure.nonRetryable(
+      'Only a run of EtcdQuorumRestore starts this workflow.',
+      'BadRequest',
+    );
   const { cluster, pins, watch = { silent: pins.silent, fenced: [], told: [] } } = input;
   while (watch.silent.length + watch.fenced.length > 0) {
-    if (workflowInfo().continueAsNewSuggested) return continueAsNew<typeof OldMemberGuard>({ cluster, pins, watch });
+    if (workflowInfo().continueAsNewSuggested)
+      return continueAsNew<typeof OldMemberGuard>({ cluster, pins, watch });
     show(watch);
     try {
       if (watch.silent.length > 0) await fenceWhoIsBack({ cluster, pins }, watch);
@@ -47,7 +58,10 @@ async function fenceWhoIsBack(approved: QuorumActInput, watch: Watch): Promise<v
   );
   if (over !== undefined) Object.assign(watch, { silent: [], told: [...watch.told, over] });
   for (const node of back) {
-    const { sentence } = await act.fenceOldMember.executeWithOptions({ ...labelled(`Fence ${node}`), ...upTo(6) }, [{ ...approved, node }]);
+    const { sentence } = await act.fenceOldMember.executeWithOptions(
+      { ...labelled(`Fence ${node}`), ...upTo(6) },
+      [{ ...approved, node }],
+    );
     watch.silent = watch.silent.filter((other) => other !== node);
     watch.fenced.push(node);
     watch.told.push(sentence);
@@ -61,7 +75,9 @@ async function admit(approved: QuorumActInput, watch: Watch): Promise<void> {
     { ...labelled(`Let ${listOf(watch.fenced)} join`), ...upTo(5) },
     [{ ...approved, nodes }],
   );
-  watch.told.push(...watch.fenced.filter((node) => !waiting.includes(node)).map((node) => `${node} is a voter.`));
+  watch.told.push(
+    ...watch.fenced.filter((node) => !waiting.includes(node)).map((node) => `${node} is a voter.`),
+  );
   watch.fenced = watch.fenced.filter((node) => waiting.includes(node));
 }
 

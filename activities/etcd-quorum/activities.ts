@@ -16,7 +16,9 @@ export function createQuorumActivities(access: ClusterAccess): Pick<CloserLooks,
   }
   return {
     surveyEtcd: ({ cluster, snapshot }) =>
-      reachCluster(access, { cluster }, (reach) => surveyEtcd(reach, { scope: 'all', runId: 'observe', snapshot })),
+      reachCluster(access, { cluster }, (reach) =>
+        surveyEtcd(reach, { scope: 'all', runId: 'observe', snapshot }),
+      ),
     prepareRestore: (input) => onMasters(input, prepareRestore),
     noteLoss: (input) => onMasters(input, noteLoss),
     fenceMasters: (input) => onMasters(input, fenceMasters),

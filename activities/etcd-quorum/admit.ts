@@ -40,11 +40,18 @@ async function promoteLearners(hands: Hands, awaited?: string): Promise<MemberOf
 
 /** The operator may have begun with a master by itself: that one comes first. */
 async function whoseTurn(hands: Hands, waiting: string[], memberOf: MemberOf) {
-  const masters = await Promise.all(waiting.map(async (node) => ({ node, manifest: (await memberOn(hands, node)).manifest })));
-  const begun = masters.find(({ node }) => memberOf(node)) ?? masters.find(({ manifest }) => manifest === 'in-place');
+  const masters = await Promise.all(
+    waiting.map(async (node) => ({ node, manifest: (await memberOn(hands, node)).manifest })),
+  );
+  const begun =
+    masters.find(({ node }) => memberOf(node)) ?? masters.find(({ manifest }) => manifest === 'in-place');
   if (begun || masters.length < 2) return begun ?? masters[0];
   const installing = await installersTarget(hands);
-  return masters.find(({ node }) => node === installing) ?? masters.find(({ manifest }) => manifest === 'held') ?? masters[0];
+  return (
+    masters.find(({ node }) => node === installing) ??
+    masters.find(({ manifest }) => manifest === 'held') ??
+    masters[0]
+  );
 }
 
 async function installersTarget(hands: Hands): Promise<string | undefined> {

@@ -16,7 +16,14 @@ export function runOn(
   [script, ...args]: [NodeScriptName, ...(string | number)[]],
   minutes = 4,
 ): Promise<Values> {
-  return lane.run({ node, script, runId, args: [node, ...args.map(String)], timeoutMs: minutes * 60_000, signal });
+  return lane.run({
+    node,
+    script,
+    runId,
+    args: [node, ...args.map(String)],
+    timeoutMs: minutes * 60_000,
+    signal,
+  });
 }
 
 export function memberOn(hands: Hands, node: string): Promise<Remains> {

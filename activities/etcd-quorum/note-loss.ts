@@ -12,7 +12,9 @@ export async function noteLoss(hands: Hands): ReturnType<QuorumActs['noteLoss']>
   const { pins, signal } = hands;
   const since = pins.restore?.source.until ?? '';
   const nodes = answering(pins);
-  const said = await Promise.all(nodes.map((node) => runOn(hands, node, ['note-loss.sh', since], 1).catch((): Values => ({}))));
+  const said = await Promise.all(
+    nodes.map((node) => runOn(hands, node, ['note-loss.sh', since], 1).catch((): Values => ({}))),
+  );
   signal.throwIfAborted();
   const changes = lastChanges(said.flatMap((values) => linesOf(values['changes'] ?? '')));
   const untold = [...pins.silent, ...nodes.filter((_, at) => said[at]?.['whole'] !== 'yes')];
@@ -32,6 +34,8 @@ function lastChanges(lines: string[]): string[] {
     return { at, verb, object, by, isAutomatic: /^(system:(?!admin$)|its kubelet)/.test(by) };
   });
   return [...new Map(all.map((change) => [change.object, change])).values()]
-    .toSorted((one, other) => Number(one.isAutomatic) - Number(other.isAutomatic) || other.at.localeCompare(one.at))
+    .toSorted(
+      (one, other) => Number(one.isAutomatic) - Number(other.isAutomatic) || other.at.localeCompare(one.at),
+    )
     .map(({ at, verb, object, by }) => redact(`${object}: ${verb} by ${by}, ${timeText(at)}`));
 }

@@ -9,7 +9,11 @@ import { type Hands, memberOn, runOn } from './hands.ts';
 
 const POLL_MS = 3000;
 
-export async function awaitOldMembers(hands: Hands, nodes: string[], forMs: number): ReturnType<QuorumActs['awaitOldMembers']> {
+export async function awaitOldMembers(
+  hands: Hands,
+  nodes: string[],
+  forMs: number,
+): ReturnType<QuorumActs['awaitOldMembers']> {
   const { cluster, pins, signal } = hands;
   const listed = nodes.filter((node) => Object.hasOwn(cluster.masters, node));
   if (listed.length === 0) return { back: [], over: `The inventory no longer has ${listOf(nodes)}.` };
@@ -18,7 +22,8 @@ export async function awaitOldMembers(hands: Hands, nodes: string[], forMs: numb
   do {
     if (run === 'open') ({ run } = await memberOn(hands, pins.first));
     if (run === 'aborted') return { back: [], over: 'The run was aborted before it restored anything.' };
-    const answers = run === 'started' ? await Promise.allSettled(listed.map((node) => memberOn(hands, node))) : [];
+    const answers =
+      run === 'started' ? await Promise.allSettled(listed.map((node) => memberOn(hands, node))) : [];
     const back = listed.filter((_, at) => answers[at]?.status === 'fulfilled');
     if (back.length > 0) return { back };
     await pause(POLL_MS, signal);
@@ -34,6 +39,7 @@ export async function fenceOldMember(hands: Hands, node: string): Promise<ActRes
   if (restored.run !== 'started' || !clusterId)
     throw failure('OutcomeUnknown', `no cluster that run ${runId} has restored serves on ${first}`);
   const { changed, data } = await runOn(hands, node, ['fence-etcd.sh', 0, clusterId]);
-  const found = data === 'moved' ? `its old data is in ${quarantineDirectory(runId)}` : 'it has no old data in place';
+  const found =
+    data === 'moved' ? `its old data is in ${quarantineDirectory(runId)}` : 'it has no old data in place';
   return { changed: changed === 'yes', sentence: `${node} is back; ${found}.` };
 }

@@ -9,7 +9,9 @@ import { verbatim } from '../redact.ts';
 export function parseRemains(values: Values, masters: string[], nowMs: number): Remains {
   const is = (key: string) => oneOf(need(values, key), ['yes', 'no']) === 'yes';
   const numbered = (kind: string) =>
-    Object.keys(values).filter((key) => key.startsWith(`${kind}.`)).map((key) => factsIn(need(values, key)));
+    Object.keys(values)
+      .filter((key) => key.startsWith(`${kind}.`))
+      .map((key) => factsIn(need(values, key)));
   const status = need(values, 'status');
   const lastWriteAt = secondOf(Date.parse(values['lastWrite'] ?? '') / 1000);
   return {
@@ -51,7 +53,9 @@ function peersIn(text: string, masters: string[]): Remains['peers'] {
   const lines = linesOf(text).map((line) => line.split(' '));
   return masters.flatMap((node) => {
     const [, host = '', port = ''] = lines.find(([name]) => name === urlHostVariable(node)) ?? [];
-    return /^[\w.:[\]-]+$/.test(host) ? [{ node, host, port: oneOf(port, ['open', 'refused', 'silent']) }] : [];
+    return /^[\w.:[\]-]+$/.test(host)
+      ? [{ node, host, port: oneOf(port, ['open', 'refused', 'silent']) }]
+      : [];
   });
 }
 
@@ -60,7 +64,9 @@ type Facts = ReturnType<typeof factsIn>;
 /** Lines of a name and its value. Half of them would make good data look unreadable. */
 function factsIn(text: string) {
   const all = (name: string) =>
-    linesOf(text).filter((line) => line.startsWith(`${name} `)).map((line) => line.slice(name.length + 1));
+    linesOf(text)
+      .filter((line) => line.startsWith(`${name} `))
+      .map((line) => line.slice(name.length + 1));
   const first = (name: string) => verbatim(all(name)[0] ?? '');
   if (first('end') !== 'yes') throw new Error(`${first('path')} was not read to its end`);
   return { all, first, number: (name: string) => count(first(name) || '0', name) };

@@ -21,12 +21,16 @@ interface Waiting {
   timeoutMs: number;
 }
 
-export async function proveQuorumServes(hands: Hands, { soakMs, timeoutMs }: Waiting): Promise<{ proofs: string[] }> {
+export async function proveQuorumServes(
+  hands: Hands,
+  { soakMs, timeoutMs }: Waiting,
+): Promise<{ proofs: string[] }> {
   const { pins, signal } = hands;
   const leases = new Map<string, number>();
   let collected: Reading<boolean> = unknown('not tried', 'probe-controller.sh');
   const lookOnce = async (): Promise<Proved> => {
-    if (!collected.known || !collected.value) collected = await readingOf(isCollected(hands), collected.source);
+    if (!collected.known || !collected.value)
+      collected = await readingOf(isCollected(hands), collected.source);
     const apiServers = await Promise.all(
       answering(pins).map(async (node) => {
         const comparison = await readingOf(compare(hands, node), 'compare-api.sh');
@@ -70,12 +74,17 @@ async function hashMembers(hands: Hands) {
   );
   const revision = Math.min(...members.map((member) => member.revision));
   return await Promise.all(
-    members.map(async (member) => Object.assign(member, await readHash(hands.lane, member.node, revision, hands.signal))),
+    members.map(async (member) =>
+      Object.assign(member, await readHash(hands.lane, member.node, revision, hands.signal)),
+    ),
   );
 }
 
 /** The proof of EtcdRecovery, with the master that was started as its target. */
-export async function proveEtcdWhole(hands: Hands, { soakMs, timeoutMs }: Waiting): Promise<{ proofs: string[] }> {
+export async function proveEtcdWhole(
+  hands: Hands,
+  { soakMs, timeoutMs }: Waiting,
+): Promise<{ proofs: string[] }> {
   const { cluster, lane, signal } = hands;
   const { first, hosts } = hands.pins;
   const clusterId = ownDirectory(await memberOn(hands, first))?.log?.clusterId;
@@ -89,5 +98,10 @@ export async function proveEtcdWhole(hands: Hands, { soakMs, timeoutMs }: Waitin
     // Nobody could read them before the vote. The lease puts back what it has found.
     overrides: 'other keys' as const,
   };
-  return await awaitEtcd(cluster, lane, { cluster: cluster.name, pins, goal: 'recovered', soakMs, timeoutMs }, signal);
+  return await awaitEtcd(
+    cluster,
+    lane,
+    { cluster: cluster.name, pins, goal: 'recovered', soakMs, timeoutMs },
+    signal,
+  );
 }

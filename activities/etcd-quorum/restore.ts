@@ -30,7 +30,10 @@ export async function fenceMasters(hands: Hands): Promise<ActResult> {
     const { data } = await runOn(hands, node, ['fence-etcd.sh', restore?.raisedTo ?? 0]);
     if (data === 'moved') moved.push(node);
   }
-  const where = moved.length > 0 ? `the data of ${listOf(moved)} is in ${quarantineDirectory(runId)}` : 'there was no data to move';
+  const where =
+    moved.length > 0
+      ? `the data of ${listOf(moved)} is in ${quarantineDirectory(runId)}`
+      : 'there was no data to move';
   return { changed: true, sentence: `No etcd runs on ${listOf(fenced)}; ${where}.` };
 }
 
@@ -50,7 +53,10 @@ export async function startQuorum(hands: Hands): Promise<ActResult> {
   // Without its data it harms nobody, and EtcdRecovery finds it as it expects.
   if (!restore) for (const node of fenced) await runOn(hands, node, ['release-etcd.sh']);
   const nodes = listOf(starts.map(({ node }) => node));
-  return { changed: true, sentence: `The kubelet starts etcd on ${nodes}, with ${restore ? 'the restored' : 'its old'} data.` };
+  return {
+    changed: true,
+    sentence: `The kubelet starts etcd on ${nodes}, with ${restore ? 'the restored' : 'its old'} data.`,
+  };
 }
 
 function startsOf({ restore, first, asTheyAre }: QuorumPins): QuorumPins['asTheyAre'] {
@@ -77,12 +83,18 @@ export async function bringApiBack(hands: Hands, timeoutMs: number): Promise<Act
   const deadline = Date.now() + timeoutMs;
   const until = (succeeds: () => Promise<unknown>) =>
     untilHeld(
-      async () => ({ missing: await succeeds().then(() => [], (error: unknown) => [messageOf(error)]) }),
+      async () => ({
+        missing: await succeeds().then(
+          () => [],
+          (error: unknown) => [messageOf(error)],
+        ),
+      }),
       (missing) => failure('NotYetHealthy', missing),
       { soakMs: 0, timeoutMs: deadline - Date.now(), pollMs: 1000, signal },
     );
   await until(async () => {
-    if (!(await memberOn(hands, pins.first)).answer?.hasLeader) throw new Error(`etcd on ${pins.first} has no leader`);
+    if (!(await memberOn(hands, pins.first)).answer?.hasLeader)
+      throw new Error(`etcd on ${pins.first} has no leader`);
   });
   // It only saves time.
   await Promise.allSettled(answering(pins).map((node) => runOn(hands, node, ['wake-control-plane.sh'], 1)));

@@ -1,6 +1,6 @@
-import { type Reading, valueOf } from '../../domain/cluster/reading.ts';
+import { known, type Reading } from '../../domain/cluster/reading.ts';
 import type { Remains, Survey } from '../../domain/etcd-quorum-restore/survey.ts';
-import { mapReading, readingOf } from '../cluster/readings.ts';
+import { readingOf } from '../cluster/readings.ts';
 import { type Reach, withApi } from '../connections/api/cluster-api.ts';
 import { listCopies } from '../connections/copy-store.ts';
 import { readNode } from '../connections/objects/reads.ts';
@@ -22,7 +22,9 @@ export async function surveyEtcd(reach: Reach, asked: Asked): Promise<Survey> {
   const { name: cluster, masters: all, snapshots } = reach.cluster;
   const at = new Date().toISOString();
   const [masters, read, [copy]] = await Promise.all([
-    Promise.all(Object.keys(all).map(async (name) => ({ name, seen: await lookAtMaster(reach, name, asked) }))),
+    Promise.all(
+      Object.keys(all).map(async (name) => ({ name, seen: await lookAtMaster(reach, name, asked) })),
+    ),
     // At its endpoint alone: the masters that answer are asked for their leader.
     readingOf(readFromEtcd({ ...reach, lane: {} }), 'the API'),
     snapshots ? listCopies(snapshots.directory, cluster).catch(() => []) : [],
@@ -42,14 +44,21 @@ async function lookAtMaster(reach: Reach, node: string, asked: Asked): Promise<R
     readingOf(surveyMaster(reach, node, asked), `${node}: survey-etcd.sh`),
     asked.scope === 'all' ? lookAtMember(reach.lane, node, reach.signal) : undefined,
   ]);
-  const host = member && valueOf(member.host);
-  // It has answered one of the two, so it is not silent.
-  if (host && !seen.known) return { ...seen, cause: 'OutcomeUnknown' };
-  return mapReading(seen, (remains) => ({ ...remains, ...(host && { host }) }));
+  if (!member) return seen;
+  const { host } = member;
+  // If it has answered one of the two, it is not silent.
+  if (!seen.known) return host.known ? { ...seen, cause: 'OutcomeUnknown' } : seen;
+  return host.known
+    ? known({ ...seen.value, host: host.value }, seen.source)
+    : { ...host, cause: 'OutcomeUnknown' };
 }
 
 /** Throws what the lane throws. */
-export async function surveyMaster({ cluster, lane, signal }: Reach, node: string, { scope, runId, snapshot = '' }: Asked): Promise<Remains> {
+export async function surveyMaster(
+  { cluster, lane, signal }: Reach,
+  node: string,
+  { scope, runId, snapshot = '' }: Asked,
+): Promise<Remains> {
   const masters = Object.keys(cluster.masters);
   const args = [node, scope, masters.join('|'), snapshot];
   const began = Date.now();

@@ -35,9 +35,7 @@ function legend(plan: Plan): string[] {
 }
 
 function graveText({ steps }: Plan): string {
-  return steps.some(lendsAdmin)
-    ? 'Cannot be undone, or lends cluster-admin'
-    : 'Cannot be undone';
+  return steps.some(lendsAdmin) ? 'Cannot be undone, or lends cluster-admin' : 'Cannot be undone';
 }
 
 function lowerFirst(text: string): string {

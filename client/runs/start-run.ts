@@ -25,7 +25,7 @@ export async function startRun(
     ...(node === undefined ? {} : { node }),
     ...(dryRun ? { dryRun } : {}),
     ...(breakGlass ? { breakGlass } : {}),
-...(restore && { restore }),
+    ...(restore && { restore }),
   };
   const gateway = await context.connect();
   const follow = () => startAndFollow(context, gateway, runbook, request, options);

@@ -109,7 +109,7 @@ export const etcdClusterFindings = {
           severity: 'critical',
           sentence: `the data of etcd on ${names} is gone or cannot be read, and ${quorumOf(members.length)} of ${members.length} members are needed`,
           evidence: factsOfData(broken),
-remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+          remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
           working: workingBeside(observation, 'etcd'),
         },
       ];
@@ -133,7 +133,7 @@ remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
             ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
             ...factsOfData(down),
           ],
-remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+          remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
           working: workingBeside(observation, 'etcd'),
         },
       ];

@@ -40,7 +40,9 @@ export interface QuorumActs {
    * Waits, for `forMs` at most, until the restored cluster was started and one of `nodes` answers. `over`: why there is nothing to
    * guard any more.
    */
-  awaitOldMembers(input: QuorumActInput & { nodes: string[]; forMs: number }): Promise<{ back: string[]; over?: string }>;
+  awaitOldMembers(
+    input: QuorumActInput & { nodes: string[]; forMs: number },
+  ): Promise<{ back: string[]; over?: string }>;
   /** Fences a master that has come back, unless it has joined the restored cluster. */
   fenceOldMember(input: QuorumActInput & { node: string }): Promise<ActResult>;
 }

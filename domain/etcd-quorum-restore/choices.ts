@@ -18,11 +18,16 @@ export interface RestoreChoices {
 }
 
 const isNames = (value: unknown) =>
-  Array.isArray(value) && value.length < 10 && value.every((name) => typeof name === 'string' && /^[\w.-]{1,253}$/.test(name));
+  Array.isArray(value) &&
+  value.length < 10 &&
+  value.every((name) => typeof name === 'string' && /^[\w.-]{1,253}$/.test(name));
 
 const forms: Record<keyof RestoreChoices, [must: string, fits: (value: unknown) => boolean]> = {
   way: [`be one of ${ways.join(', ')}`, (value) => ways.some((way) => way === value)],
-  snapshot: ['be an absolute path on a master', (value) => typeof value === 'string' && /^\/[ -~]{1,300}$/.test(value)],
+  snapshot: [
+    'be an absolute path on a master',
+    (value) => typeof value === 'string' && /^\/[ -~]{1,300}$/.test(value),
+  ],
   intact: ['name masters', isNames],
   setBack: ['name masters', isNames],
   off: ['name masters', isNames],
@@ -40,8 +45,12 @@ export function choicesFault(input: unknown, named: (field: string) => string): 
   return contradictionIn(fields, named);
 }
 
-function contradictionIn({ way = 'snapshot', snapshot, intact, setBack }: RestoreChoices, named: (field: string) => string) {
-  if (snapshot !== undefined && way !== 'snapshot') return `${named('snapshot')} does not go with the way ${way}`;
+function contradictionIn(
+  { way = 'snapshot', snapshot, intact, setBack }: RestoreChoices,
+  named: (field: string) => string,
+) {
+  if (snapshot !== undefined && way !== 'snapshot')
+    return `${named('snapshot')} does not go with the way ${way}`;
   const both = intact?.find((name) => setBack?.includes(name));
   return both && `${both} cannot be both ${named('intact')} and ${named('setBack')}`;
 }

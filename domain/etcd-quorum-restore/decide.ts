@@ -35,7 +35,10 @@ export interface QuorumDecision extends Question<Survey> {
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
-export function decideQuorumRestore(decision: QuorumDecision, digestOf: (plan: QuorumPlan) => string): Verdict<QuorumPlan> {
+export function decideQuorumRestore(
+  decision: QuorumDecision,
+  digestOf: (plan: QuorumPlan) => string,
+): Verdict<QuorumPlan> {
   const { observation: survey, request, now, firstSeen = survey.at } = decision;
   const unusable = ageObjection(survey, now) ?? scriptsObjection(scriptsOf(quorumSteps), decision);
   if (unusable) return refuse(unusable.reason, unusable.because, unusable.evidence);
@@ -46,12 +49,21 @@ export function decideQuorumRestore(decision: QuorumDecision, digestOf: (plan: Q
   const early = tooEarly(survey, firstSeen, decision.etcdPolicy);
   if (early !== undefined) return wait('QuorumMayReturn', early, evidence);
   if (decision.recoveryRefuses === false)
-    return refuse('EvidenceIncomplete', 'the look at the members does not show that the quorum is lost', evidence);
+    return refuse(
+      'EvidenceIncomplete',
+      'the look at the members does not show that the quorum is lost',
+      evidence,
+    );
 
   const { because, ...way } = chosen;
   const pins = pinsFor(decision, way);
   const unnamed = survey.masters.find(({ name }) => pins.hosts[name] === undefined);
-  if (unnamed) return refuse('EvidenceIncomplete', `the manifest of etcd on ${pins.first} does not name ${unnamed.name}`, evidence);
+  if (unnamed)
+    return refuse(
+      'EvidenceIncomplete',
+      `the manifest of etcd on ${pins.first} does not name ${unnamed.name}`,
+      evidence,
+    );
   const plan = planQuorumRestore({ cluster: survey.cluster, pins }, because);
   return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
 }
@@ -66,7 +78,10 @@ function firstAgainst({ observation: survey, request, policy }: QuorumDecision):
   );
 }
 
-function pinsFor({ observation: survey, request, runId, scripts }: QuorumDecision, chosen: Omit<Chosen, 'because'>): QuorumPins {
+function pinsFor(
+  { observation: survey, request, runId, scripts }: QuorumDecision,
+  chosen: Omit<Chosen, 'because'>,
+): QuorumPins {
   const peers = reachedIn(survey).find(({ name }) => name === chosen.first)?.peers ?? [];
   const silent = silentIn(survey);
   const until = lastWriteIn(survey);

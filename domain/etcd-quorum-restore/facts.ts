@@ -14,7 +14,10 @@ export function surveyFacts(survey: Survey, choices: RestoreChoices): Evidence[]
       ...snapshots.map((file) => `${file.path}: ${snapshotFault(file, survey) ?? progressText(file)}`),
     ];
     const facts = [memberFact(seen.value), ...(answer?.hasLeader ? [] : files)];
-    return evidenceFrom(seen.source, facts.map((fact) => `${name}: ${fact}`));
+    return evidenceFrom(
+      seen.source,
+      facts.map((fact) => `${name}: ${fact}`),
+    );
   });
 }
 
@@ -22,7 +25,9 @@ function memberFact(remains: Remains): string {
   const { answer, listening, manifest } = remains;
   if (answer) return `etcd runs, ${answer.hasLeader ? 'with' : 'without'} a leader`;
   if (listening) return 'etcd runs, and answers nobody';
-  const lacks = [manifest !== 'in-place' && 'no manifest', !ownDirectory(remains) && 'no data'].filter(Boolean);
+  const lacks = [manifest !== 'in-place' && 'no manifest', !ownDirectory(remains) && 'no data'].filter(
+    Boolean,
+  );
   return `etcd does not run${lacks.length > 0 ? `; it has ${lacks.join(' and ')}` : ''}`;
 }
 
@@ -30,7 +35,9 @@ function directoryFact(node: string, path: string, survey: Survey, choices: Rest
   const isIt = (past: Past) => past.master.name === node && past.path === path;
   const past = readablePasts(survey).find(isIt);
   if (!past) return 'it cannot be read';
-  const lost = rankedPasts(survey).some(isIt) ? whyLost(past, survey, choices) : 'it is of a removed member or an earlier cluster';
+  const lost = rankedPasts(survey).some(isIt)
+    ? whyLost(past, survey, choices)
+    : 'it is of a removed member or an earlier cluster';
   const { term, index, commit } = past.log;
   const open = index > commit ? ` (committed ${commit})` : '';
   return `term ${term}, index ${index}${open}, ${progressText(past)}${lost ? `; ${lost}` : ''}`;

@@ -1,6 +1,14 @@
 import { quorumOf } from '../cluster/etcd/assessment/quorum.ts';
 import type { RestoreChoices } from './choices.ts';
-import { dataDirectory, type Directory, masterAt, type Progress, type Reached, reachedIn, type Survey } from './survey.ts';
+import {
+  dataDirectory,
+  type Directory,
+  masterAt,
+  type Progress,
+  type Reached,
+  reachedIn,
+  type Survey,
+} from './survey.ts';
 
 /** A data directory that can be read, and how far it has come. */
 export interface Past extends Progress, Required<Omit<Directory, 'until'>> {
@@ -59,15 +67,20 @@ export function quorumAmong(survey: Survey, choices: RestoreChoices): Past[] {
   const voters = ranked[0]?.database.members ?? [];
   const fit = ranked.filter(
     (past) =>
-      voters.some(({ id, host }) => id === past.log.memberId && masterAt(survey, host) === past.master.name) &&
-      whyLost(past, survey, choices) === undefined,
+      voters.some(
+        ({ id, host }) => id === past.log.memberId && masterAt(survey, host) === past.master.name,
+      ) && whyLost(past, survey, choices) === undefined,
   );
   const each = reachedIn(survey).flatMap(({ name }) => fit.find(({ master }) => master.name === name) ?? []);
   return each.length >= quorumOf(voters.length) ? each : [];
 }
 
 /** Why it must not vote again: it may have acknowledged what it no longer has. A copy of it is still good for a restore. */
-export function whyLost({ master, log, revision }: Past, survey: Survey, { setBack }: RestoreChoices): string | undefined {
+export function whyLost(
+  { master, log, revision }: Past,
+  survey: Survey,
+  { setBack }: RestoreChoices,
+): string | undefined {
   if (setBack?.includes(master.name)) return 'it is said to have been set back';
   if (revision < restoredAt(survey)) return 'a restore has begun since';
   const later = master.directories.find(

@@ -27,19 +27,30 @@ export interface Serving {
 /** A cluster that was restored wrongly passes every health check. It does not pass this. */
 export function proveServing({ apiServers, collected, members }: Serving, raisedTo = 0): Proved {
   const unrenewed = apiServers
-    .filter(({ comparison, leaseBefore = Infinity }) => !comparison.known || comparison.value.lease <= leaseBefore)
+    .filter(
+      ({ comparison, leaseBefore = Infinity }) => !comparison.known || comparison.value.lease <= leaseBefore,
+    )
     .map(({ node }) => `not yet that of ${node}`);
   return prove([
     ...apiServers.map(({ node, comparison }) =>
-      claimOn(comparison, `the API server on ${node} lists what etcd holds`, (one) => listFault(one, raisedTo)),
+      claimOn(comparison, `the API server on ${node} lists what etcd holds`, (one) =>
+        listFault(one, raisedTo),
+      ),
     ),
     claimOn(collected, 'a controller acts on a change', (is) =>
       is ? undefined : 'the garbage collector has not deleted an object without an owner',
     ),
-    { claim: 'the kubelets renew their leases', fault: apiServers.length > 0 ? faultOf(unrenewed) : 'none was asked' },
+    {
+      claim: 'the kubelets renew their leases',
+      fault: apiServers.length > 0 ? faultOf(unrenewed) : 'none was asked',
+    },
     claimOn(members, 'the members are one cluster, by its id and by the hash of their data', (all) => {
-      const said = all.map(({ clusterId, hash, compactRevision }) => `${clusterId} with ${hash} from ${compactRevision}`);
-      return new Set(said).size === 1 ? undefined : listOf(all.map(({ node }, at) => `${node} is of ${said[at]}`));
+      const said = all.map(
+        ({ clusterId, hash, compactRevision }) => `${clusterId} with ${hash} from ${compactRevision}`,
+      );
+      return new Set(said).size === 1
+        ? undefined
+        : listOf(all.map(({ node }, at) => `${node} is of ${said[at]}`));
     }),
   ]);
 }
@@ -48,9 +59,14 @@ function claimOn<T>(reading: Reading<T>, claim: string, faultIn: (value: T) => s
   return { claim, fault: reading.known ? faultIn(reading.value) : reading.why };
 }
 
-function listFault({ compared, differing, examples, listedAt, revision }: Comparison, raisedTo: number): string | undefined {
+function listFault(
+  { compared, differing, examples, listedAt, revision }: Comparison,
+  raisedTo: number,
+): string | undefined {
   const expected = Math.max(listedAt, raisedTo);
   if (revision < expected) return `the revision was not raised: etcd is at ${revision}, behind ${expected}`;
   if (compared === 0) return 'etcd holds no objects';
-  return differing === 0 ? undefined : `it differs in ${differing} of ${compared} objects (${examples.join(', ')})`;
+  return differing === 0
+    ? undefined
+    : `it differs in ${differing} of ${compared} objects (${examples.join(', ')})`;
 }

@@ -10,7 +10,8 @@ export const quorumRefusals = {
     handOver: 'Restore nothing. `cpr diagnose` says what else is wrong; one bad member is for EtcdRecovery.',
   },
   QuorumElsewhere: {
-    handOver: 'Restore nothing: mend the network between the masters, and the member that is cut off catches up by itself.',
+    handOver:
+      'Restore nothing: mend the network between the masters, and the member that is cut off catches up by itself.',
     lookAgain: 'always',
   },
   MastersSilent: {

@@ -13,7 +13,7 @@ export const etcdQuorumRestore = {
   name: 'EtcdQuorumRestore',
   command: 'recover',
   title: 'Restore the quorum of etcd',
-  does: 'looks for the way back that loses least, and says what that is. Two people must approve',
+  does: 'brings the quorum back by the way that loses least, with a second approver',
   refusals: quorumRefusals,
   healthy: 'EtcdHasQuorum',
   decide: decideQuorumRestore,
@@ -27,6 +27,9 @@ export const etcdQuorumRestore = {
     etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
     recoveryRefuses: etcd !== undefined && quorumLostObjection(etcd) !== undefined,
   }),
+  // With two masters silent no finding is sure of the quorum.
+  explains: ({ findings }) =>
+    ['ApiUnreachable', 'EtcdMemberUnhealthy'].every((one) => findings.some(({ code }) => code === one)),
   summary: summaryOfQuorumPlan,
   achieved: achievedBy,
   // It concerns the whole cluster.

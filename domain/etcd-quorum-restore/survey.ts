@@ -80,12 +80,16 @@ export function reachedIn({ masters }: Survey): Reached[] {
 
 /** Not one on which the look has begun and failed: that one is on. */
 export function silentIn({ masters }: Survey): string[] {
-  return masters.filter(({ seen }) => !seen.known && seen.cause === 'NodeUnreachable').map(({ name }) => name);
+  return masters
+    .filter(({ seen }) => !seen.known && seen.cause === 'NodeUnreachable')
+    .map(({ name }) => name);
 }
 
 /** The master whose member has this host. */
 export function masterAt(survey: Survey, host: string): string | undefined {
-  return reachedIn(survey).flatMap(({ peers }) => peers).find((peer) => includesHost([peer.host], host))?.node;
+  return reachedIn(survey)
+    .flatMap(({ peers }) => peers)
+    .find((peer) => includesHost([peer.host], host))?.node;
 }
 
 export function ownDirectory({ directories }: Remains): Directory | undefined {
@@ -94,17 +98,18 @@ export function ownDirectory({ directories }: Remains): Directory | undefined {
 
 /** Of any member or data directory; 0: none can be read. */
 export function highestRevision(survey: Survey): number {
-  const revisions = reachedIn(survey).flatMap(({ answer, directories }) => [
-    answer?.revision ?? 0,
-    ...directories.map(({ database }) => database?.revision ?? 0),
-  ]);
+  const revisions = reachedIn(survey).flatMap(({ answer, directories }) =>
+    directories.map(({ database }) => database?.revision ?? 0).concat(answer?.revision ?? 0),
+  );
   return Math.max(0, ...revisions);
 }
 
 /** When etcd is last known to have taken a write. */
 export function lastWriteIn(survey: Survey): string | undefined {
   return reachedIn(survey)
-    .flatMap(({ lastWriteAt, directories, snapshots }) => [...directories, ...snapshots].map(({ until }) => until).concat(lastWriteAt))
+    .flatMap(({ lastWriteAt, directories, snapshots }) =>
+      [...directories, ...snapshots].map(({ until }) => until).concat(lastWriteAt),
+    )
     .filter((time) => time !== undefined)
     .toSorted()
     .at(-1);

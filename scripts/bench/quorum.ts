@@ -53,7 +53,10 @@ function bareSteps(lab: Lab): Record<string, () => Promise<unknown>> {
       await lab.etcdctl(SURVIVOR, ['snapshot', 'save', SNAPSHOT]);
       const member = `--name ${SURVIVOR} --initial-cluster ${SURVIVOR}=${url} --initial-advertise-peer-urls ${url}`;
       const anew = `--initial-cluster-token ${Date.now()} --bump-revision 1000000000 --mark-compacted`;
-      await sh(SURVIVOR, `etcdutl snapshot restore ${SNAPSHOT} --data-dir /var/lib/etcd/new ${member} ${anew}`);
+      await sh(
+        SURVIVOR,
+        `etcdutl snapshot restore ${SNAPSHOT} --data-dir /var/lib/etcd/new ${member} ${anew}`,
+      );
     },
     fence: () => Promise.all(lab.masters.map((node) => sh(node, stop))),
     restore: () => sh(SURVIVOR, `cd /var/lib/etcd; mv new/member .; rm -r new ${SNAPSHOT}; ${putBack}`),

@@ -22,7 +22,7 @@ import {
   replaceCondition,
 } from '../looks/etcd.ts';
 import { spaceOn } from './database.ts';
-import { isGateOpen, isMoving, overridesOf, runs, serving } from './operator.ts';
+import { hasQuorum, isGateOpen, isMoving, overridesOf, runs, serving } from './operator.ts';
 import type { EtcdModel, SimulatedMaster } from './state.ts';
 
 /** What a look at the model shows at `at`: healthy members, changed by what its state says. */
@@ -101,14 +101,14 @@ function describeHost(master: EtcdMaster, { data, files, manifest }: SimulatedMa
   host.manifest.state = manifest;
 }
 
-/** The answers of one member. One that does not serve gives none. */
+/** The answers of one member. One that does not serve, or has no quorum, gives none. */
 export function viewOf(cluster: EtcdModel, name: string): MemberView {
   const source = `etcdctl on ${name}`;
   const { model } = cluster;
   const own = serving(cluster, name);
   const why = runs(cluster, name) ? 'context deadline exceeded' : 'connection refused';
   const nothing = unknown(why, source);
-  if (!own) {
+  if (!own || !hasQuorum(cluster)) {
     const read = known({ healthy: false, detail: why }, source);
     return { self: nothing, members: nothing, status: nothing, read, reach: nothing, alarms: nothing };
   }

@@ -1,3 +1,4 @@
+import { quorumOf } from '../../domain/cluster/etcd/assessment/quorum.ts';
 import { leaseTargets } from '../../domain/lease/lease.ts';
 import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
 
@@ -18,11 +19,17 @@ export function serving(cluster: EtcdModel, name: string): SimulatedMember | und
   return member?.started === true && isReached ? member : undefined;
 }
 
-export function healthyVoters(cluster: EtcdModel): SimulatedMember[] {
+function healthyVoters(cluster: EtcdModel): SimulatedMember[] {
   return Object.keys(cluster.model.masters).flatMap((name) => {
     const member = serving(cluster, name);
     return member && !member.learner ? [member] : [];
   });
+}
+
+export function hasQuorum(cluster: EtcdModel): boolean {
+  return (
+    healthyVoters(cluster).length >= quorumOf(cluster.model.members.filter(({ learner }) => !learner).length)
+  );
 }
 
 export function isMoving({ model: { masters, latest } }: EtcdModel): boolean {

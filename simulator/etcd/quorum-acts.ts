@@ -5,9 +5,9 @@ import { objectionToFence, objectionToStart } from '../../domain/etcd-quorum-res
 import { membersAtEnd, type QuorumPins } from '../../domain/etcd-quorum-restore/plan/pins.ts';
 import type { ActResult } from '../../domain/run/acts.ts';
 import { change, unchanged } from '../acts.ts';
-import { serving, tick } from './operator.ts';
+import { hasQuorum, serving, tick } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
-import { hasQuorum, surveyOf } from './survey.ts';
+import { surveyOf } from './survey.ts';
 
 const ticksOfRound = 12;
 
@@ -32,7 +32,8 @@ export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): Q
       return { changed: true, sentence: 'The old data is in quarantine.' };
     },
     unfenceMasters: async ({ pins, nodes }) => {
-      if (restores()[pins.runId] === 'started') throw failure('PreconditionFailed', 'this run has started etcd');
+      if (restores()[pins.runId] === 'started')
+        throw failure('PreconditionFailed', 'this run has started etcd');
       restores()[pins.runId] = 'aborted';
       for (const node of nodes) unfence(load(), node, pins.runId);
       return { changed: true, sentence: 'The old data is back.' };
@@ -80,7 +81,8 @@ function unfence(cluster: EtcdModel, node: string, runId: string): void {
 function start(cluster: EtcdModel, pins: QuorumPins): ActResult {
   const { restore, first, runId } = pins;
   const nodes = restore ? [first] : membersAtEnd(pins);
-  for (const node of nodes) Object.assign(etcdMasterIn(cluster, node), { data: 'sound', stopped: false, behind: 0 });
+  for (const node of nodes)
+    Object.assign(etcdMasterIn(cluster, node), { data: 'sound', stopped: false, behind: 0 });
   if (restore) {
     const { address, memberId: id } = Object.assign(etcdMasterIn(cluster, first), { memberId: `b${runId}` });
     cluster.model.clusterId = `c${runId}`;

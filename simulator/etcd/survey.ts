@@ -1,19 +1,19 @@
-import { quorumOf } from '../../domain/cluster/etcd/assessment/quorum.ts';
 import { quarantineDirectory } from '../../domain/cluster/etcd/names.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
-import { dataDirectory, type Directory, type Remains, type Survey } from '../../domain/etcd-quorum-restore/survey.ts';
+import {
+  dataDirectory,
+  type Directory,
+  type Remains,
+  type Survey,
+} from '../../domain/etcd-quorum-restore/survey.ts';
 import { etcdMaster, inside } from '../looks/etcd.ts';
 import { etcdObservationOf } from './observe.ts';
-import { healthyVoters, serving } from './operator.ts';
+import { hasQuorum, serving } from './operator.ts';
 import { etcdMasterIn, type EtcdModel, type SimulatedMaster } from './state.ts';
 
 const lastWrite = '2026-11-22T08:00:00.000Z';
 const revision = 80_044;
 const bytes = 110_000_000;
-
-export function hasQuorum(cluster: EtcdModel): boolean {
-  return healthyVoters(cluster).length >= quorumOf(cluster.model.members.filter(({ learner }) => !learner).length);
-}
 
 /** What is left of etcd in the model. A master without ssh whose etcd is stopped is off. */
 export function surveyOf(cluster: EtcdModel, at: Date): Survey {
@@ -22,14 +22,21 @@ export function surveyOf(cluster: EtcdModel, at: Date): Survey {
     const silence = unknown(`${name} cannot be reached by ssh: No route to host`, source, 'NodeUnreachable');
     return { name, seen: ssh ? known(remainsOn(cluster, name, at), source) : silence };
   });
-  return { cluster: cluster.name, at: at.toISOString(), masters, apiReads: cluster.apiReachable && hasQuorum(cluster) };
+  return {
+    cluster: cluster.name,
+    at: at.toISOString(),
+    masters,
+    apiReads: cluster.apiReachable && hasQuorum(cluster),
+  };
 }
 
 function remainsOn(cluster: EtcdModel, name: string, at: Date): Remains {
   const { clusterId, masters } = cluster.model;
   const master = etcdMasterIn(cluster, name);
   const listening = serving(cluster, name) !== undefined;
-  const aside = Object.entries(master.quarantine).map(([run, data]) => [`${quarantineDirectory(run)}/member`, data] as const);
+  const aside = Object.entries(master.quarantine).map(
+    ([run, data]) => [`${quarantineDirectory(run)}/member`, data] as const,
+  );
   return {
     bootedAt: lastWrite,
     kubeletRuns: true,
@@ -40,18 +47,32 @@ function remainsOn(cluster: EtcdModel, name: string, at: Date): Remains {
     manifest: master.stopped ? 'missing' : 'in-place',
     run: 'open',
     restoredAt: 0,
-    ...(listening && { answer: { clusterId, hasLeader: hasQuorum(cluster), revision: revision - master.behind, bytes } }),
-    peers: Object.entries(masters).map(([node, { address }]) => ({ node, host: address, port: serving(cluster, node) ? 'open' : 'silent' })),
-    directories: [[dataDirectory, master.data] as const, ...aside].flatMap(([path, data]) => directoryOf(cluster, { ...master, data }, path)),
+    ...(listening && {
+      answer: { clusterId, hasLeader: hasQuorum(cluster), revision: revision - master.behind, bytes },
+    }),
+    peers: Object.entries(masters).map(([node, { address }]) => ({
+      node,
+      host: address,
+      port: serving(cluster, node) ? 'open' : 'silent',
+    })),
+    directories: [[dataDirectory, master.data] as const, ...aside].flatMap(([path, data]) =>
+      directoryOf(cluster, { ...master, data }, path),
+    ),
     snapshots: [],
     host: inside(etcdMaster(etcdObservationOf(cluster, at), name).host),
   };
 }
 
-function directoryOf({ model }: EtcdModel, { data, memberId, behind }: SimulatedMaster, path: string): Directory[] {
+function directoryOf(
+  { model }: EtcdModel,
+  { data, memberId, behind }: SimulatedMaster,
+  path: string,
+): Directory[] {
   if (data !== 'sound') return data === 'corrupt' ? [{ path, bytes }] : [];
   const index = 90_120 - behind;
   const members = model.members.map(({ id, address }) => ({ id, host: address }));
   const log = { clusterId: model.clusterId, memberId, term: 7, index, commit: index };
-  return [{ path, bytes, log, database: { revision: revision - behind, members, removed: [] }, until: lastWrite }];
+  return [
+    { path, bytes, log, database: { revision: revision - behind, members, removed: [] }, until: lastWrite },
+  ];
 }

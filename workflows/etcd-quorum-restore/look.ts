@@ -23,7 +23,16 @@ export function lookForQuorum(): (run: Run) => Promise<Verdict> {
     const revision = highestRevision(observation);
     // A write since the first look: there was a quorum in between.
     if (!first || revision > first.revision || observation.apiReads) first = { at: observation.at, revision };
-    const question: QuorumDecision = { observation, request, policy, etcdPolicy, runId, scripts, firstSeen: first.at, now: now() };
+    const question: QuorumDecision = {
+      observation,
+      request,
+      policy,
+      etcdPolicy,
+      runId,
+      scripts,
+      firstSeen: first.at,
+      now: now(),
+    };
     return await decisionOf(etcdQuorumRestore, labelled('Decide'), question);
   };
 }

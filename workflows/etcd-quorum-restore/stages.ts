@@ -14,7 +14,10 @@ import { startBeside } from '../temporal/start-beside.ts';
 const holdMs = 5 * 60_000;
 
 /** What the steps of EtcdQuorumRestore do besides their acts. */
-export function quorumStages(run: Run, whole: Plan): (label: ActivityOptions) => Pick<QuorumStage, 'postGuard' | 'bringRevision'> {
+export function quorumStages(
+  run: Run,
+  whole: Plan,
+): (label: ActivityOptions) => Pick<QuorumStage, 'postGuard' | 'bringRevision'> {
   const plan = planOf<QuorumPlan>('EtcdQuorumRestore', whole);
   return ({ summary = '' }) => ({
     postGuard: () => postGuard(plan),
@@ -35,11 +38,18 @@ async function postGuard({ cluster, pins }: QuorumPlan): Promise<ActResult> {
 /** With fewer than three members the quorum guard is on, or soon will be: what the operator says of it may be as old as the snapshot. */
 async function bringRevision(run: Run, { cluster, pins }: QuorumPlan, line: string): Promise<void> {
   const { etcd, act } = handsOn(cluster);
-  const read = () => etcd.readEtcdGate.executeWithOptions(labelled(`${line}: read the newest revision`), [{ cluster }]);
+  const read = () =>
+    etcd.readEtcdGate.executeWithOptions(labelled(`${line}: read the newest revision`), [{ cluster }]);
   const { latestAvailableRevision: before, because } = await read();
-  if (before === 0) throw ApplicationFailure.nonRetryable(`etcds/cluster could not be read: ${because}`, 'PreconditionFailed');
+  if (before === 0)
+    throw ApplicationFailure.nonRetryable(
+      `etcds/cluster could not be read: ${because}`,
+      'PreconditionFailed',
+    );
   const leased = await underLease(run, { target: 'etcd-unsafe-override', holdMs }, async () => {
-    await act.forceRedeployment.executeWithOptions(labelled(`${line}: ask for a revision`), [{ cluster, pins }]);
+    await act.forceRedeployment.executeWithOptions(labelled(`${line}: ask for a revision`), [
+      { cluster, pins },
+    ]);
     while ((await read()).latestAvailableRevision <= before) await sleep('3s');
   });
   if (!leased.done) throw postpone('stopped while it waited for a revision');

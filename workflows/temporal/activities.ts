@@ -5,7 +5,12 @@ import {
   proxyActivities,
   proxyLocalActivities,
 } from '@temporalio/workflow';
-import type { CloserLooks, DecideActivities, ObserveActivities, RunHistoryActivities } from '../../activities/contract.ts';
+import type {
+  CloserLooks,
+  DecideActivities,
+  ObserveActivities,
+  RunHistoryActivities,
+} from '../../activities/contract.ts';
 import type { EtcdDecideActivities, EtcdObserveActivities } from '../../activities/etcd/contract.ts';
 import type { QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
 import type { EtcdActs } from '../../domain/etcd-recovery/acts.ts';

@@ -14,7 +14,10 @@ interface EtcdObject {
 }
 
 /** Any new value makes the operator create a new revision. Ours names the run. */
-export async function forceRedeployment(reach: Reach, { runId }: Pick<EtcdPins, 'runId'>): Promise<ActResult> {
+export async function forceRedeployment(
+  reach: Reach,
+  { runId }: Pick<EtcdPins, 'runId'>,
+): Promise<ActResult> {
   const reason = `control-plane-recovery run ${runId}`;
   return await onObject(reach, async (api) => {
     const read = async () => (await readLeaseObject(api, path)) as EtcdObject;

@@ -6,7 +6,8 @@ import { runbookFor } from '../../runs/runbook-for.ts';
 import { printNote } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 
-const DIAGNOSIS_TIMEOUT_MS = 60_000;
+/** A health check has a minute for each of its three looks, and makes them all where etcd has lost its quorum. */
+const DIAGNOSIS_TIMEOUT_MS = 180_000;
 
 /**
  * The runbook that `cpr recover` starts: that of the open recovery, or else the one that fits the findings. If none fits, or

@@ -28,7 +28,10 @@ export const declareRecover: Declare = (parent, withContext) => {
         ['cpr recover prod-eu-1 --dry-run', 'only show the plan'],
         ['cpr recover prod-eu-1 --node master-1 --wait', 'and follow it to its end'],
         ['cpr recover prod-eu-1 --runbook EtcdRecovery', 'this runbook, whatever is wrong'],
-['cpr recover prod-eu-1 --way snapshot --dry-run', 'what a restore of the newest snapshot would lose'],
+        [
+          'cpr recover prod-eu-1 --way snapshot --dry-run',
+          'what a restore of the newest snapshot would lose',
+        ],
         [
           "cpr recover prod-eu-1 --node master-2 --supersede --reason 'wrong node'",
           'instead of the one that waits',

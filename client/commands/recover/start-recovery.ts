@@ -1,15 +1,15 @@
 import type { RestoreChoices } from '../../../domain/etcd-quorum-restore/choices.ts';
-import type { Gateway } from '../../gateway.ts';
-import { restoreChoices, restoreRunbook } from './restore-options.ts';
 import { recoveries, runbookNamed } from '../../../domain/runbooks.ts';
 import type { Context } from '../../context.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
+import type { Gateway } from '../../gateway.ts';
 import { connectFor, requireKnown } from '../../inventory/require-known.ts';
 import { knownNames } from '../../render/known-names.ts';
 import type { StartOptions } from '../../runs/start-options.ts';
 import { startRun } from '../../runs/start-run.ts';
 import { chooseRunbook } from './choose-runbook.ts';
+import { restoreChoices, restoreRunbook } from './restore-options.ts';
 import { supersedeOpenRun } from './supersede.ts';
 
 export interface RecoverOptions extends StartOptions, RestoreChoices {

@@ -12,7 +12,8 @@ export function objectionToFence(survey: Survey, { silent, off, lastSeen }: Quor
     if (!seen.known && !silent.includes(name)) return seen.why;
   }
   const revision = highestRevision(survey);
-  if (revision > lastSeen.revision) return `a member has revision ${revision}, and the plan knew of ${lastSeen.revision}`;
+  if (revision > lastSeen.revision)
+    return `a member has revision ${revision}, and the plan knew of ${lastSeen.revision}`;
   return signOfLife(survey, off);
 }
 
@@ -21,5 +22,8 @@ export function objectionToStart(survey: Survey, pins: QuorumPins): string | und
   const open = reachedIn(survey)
     .filter((master) => pins.fenced.includes(master.name) && (master.listening || ownDirectory(master)))
     .map(({ name }) => name);
-  return objectionToFence(survey, pins) ?? (open.length > 0 ? `etcd runs or has data again on ${listOf(open)}` : undefined);
+  return (
+    objectionToFence(survey, pins) ??
+    (open.length > 0 ? `etcd runs or has data again on ${listOf(open)}` : undefined)
+  );
 }

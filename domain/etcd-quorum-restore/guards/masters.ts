@@ -10,11 +10,13 @@ const logBytes = 128 * 1024 ** 2;
 /** What keeps etcd from running on a master, with old data as with restored data. */
 const obstacles: [is: (master: Reached) => boolean, what: string][] = [
   [({ kubeletRuns }) => !kubeletRuns, 'the kubelet does not run (`sudo systemctl start kubelet`)'],
-  [({ host }) => host === undefined, 'the container runtime does not answer'],
   [({ unmounted }) => unmounted, 'the disk of /var/lib/etcd is not mounted'],
   [({ host }) => host?.data.writable === false, '/var/lib/etcd is missing or read-only'],
   [({ host }) => (host?.data.freeBytes ?? 0) < logBytes, 'the disk of /var/lib/etcd is full'],
-  [({ host }) => host?.certificates.state !== 'usable', 'the certificates of etcd are missing, damaged or expired'],
+  [
+    ({ host }) => host?.certificates.state !== 'usable',
+    'the certificates of etcd are missing, damaged or expired',
+  ],
   [({ host }) => host?.log.addressRefused !== 0, 'etcd is set up for another address than the machine has'],
   [
     ({ host }) => host?.manifest.state === 'differs' || host?.manifest.state === 'unparsable',
@@ -26,9 +28,15 @@ const obstacles: [is: (master: Reached) => boolean, what: string][] = [
 export function mastersObjection(survey: Survey): Against | undefined {
   const masters = reachedIn(survey);
   if (survey.masters.length !== 3)
-    return ['TopologyNotSupported', `a quorum is restored on three masters, and the inventory has ${survey.masters.length}`];
+    return [
+      'TopologyNotSupported',
+      `a quorum is restored on three masters, and the inventory has ${survey.masters.length}`,
+    ];
   if (!masters.some(({ installed }) => installed))
-    return ['TopologyNotSupported', 'no etcd operator has installed these masters, so nobody would add members again'];
+    return [
+      'TopologyNotSupported',
+      'no etcd operator has installed these masters, so nobody would add members again',
+    ];
   const found = masters.flatMap((master) => {
     const [, what] = obstacles.find(([is]) => is(master)) ?? [];
     return what === undefined ? [] : [`on ${master.name} ${what}`];
@@ -49,9 +57,15 @@ export function namesObjection({ masters, cluster }: Survey, named: string[]): A
 }
 
 /** The snapshot and what is restored from it lie beside the old data. */
-export function roomObjection(survey: Survey, { node, bytes }: Pick<Sized, 'node' | 'bytes'>): Against | undefined {
+export function roomObjection(
+  survey: Survey,
+  { node, bytes }: Pick<Sized, 'node' | 'bytes'>,
+): Against | undefined {
   const free = reachedIn(survey).find(({ name }) => name === node)?.host?.data.freeBytes ?? 0;
   const needed = 2 * (bytes + logBytes);
   if (free >= needed) return undefined;
-  return ['MasterUnfit', `on ${node} /var/lib/etcd has ${sizeOf(free)} free, and a restore needs ${sizeOf(needed)}`];
+  return [
+    'MasterUnfit',
+    `on ${node} /var/lib/etcd has ${sizeOf(free)} free, and a restore needs ${sizeOf(needed)}`,
+  ];
 }

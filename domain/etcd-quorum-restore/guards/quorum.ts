@@ -12,15 +12,30 @@ import { highestRevision, lastWriteIn, reachedIn, silentIn, type Survey } from '
 
 export function quorumObjection(survey: Survey): Against | undefined {
   const led = reachedIn(survey).filter(({ answer }) => answer?.hasLeader);
-  if (led.length > 0) return ['EtcdHasQuorum', `the quorum is there: etcd on ${listOf(led.map(({ name }) => name))} has a leader`];
-  if (survey.apiReads) return ['QuorumElsewhere', 'the API still reads from etcd, so members that are out of reach have a quorum'];
+  if (led.length > 0)
+    return [
+      'EtcdHasQuorum',
+      `the quorum is there: etcd on ${listOf(led.map(({ name }) => name))} has a leader`,
+    ];
+  if (survey.apiReads)
+    return [
+      'QuorumElsewhere',
+      'the API still reads from etcd, so members that are out of reach have a quorum',
+    ];
   const unread = survey.masters.filter(({ name, seen }) => !seen.known && !silentIn(survey).includes(name));
   if (unread.length === 0) return undefined;
-  return ['EvidenceIncomplete', `what is left of etcd on ${listOf(unread.map(({ name }) => name))} could not be read`];
+  return [
+    'EvidenceIncomplete',
+    `what is left of etcd on ${listOf(unread.map(({ name }) => name))} could not be read`,
+  ];
 }
 
 /** Two silent masters look exactly like the other side of a partition. One alone takes no writes, unless it was restored. */
-export function silenceObjection(survey: Survey, off: string[], approvals: ApprovalMode): Against | undefined {
+export function silenceObjection(
+  survey: Survey,
+  off: string[],
+  approvals: ApprovalMode,
+): Against | undefined {
   const silent = silentIn(survey);
   const names = listOf(silent);
   if (reachedIn(survey).length === 0) return ['MastersSilent', 'no master answers; they may all be starting'];
@@ -29,11 +44,17 @@ export function silenceObjection(survey: Survey, off: string[], approvals: Appro
   const mayBeRestored = silent.length > 0 && restoredAt(survey) > highestRevision(survey);
   if (silent.length < 2 && !mayBeRestored) return undefined;
   if (!silent.every((name) => off.includes(name))) {
-    const may = silent.length < 2 ? 'an earlier restore may serve there' : 'they may have the quorum behind a partition';
+    const may =
+      silent.length < 2
+        ? 'an earlier restore may serve there'
+        : 'they may have the quorum behind a partition';
     return ['MastersSilent', `nothing answers on ${names}: ${may}`];
   }
   if (approvals === 'signed') return undefined;
-  return ['SignaturesNeeded', `two people must sign that ${names} will stay off, and approvals of ${survey.cluster} are not signed`];
+  return [
+    'SignaturesNeeded',
+    `two people must sign that ${names} will stay off, and approvals of ${survey.cluster} are not signed`,
+  ];
 }
 
 /** Of a silent master's etcd, or of a machine that is said to be off. */
@@ -50,7 +71,11 @@ export function signOfLife(survey: Survey, off: string[]): string | undefined {
 }
 
 /** What is still waited for. `firstSeen`: since when every look of this run has missed the quorum. */
-export function tooEarly(survey: Survey, firstSeen: string, { quorumAwayForMs, seenForMs }: EtcdPolicy): string | undefined {
+export function tooEarly(
+  survey: Survey,
+  firstSeen: string,
+  { quorumAwayForMs, seenForMs }: EtcdPolicy,
+): string | undefined {
   const boots = reachedIn(survey).map(({ bootedAt }) => Date.parse(bootedAt));
   // The masters' clocks may be ahead, and without any sign of a write only our own looks count.
   const lostAt = Math.min(Date.parse(lastWriteIn(survey) ?? firstSeen), Date.parse(firstSeen));

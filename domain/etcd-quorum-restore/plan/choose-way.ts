@@ -18,7 +18,10 @@ export interface Chosen extends Pick<QuorumPins, 'first' | 'asTheyAre' | 'restor
 const raiseBy = 1_000_000_000;
 
 /** The way that loses least, or the one that a person has chosen. Nothing is restored while the old members can be a quorum. */
-export function chooseWay(survey: Survey, { restore: choices = {}, node }: RecoveryRequest): Chosen | Against {
+export function chooseWay(
+  survey: Survey,
+  { restore: choices = {}, node }: RecoveryRequest,
+): Chosen | Against {
   const quorum = quorumAmong(survey, choices);
   const way = choices.snapshot === undefined ? choices.way : 'snapshot';
   if (quorum.length > 0) return asTheyAre(survey, quorum, { ...choices, ...(way && { way }) });
@@ -31,7 +34,11 @@ export function chooseWay(survey: Survey, { restore: choices = {}, node }: Recov
   return roomObjection(survey, source) ?? restoreFrom(survey, source, all);
 }
 
-function asTheyAre(survey: Survey, quorum: Past[], { way = 'as-they-are', intact = [] }: RestoreChoices): Chosen | Against {
+function asTheyAre(
+  survey: Survey,
+  quorum: Past[],
+  { way = 'as-they-are', intact = [] }: RestoreChoices,
+): Chosen | Against {
   const nodes = quorum.map(({ master }) => master.name);
   const readable = `the data on ${listOf(nodes)} can be read, and is a quorum`;
   if (way !== 'as-they-are') return ['NothingNeedsLosing', `${readable}: no way that loses writes is taken`];
@@ -40,7 +47,10 @@ function asTheyAre(survey: Survey, quorum: Past[], { way = 'as-they-are', intact
   const stopped = quorum.filter((past) => !isRunning(past)).map(({ master }) => master.name);
   const doubtful = stopped.filter((name) => !intact.includes(name));
   if (doubtful.length > 0)
-    return ['DataMayBeSetBack', `${readable}. Nothing is lost by starting it, unless it was set back on ${listOf(doubtful)}`];
+    return [
+      'DataMayBeSetBack',
+      `${readable}. Nothing is lost by starting it, unless it was set back on ${listOf(doubtful)}`,
+    ];
   return {
     because: `The data on ${listOf(nodes)} can be read, and is a quorum: nothing has to be restored.`,
     first: nodes[0]!,
@@ -54,8 +64,12 @@ function asTheyAre(survey: Survey, quorum: Past[], { way = 'as-they-are', intact
 }
 
 function encryptedObjection({ encryptedCopy: copy }: Survey, source: Sized | undefined): Against | undefined {
-  if (!copy || (source && (source.revision === copy.revision || newestFirst(source, copy) <= 0))) return undefined;
-  return ['SnapshotEncrypted', `the newest data is the encrypted copy ${copy.path}, with ${progressText(copy)}`];
+  if (!copy || (source && (source.revision === copy.revision || newestFirst(source, copy) <= 0)))
+    return undefined;
+  return [
+    'SnapshotEncrypted',
+    `the newest data is the encrypted copy ${copy.path}, with ${progressText(copy)}`,
+  ];
 }
 
 function nothingLike(best: Sized | undefined): string {
@@ -67,8 +81,10 @@ function restoreFrom(survey: Survey, chosen: Sized, all: Sized[]): Chosen {
   // Without its size, which changes while the data does not.
   const { way, node, path, identity, revision, until } = chosen;
   const source = { way, node, path, identity, revision, ...(until && { until }) };
-  const others = reachedIn(survey).map(({ name }) => name).filter((name) => name !== source.node);
-  const known = [highestRevision(survey), restoredAt(survey), ...all.map(({ revision }) => revision)];
+  const others = reachedIn(survey)
+    .map(({ name }) => name)
+    .filter((name) => name !== source.node);
+  const known = [highestRevision(survey), restoredAt(survey), ...all.map((one) => one.revision)];
   return {
     because: whyThisSource(chosen, all),
     first: source.node,

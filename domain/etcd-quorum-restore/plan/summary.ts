@@ -8,7 +8,8 @@ export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSum
     title: 'etcd had lost its quorum',
     problem: `etcd has lost its quorum, and the API is down. ${because}`,
     impact: [lossText(pins), ...confirmations(pins)].join(' '),
-    success: 'Healed when every API server lists what etcd holds, controllers act, and the members are one cluster.',
+    success:
+      'Healed when every API server lists what etcd holds, controllers act, and the members are one cluster.',
   };
   const members = listOf(membersAtEnd(pins));
   if (!pins.restore)
@@ -24,7 +25,8 @@ export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSum
     ...common,
     plan: `Move the old data into quarantine, and start a new cluster from ${source}.${others}`,
     done: `Old data moved into quarantine, and a new cluster restored from ${source}.`,
-    afterwards: 'Take a backup. Make again what the report lists as lost, and delete the quarantines when nobody needs them.',
+    afterwards:
+      'Take a backup. Make again what the report lists as lost, and delete the quarantines when nobody needs them.',
   };
 }
 

@@ -8,17 +8,19 @@ export function sourceText({ way, node, path }: Source): string {
 }
 
 const reasons: Record<Source['way'], string> = {
-  survivor: 'Nothing newer is left than',
-  copy: 'No member that answers has as long a log, so the least is lost with',
-  snapshot: 'No data directory that can be read is as new as',
+  survivor: 'The newest data is in',
+  copy: 'The member with the longest log does not answer, so the newest data is in',
+  snapshot: 'No data directory has newer data than',
 };
 
 /** `all`: what loses least first. */
 export function whyThisSource(source: Source, all: Source[]): string {
   const other = all.find((one) => one.node !== source.node || one.path !== source.path);
   const why = source === all[0] ? reasons[source.way] : 'Instead of what loses least, a person has chosen';
-  const besides = other ? ` Another way: --way ${other.way} --node ${other.node}, with ${progressText(other)}.` : '';
-  return `Too few members have their data for a quorum. ${why} ${sourceText(source)}.${besides}`;
+  const besides = other
+    ? ` Another way: --way ${other.way} --node ${other.node}, with ${progressText(other)}.`
+    : '';
+  return `Too few members are left with their data. ${why} ${sourceText(source)}.${besides}`;
 }
 
 /** From which revision and time to which. It promises no more than the source itself shows. */
@@ -28,10 +30,15 @@ export function lossText({ restore, lastSeen }: QuorumPins): string {
   const log = source.way === 'copy' ? ', and what its log has committed beyond that' : '';
   const signs = [
     ...(lastSeen.revision > source.revision ? [`revision ${lastSeen.revision}`] : []),
-    ...(lastSeen.until !== undefined && lastSeen.until > (source.until ?? '') ? [`a write at ${timeText(lastSeen.until)}`] : []),
+    ...(lastSeen.until !== undefined && lastSeen.until > (source.until ?? '')
+      ? [timeText(lastSeen.until)]
+      : []),
   ];
-  const end = signs.length > 0 ? `the masters tell of ${listOf(signs)}` : 'no master that answers tells of one';
-  return `Kept: everything up to ${progressText(source)}${log}. Lost: every later write until the quorum went; ${end}.`;
+  const end =
+    signs.length > 0
+      ? `all later writes, at least up to ${listOf(signs)}`
+      : 'any later write; the masters that answer know of none';
+  return `Kept: everything up to ${progressText(source)}${log}. Lost: ${end}.`;
 }
 
 /** What nobody but people can know, and what they say by approving. */
@@ -39,7 +46,11 @@ export function confirmations({ silent, off, intact }: QuorumPins): string[] {
   const unseen = silent.filter((node) => !off.includes(node));
   return [
     ...unseen.map((node) => `${node} does not answer, and may have newer data.`),
-    ...(off.length > 0 ? [`By approving you confirm that these machines are off, and stay off: ${listOf(off)}.`] : []),
-    ...(intact.length > 0 ? [`By approving you confirm that the data on ${listOf(intact)} was not set back.`] : []),
+    ...(off.length > 0
+      ? [`By approving you confirm that these machines are off, and stay off: ${listOf(off)}.`]
+      : []),
+    ...(intact.length > 0
+      ? [`By approving you confirm that the data on ${listOf(intact)} was not set back.`]
+      : []),
   ];
 }

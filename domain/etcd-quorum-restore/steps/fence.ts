@@ -24,11 +24,17 @@ export const fence: QuorumStep = {
   act: (stage) => {
     const { fenced, runId } = stage.plan.pins;
     const directory = quarantineDirectory(runId);
-    stage.keep('quarantine', `${directory} on ${listOf(fenced)}: the old data, with every Secret. ${removal('each', directory)}`);
+    stage.keep(
+      'quarantine',
+      `${directory} on ${listOf(fenced)}: the old data, with every Secret. ${removal('each', directory)}`,
+    );
     return stage.do.fenceMasters(approved(stage), upTo(15));
   },
   undo: async (stage) => {
-    const result = await stage.do.unfenceMasters({ ...approved(stage), nodes: stage.plan.pins.fenced }, upTo(15));
+    const result = await stage.do.unfenceMasters(
+      { ...approved(stage), nodes: stage.plan.pins.fenced },
+      upTo(15),
+    );
     stage.keep('quarantine', undefined);
     return result;
   },

@@ -12,7 +12,8 @@ const roundsAtMost = 25;
 
 export const join: QuorumStep = {
   id: 'join',
-  title: ({ pins }) => `Have the operator add ${listOf(joining(pins))}${joining(pins).length > 1 ? ', one at a time' : ''}`,
+  title: ({ pins }) =>
+    `Have the operator add ${listOf(joining(pins))}${joining(pins).length > 1 ? ', one at a time' : ''}`,
   needed: ({ pins }) => joining(pins).length > 0,
   text: ({ pins }) => ({
     sentence: `Have the operator add ${listOf(joining(pins))}, never two at once`,
@@ -50,7 +51,8 @@ async function joinAll(stage: QuorumStage): Promise<ActResult> {
   for (let rounds = 1; ; rounds++) {
     // An abort counts between two rounds.
     const { waiting, turn } = await stage.beyondReturn(admit, abortMeans);
-    if (!turn || waiting.length === 0) return { changed: true, sentence: `etcd has a voter on ${listOf(nodes)} again.` };
+    if (!turn || waiting.length === 0)
+      return { changed: true, sentence: `etcd has a voter on ${listOf(nodes)} again.` };
     if (turn.state === 'joined') {
       stage.tell(`${turn.node} is a voter; next is ${listOf(waiting)}`);
       rounds = 0;

@@ -30,7 +30,10 @@ export const prepare: QuorumStep = {
     const result = await stage.do.prepareRestore(approved(stage), upTo(60));
     const directory = snapshotDirectory(runId);
     if (restore?.source.way !== 'snapshot')
-      stage.keep('snapshot', `${directory}/snapshot.db on ${first}: the snapshot, with every Secret. ${removal(first, directory)}`);
+      stage.keep(
+        'snapshot',
+        `${directory}/snapshot.db on ${first}: the snapshot, with every Secret. ${removal(first, directory)}`,
+      );
     return result;
   },
   undo: (stage) => stage.do.unfenceMasters({ ...approved(stage), nodes: [stage.plan.pins.first] }, upTo(10)),

@@ -3,9 +3,11 @@ import { membersAtEnd } from '../plan/pins.ts';
 import { confirmations, lossText } from '../plan/words.ts';
 import { approved, type QuorumStage, type QuorumStep, upTo } from '../stage.ts';
 
-export const abortMeans = 'nothing more is done, and nothing is put back: masters that have not joined stay without etcd';
+export const abortMeans =
+  'nothing more is done, and nothing is put back: masters that have not joined stay without etcd';
 
-const start = (stage: QuorumStage) => stage.beyondReturn(() => stage.do.startQuorum(approved(stage), upTo(20)), abortMeans);
+const start = (stage: QuorumStage) =>
+  stage.beyondReturn(() => stage.do.startQuorum(approved(stage), upTo(20)), abortMeans);
 
 const advice = () =>
   'Start no etcd by hand. If a master only did not answer, bring ssh back and retry: the step first looks whether it has started etcd. If the quorum or a silent master is back, abort and start again.';
@@ -24,10 +26,14 @@ export const restore: QuorumStep = {
     },
     risk: 'break-glass',
     pointOfNoReturn: true,
-    proof: 'directly before, every fence holds on its master, no silent master is back, and no member has taken a write since the plan',
+    proof:
+      'directly before, every fence holds on its master, no silent master is back, and no member has taken a write since the plan',
   }),
   script: 'start-etcd.sh',
-  act: async (stage) => ({ ...(await start(stage)), lost: [lossText(stage.plan.pins), ...(stage.memory.changes ?? [])] }),
+  act: async (stage) => ({
+    ...(await start(stage)),
+    lost: [lossText(stage.plan.pins), ...(stage.memory.changes ?? [])],
+  }),
   advice,
   // Somebody has put old data back.
   startsOver: { from: ['fence'], after: ['PreconditionFailed'] },
@@ -42,7 +48,11 @@ export const startMembers: QuorumStep = {
     changes: {
       what: listOf(pins.asTheyAre.map(({ node, path }) => `${path} on ${node}`)),
       from: 'no quorum',
-      to: ['a quorum; of a directory that was set aside a copy is started.', lossText(pins), ...confirmations(pins)].join(' '),
+      to: [
+        'a quorum; of a directory that was set aside a copy is started.',
+        lossText(pins),
+        ...confirmations(pins),
+      ].join(' '),
     },
     risk: 'break-glass',
     pointOfNoReturn: true,

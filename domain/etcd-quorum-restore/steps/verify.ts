@@ -6,9 +6,10 @@ export const verifyServing: QuorumStep = {
   id: 'verify-serving',
   title: 'Check that API servers and controllers see what etcd holds',
   text: () => ({
-    sentence: 'Prove that every API server lists what etcd holds, that a controller acts, and that the members are one cluster',
+    sentence: 'Prove that API servers, controllers and members agree',
     undo: 'nothing to undo: its probe, an empty ConfigMap in kube-system, is deleted within seconds',
-    proof: 'names and versions of eight kinds of objects, asked on each master with its own localhost-recovery.kubeconfig',
+    proof:
+      'names and versions of eight kinds of objects, asked on each master with its own localhost-recovery.kubeconfig',
   }),
   script: 'compare-api.sh',
   alsoRuns: ['probe-controller.sh', 'hash-etcd.sh'],
@@ -37,12 +38,21 @@ export const verifyWhole: QuorumStep = {
     const proofs = await held(stage, 'proveEtcdWhole', 30, stage.soakMs);
     return { ...proved(proofs), proofs: [...(stage.memory.proofs ?? []), ...proofs] };
   },
-  advice: () => 'The cluster serves. The operator rolls out one or two revisions after a restore: see what it waits for, then retry.',
+  advice: () =>
+    'The cluster serves. The operator rolls out one or two revisions after a restore: see what it waits for, then retry.',
 };
 
-async function held(stage: QuorumStage, proof: 'proveQuorumServes' | 'proveEtcdWhole', minutes: number, soakMs: number) {
+async function held(
+  stage: QuorumStage,
+  proof: 'proveQuorumServes' | 'proveEtcdWhole',
+  minutes: number,
+  soakMs: number,
+) {
   const timeoutMs = minutes * 60_000 + soakMs;
-  const { proofs } = await stage.do[proof]({ ...approved(stage), soakMs, timeoutMs }, upTo(Math.ceil(timeoutMs / 60_000) + 8));
+  const { proofs } = await stage.do[proof](
+    { ...approved(stage), soakMs, timeoutMs },
+    upTo(Math.ceil(timeoutMs / 60_000) + 8),
+  );
   return proofs;
 }
 

@@ -1,8 +1,8 @@
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
-import { eraseData, forgetData, keepData, putDataBack, stillDamaged } from '../shared/kept-data.ts';
 import { untilEtcdHealthy } from '../shared/etcd-members.ts';
+import { eraseData, forgetData, keepData, putDataBack, stillDamaged } from '../shared/kept-data.ts';
 import { switchOff, switchOn } from '../shared/power.ts';
 
 export const powerCutOneDisk = powerCut((_, node) => [node], {
@@ -15,10 +15,14 @@ export const powerCutOneDisk = powerCut((_, node) => [node], {
 export const powerCutTwoDisks = powerCut(({ masters }, node) => masters.filter((master) => master !== node), {
   name: 'power-cut-two-disks',
   sentence: 'All masters lost their power, and only the node still has its etcd disk.',
-  symptom: 'etcd on the node runs and answers nobody; etcd on the two others and all API servers end at every start.',
+  symptom:
+    'etcd on the node runs and answers nobody; etcd on the two others and all API servers end at every start.',
 });
 
-function powerCut(victims: (lab: Lab, node: string) => string[], told: Pick<Fault, 'name' | 'sentence' | 'symptom'>): Fault {
+function powerCut(
+  victims: (lab: Lab, node: string) => string[],
+  told: Pick<Fault, 'name' | 'sentence' | 'symptom'>,
+): Fault {
   const { name } = told;
   return {
     ...told,

@@ -15,7 +15,8 @@ export async function switchOn(lab: Lab, nodes: readonly string[], signal?: Abor
   for (const node of nodes) await plugCable(lab.settings, node, 'up');
   await Promise.all(nodes.map((node) => startNode(lab.settings, node)));
   for (const node of nodes) {
-    const runs = async () => (await lab.ssh(node, ['systemctl', 'is-active', 'kubelet'], { signal })).code === 0 || 'not yet';
+    const runs = async () =>
+      (await lab.ssh(node, ['systemctl', 'is-active', 'kubelet'], { signal })).code === 0 || 'not yet';
     await waitUntil(`${node}: its kubelet runs`, runs, { withinMs: 4 * 60_000, everyMs: 1000, signal });
   }
 }

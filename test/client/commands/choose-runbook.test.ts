@@ -39,13 +39,13 @@ describe('cpr recover starts', () => {
     assert.equal(await startedFor([unknown]), 'KubeletAuthRecovery', 'without an etcd operator');
   });
 
-  it('EtcdRecovery, whose refusal says what to do, if the quorum is lost and the API is gone with it', async () => {
+  it('EtcdQuorumRestore if the quorum is lost and the API is gone with it', async () => {
     const seen = apiUnreachable(healthyObservation());
     for (const master of seen.masters)
       master.etcd = master.apiServer = known({ healthy: false, detail: 'connection refused' }, 'ssh');
     const findings = diagnose(seen, known({ runs: [], leaseWatched: false }, ''));
     assert.equal(findings[0]?.code, 'EtcdQuorumLost');
-    assert.equal(await startedFor(findings), 'EtcdRecovery');
+    assert.equal(await startedFor(findings), 'EtcdQuorumRestore');
   });
 
   it('nothing for what only follows from another fault', async () => {

@@ -32,6 +32,23 @@ describe('cpr recover', () => {
     ]);
   });
 
+  it('hands on what a person says about a lost quorum, but not to a run that is open already', async () => {
+    const { gateway, requests } = recorded(runThrough(waiting()));
+    const line = 'recover lab --way copy --off master-1,master-2 --set-back master-0';
+    assert.match((await cpr(line, gateway)).err, /takes no new choices[^]*--supersede/);
+    await cpr(line, { ...gateway, newestRun: async () => undefined });
+    const restore = { way: 'copy', setBack: ['master-0'], off: ['master-1', 'master-2'] };
+    assert.deepEqual(
+      requests.map((request) => request.restore),
+      [restore],
+    );
+  });
+
+  it('refuses a way that there is not, and a choice for another runbook', async () => {
+    assert.match((await cpr('recover lab --way best')).err, /--way must be one of as-they-are/);
+    assert.match((await cpr('recover lab --runbook EtcdSpace --set-back a')).err, /--set-back is only for/);
+  });
+
   it('names the runbooks that there are when it does not know one', async () => {
     const { code, err } = await cpr('recover lab --runbook Etcd');
     assert.equal(code, 2);

@@ -11,6 +11,7 @@ import { cleanupPlanIn, judgeCleanup } from '../../support/cleanups.ts';
 import { fullCluster, spacePlanOf } from '../../support/etcd-space.ts';
 import { planFor as etcdPlanFor } from '../../support/etcd/decisions.ts';
 import { addressChanged, certificateBroken, dataCorrupt } from '../../support/etcd/faults.ts';
+import { quorumPlan, surveyed } from '../../support/etcd/quorum.ts';
 import { adminFile, noSecret, noSigner, planFor } from '../../support/ladder.ts';
 import { lend } from '../../support/lent.ts';
 import { healthyObservation, kubeletOf, leftRun, observedAt } from '../../support/observations.ts';
@@ -31,6 +32,9 @@ const plans: Record<string, () => Plan> = {
   'a member with corrupt data': () => etcdPlanFor(dataCorrupt()),
   'a member whose certificates are bad': () => etcdPlanFor(certificateBroken()),
   'an etcd that is full': () => spacePlanOf(fullCluster()),
+  'a quorum that is restored': () => quorumPlan(surveyed('stopped', 'lost', 'off')),
+  'members that start as they are': () =>
+    quorumPlan(surveyed('runs', 'stopped', 'lost'), { intact: ['master-1'] }),
   'a cleanup': () => cleanupPlanIn(judgeCleanup(littered())),
 };
 

@@ -11,19 +11,45 @@ import { ownLab } from '../support/own-lab.ts';
 
 const { lab, close } = await ownLab('quofalse', '10.75.0', 'main');
 after(close);
-const cluster = realClusters(await loadInventory(lab.inventory))[lab.name];
+const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
 const hosts = Object.fromEntries(lab.masters.map((node) => [node, lab.address(node)]));
 /** Without a revision that was promised: the API servers alone must show it. */
-const pins = { runId: 'false', hosts, first: 'master-0', silent: [], asTheyAre: lab.masters.map((node) => ({ node })) };
+const pins = {
+  runId: 'false',
+  hosts,
+  first: 'master-0',
+  silent: [],
+  fenced: [],
+  off: [],
+  intact: [],
+  scripts: {},
+  lastSeen: { revision: 0 },
+  asTheyAre: lab.masters.map((node) => ({ node, path: '' })),
+};
 const prove = (timeoutMs: number) =>
-  proveQuorumServes({ cluster, lane: laneTo(cluster), signal: new AbortController().signal, pins }, { soakMs: 0, timeoutMs });
+  proveQuorumServes(
+    { cluster, lane: laneTo(cluster), signal: new AbortController().signal, pins },
+    { soakMs: 0, timeoutMs },
+  );
 const onAll = (script: string) => Promise.all(lab.masters.map((node) => on(lab, node, 'sh', '-ec', script)));
 
 /** So many revisions, quickly. */
 async function write(times: number): Promise<void> {
   const pair = '/etc/kubernetes/static-pod-resources/etcd-certs/secrets/etcd-all-certs/etcd-peer-master-0';
   const url = `https://localhost:2379/v3/kv/put?[1-${times}]`;
-  await on(lab, 'master-0', 'curl', '-sfk', '--cert', `${pair}.crt`, '--key', `${pair}.key`, '-d', '{"key":"dGVzdA=="}', url);
+  await on(
+    lab,
+    'master-0',
+    'curl',
+    '-sfk',
+    '--cert',
+    `${pair}.crt`,
+    '--key',
+    `${pair}.key`,
+    '-d',
+    '{"key":"dGVzdA=="}',
+    url,
+  );
 }
 
 test('the proof fails on a cluster that was restored without raising its revision', async () => {
@@ -33,13 +59,21 @@ test('the proof fails on a cluster that was restored without raising its revisio
   for (const node of lab.masters) {
     await lab.sh(node, ['sh', '-c', 'base64 -d >/root/by-hand.db'], { input });
     const own = `--name ${node} --initial-cluster ${members} --initial-advertise-peer-urls ${peerUrlOf(lab.address(node))}`;
-    await on(lab, node, 'sh', '-c', `etcdutl snapshot restore /root/by-hand.db --data-dir /var/lib/etcd/new ${own}`);
+    await on(
+      lab,
+      node,
+      'sh',
+      '-c',
+      `etcdutl snapshot restore /root/by-hand.db --data-dir /var/lib/etcd/new ${own}`,
+    );
   }
   await write(2000);
   await lab.kubectl(['create', 'configmap', 'phantom']);
   await sleep(2000);
   await onAll('pkill -STOP -x etcd');
-  await onAll('cd /var/lib/etcd; rm -rf member revision.json; mv new/member .; rmdir new; pkill -KILL -x etcd');
+  await onAll(
+    'cd /var/lib/etcd; rm -rf member revision.json; mv new/member .; rmdir new; pkill -KILL -x etcd',
+  );
   for (const node of lab.masters) await untilEtcdHealthy(lab, node);
   await waitUntil('it looks healthy', () => lab.api.get('/readyz').then(() => true), { withinMs: 180_000 });
 

@@ -12,7 +12,11 @@ const night = await openNight('quokill', '10.72.0', 'main');
 const { lab, stage } = night;
 const shim = makeSshShim();
 const startWorker = () => stage.startWorker({ path: shim.directory });
-const sprung = () => waitUntil('the instruction', async () => shim.sprung() || 'not reached', { withinMs: 480_000, everyMs: 50 });
+const sprung = () =>
+  waitUntil('the instruction', async () => shim.sprung() || 'not reached', {
+    withinMs: 480_000,
+    everyMs: 50,
+  });
 let worker = await startWorker();
 const writer = await startWriter(lab);
 after(() => {
@@ -53,15 +57,16 @@ const blows = [
   ['killAt', 'release-etcd', 'ended'],
 ] as const;
 
+const arm = (at: number) => {
+  const [how, script, when] = blows[at] ?? [];
+  if (how) shim[how]({ script, when });
+};
+
 test('a worker is killed, ssh is cut and Temporal restarted at each step up to the first write: one cluster', async (t) => {
   using clusters = watchClusters(lab);
   // The snapshot then needs a pod of its own.
   await on(lab, 'master-0', 'rm', '/etc/kubernetes/manifests/etcd-pod.yaml');
   await night.recover();
-  const arm = (at: number) => {
-    const [how, script, when] = blows[at] ?? [];
-    if (how) shim[how]({ script, when });
-  };
   arm(0);
   const pins = await night.approve(t);
   for (const [at, [how]] of blows.entries()) {

@@ -33,13 +33,17 @@ async function restoreWithout(t: TestContext, silent: string[]): Promise<void> {
   await assertWhole(lab);
 }
 
-test('two masters that were said to be off come back with their old data, and do no harm', { timeout }, async (t) => {
-  await switchOff(lab, ['master-1', 'master-2']);
-  await night.recover();
-  await night.ends(t, 'MastersSilent');
-  await night.recover('--off=master-1,master-2');
-  await restoreWithout(t, ['master-1', 'master-2']);
-});
+test(
+  'two masters that were said to be off come back with their old data, and do no harm',
+  { timeout },
+  async (t) => {
+    await switchOff(lab, ['master-1', 'master-2']);
+    await night.recover();
+    await night.ends(t, 'MastersSilent');
+    await night.recover('--off=master-1,master-2');
+    await restoreWithout(t, ['master-1', 'master-2']);
+  },
+);
 
 test('one silent master comes back with its old data, and does no harm', { timeout }, async (t) => {
   await switchOff(lab, ['master-1', 'master-2']);

@@ -40,7 +40,7 @@ export async function startWriter(lab: Lab): Promise<Writer> {
       try {
         const { header } = await post(member, '/v3/kv/put', { key: base64(key), value: base64(value) });
         acknowledged.set(key, value);
-writes.push({ key, at: Date.now(), revision: Number(header?.revision) });
+        writes.push({ key, at: Date.now(), revision: Number(header?.revision) });
       } catch (error) {
         failed.push(`${key} to ${member}: ${String(error)}`);
       }
@@ -69,7 +69,11 @@ interface KeyValue {
   value: string;
 }
 
-type Post = (member: string | undefined, path: string, body: object) => Promise<{ kvs?: unknown; header?: { revision: string } }>;
+type Post = (
+  member: string | undefined,
+  path: string,
+  body: object,
+) => Promise<{ kvs?: unknown; header?: { revision: string } }>;
 
 async function etcdClient(lab: Lab): Promise<Post> {
   const file = async (path: string) => (await lab.sh('master-0', ['cat', `${ETCD_CERTS}/${path}`])).stdout;

@@ -19,7 +19,7 @@ export const fates = {
   unreached: { ssh: false },
 } as const;
 
-type Fate = keyof typeof fates;
+export type Fate = keyof typeof fates;
 
 /** A cluster without an API, and what has become of master-0, master-1 and master-2. */
 export function afterOutage(name: string, ...each: Fate[]) {
@@ -47,7 +47,11 @@ export function snapshotFile(more: Partial<SnapshotFile> = {}): SnapshotFile {
   return { ...file, whole: 'yes', revision: 70_000, until: '2026-11-21T08:00:00.000Z', ...more };
 }
 
-export function decideQuorum(observation: Survey, restore: RestoreChoices = {}, more: Partial<QuorumDecision> = {}) {
+export function decideQuorum(
+  observation: Survey,
+  restore: RestoreChoices = {},
+  more: Partial<QuorumDecision> = {},
+) {
   return decideQuorumRestore(
     {
       observation,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { guardWorkflowId } from '../../../domain/etcd-quorum-restore/plan/pins.ts';
+import type { Plan } from '../../../domain/run/plan.ts';
 import { overridesOf, tick } from '../../../simulator/etcd/operator.ts';
 import { etcdMasterIn, type TestEtcd } from '../../simulator/etcd/state.ts';
 import type { Simulator } from '../../simulator/simulator.ts';
@@ -16,10 +17,24 @@ const restored = [...fenced, 'start master-0', 'release master-1', 'release mast
 const ours = ({ effects }: TestEtcd) => effects.filter((effect) => !effect.startsWith('operator:'));
 
 describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
-  const recoveries = serveClusters(['lost', 'stopped', 'back', 'silent', 'returns', 'manifest', 'stuck', 'unproved']);
-  const guardOf = ({ cluster, pins }) => recoveries.temporal.client.workflow.getHandle(guardWorkflowId(cluster, pins.runId));
+  const recoveries = serveClusters([
+    'lost',
+    'stopped',
+    'back',
+    'silent',
+    'returns',
+    'manifest',
+    'stuck',
+    'unproved',
+  ]);
+  const guardOf = (plan?: Plan) =>
+    recoveries.temporal.client.workflow.getHandle(guardWorkflowId(plan!.cluster, plan!.pins.runId));
 
-  async function approvedRun(cluster: TestEtcd, arrange = (_: Simulator) => {}, request = {}) {
+  async function approvedRun(
+    cluster: TestEtcd,
+    arrange: (simulator: Simulator) => void = () => {},
+    request = {},
+  ) {
     arrange(recoveries.host(cluster));
     const recovery = await recoveries.start(cluster, request, 'EtcdQuorumRestore');
     for (const by of ['ada', 'grace']) await approve(recovery, 'plan-1', by);
@@ -43,7 +58,10 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
   it('starts stopped members only once a person has vouched for them, and owes the third', async () => {
     const cluster = afterOutage('stopped', 'runs', 'stopped', 'lost');
     recoveries.host(cluster);
-    assert.match((await checkHealth(recoveries, 'stopped')).notProposed ?? '', /unless it was set back on master-1/);
+    assert.match(
+      (await checkHealth(recoveries, 'stopped')).notProposed ?? '',
+      /unless it was set back on master-1/,
+    );
     const recovery = await approvedRun(cluster, undefined, { restore: { intact: ['master-1'] } });
     const { outcome } = await ended(recovery);
     assert.deepEqual([outcome.status, ours(cluster)], ['owed', ['start master-0, master-1']]);
@@ -72,7 +90,9 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
 
   it('restores nothing if the silent master is back after the fence; an abort puts all back and ends the guard', async () => {
     const cluster = afterOutage('returns', 'runs', 'lost', 'off');
-    const recovery = await approvedRun(cluster, (simulator) => simulator.before('startQuorum', 1, () => switchOn(cluster)));
+    const recovery = await approvedRun(cluster, (simulator) =>
+      simulator.before('startQuorum', 1, () => switchOn(cluster)),
+    );
     const { blocked, plan } = await untilBlocked(recovery);
     assert.match(blocked.error, /master-2 answers again/);
     await abort(recovery);
@@ -97,16 +117,23 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
 
   it('puts no old data back when it is aborted after the restore', async () => {
     const cluster = afterOutage('stuck', 'runs', 'lost', 'lost');
-    const recovery = await approvedRun(cluster, (simulator) => simulator.fail('bringApiBack', 'NotYetHealthy'));
+    const recovery = await approvedRun(cluster, (simulator) =>
+      simulator.fail('bringApiBack', 'NotYetHealthy'),
+    );
     await untilBlocked(recovery);
     await abort(recovery);
-    assert.match((await recovery.result()).outcome.handOver ?? '', /Still to do: .*add master-1 and master-2/);
+    assert.match(
+      (await recovery.result()).outcome.handOver ?? '',
+      /Still to do: .*add master-1 and master-2/,
+    );
     assert.deepEqual(ours(cluster), [...fenced, 'start master-0']);
   });
 
   it('is not healed while the proof fails, and nobody can skip that', async () => {
     const cluster = afterOutage('unproved', 'runs', 'lost', 'lost');
-    const recovery = await approvedRun(cluster, (simulator) => simulator.fail('proveQuorumServes', 'NotYetHealthy'));
+    const recovery = await approvedRun(cluster, (simulator) =>
+      simulator.fail('proveQuorumServes', 'NotYetHealthy'),
+    );
     assert.deepEqual((await untilBlocked(recovery)).blocked.choices, ['retry', 'abort']);
     await retry(recovery, 'verify-serving');
     assert.deepEqual([(await ended(recovery)).outcome.status, ours(cluster)], ['healed', restored]);

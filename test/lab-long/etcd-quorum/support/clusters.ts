@@ -7,7 +7,9 @@ export function watchClusters(lab: Lab) {
   const over = new AbortController();
   const watching = lab.masters.map(async (node) => {
     while (!over.signal.aborted) {
-      const said = await lab.etcdctl(node, ['put', '/control-plane-recovery-test/witness', node, '-w', 'fields']).catch(() => '');
+      const said = await lab
+        .etcdctl(node, ['put', '/control-plane-recovery-test/witness', node, '-w', 'fields'])
+        .catch(() => '');
       const [, id] = /"ClusterID" : (\d+)/.exec(said) ?? [];
       if (id) ids.add(id);
       await sleep(3000);

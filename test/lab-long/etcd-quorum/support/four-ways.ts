@@ -56,7 +56,10 @@ export function testFourWays(night: Night): void {
     const pins = await night.approve(t);
     assert.equal(pins.restore?.source.path, path);
     const { report } = await night.ends(t, 'healed');
-    assert.match(report, /## What was lost[^#]*configmaps\/default\/after-the-backup: create by system:admin/);
+    assert.match(
+      report,
+      /## What was lost[^#]*configmaps\/default\/after-the-backup: create by system:admin/,
+    );
     assert.doesNotMatch(await lab.kubectl(['get', 'configmaps']), /after-the-backup/);
     await assertAsPromised(t, writer, pins);
     await assertWhole(lab);

@@ -24,7 +24,10 @@ export async function openNight(name: string, subnet: string, platform: Platform
   const keys = keyRing();
   const people = ['ada', 'grace'];
   for (const person of people) keys.make(person);
-  const allowedSigners = keys.write('allowed', people.map((person) => `${person} ${keys.publicKey(person)}\n`).join(''));
+  const allowedSigners = keys.write(
+    'allowed',
+    people.map((person) => `${person} ${keys.publicKey(person)}\n`).join(''),
+  );
   const stage = await openEtcdStage(
     { quorumAwayFor: '30s', seenFor: '5s', ...policy },
     { approvals: 'signed', approvers: { allowedSigners } },
@@ -35,14 +38,17 @@ export async function openNight(name: string, subnet: string, platform: Platform
     await close();
   });
   const current = () => stage.temporal.client.workflow.getHandle(recoveryWorkflowId(lab.name)) as Recovery;
-  const say = (by: string, ...args: string[]) => cpr(stage, [...args, `--by=${by}`, `--key=${keys.path(by)}`, '--reason=as planned']);
+  const say = (by: string, ...args: string[]) =>
+    cpr(stage, [...args, `--by=${by}`, `--key=${keys.path(by)}`, '--reason=as planned']);
   return {
     lab,
     stage,
     current,
     say,
-    break: (fault: string, node: string) => faultNamed(fault).break(lab, node, { progress: silentProgress() }),
-    heal: (fault: string, node: string) => faultNamed(fault).healByForce(lab, node, { progress: silentProgress() }),
+    break: (fault: string, node: string) =>
+      faultNamed(fault).break(lab, node, { progress: silentProgress() }),
+    heal: (fault: string, node: string) =>
+      faultNamed(fault).healByForce(lab, node, { progress: silentProgress() }),
     async recover(...flags: string[]) {
       await runCpr(stage, ['recover', lab.name, '--by=ada', '--timeout=1s', ...flags]);
       return current();
@@ -74,7 +80,9 @@ export async function assertAsPromised(t: TestContext, writer: Writer, { restore
   const { way, revision, until } = restore.source;
   assert.ok(until);
   for (const write of writes) {
-    const isPromised = write.revision <= revision || write.at < Date.parse(until) || write.revision > restore.raisedTo;
-    if (isPromised || way !== 'copy') assert.equal(!lost.includes(write.key), isPromised, JSON.stringify(write));
+    const isPromised: boolean =
+      write.revision <= revision || write.at < Date.parse(until) || write.revision > restore.raisedTo;
+    if (isPromised || way !== 'copy')
+      assert.equal(!lost.includes(write.key), isPromised, JSON.stringify(write));
   }
 }

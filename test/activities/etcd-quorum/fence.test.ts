@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { FakeNode } from '../support/fakes/node.ts';
+import { aside, manifest, member, preparedMaster } from './master.ts';
+
+const fence = ['fence-etcd.sh', '1000'] as const;
+const start = ['start-etcd.sh', 'restored'] as const;
+const unfence = ['unfence-etcd.sh'] as const;
+
+/** The data in place, that in quarantine, and whether there is a manifest. */
+function stateOf(node: FakeNode) {
+  const data = [member, `${aside}/member`].map((path) =>
+    node.has(path) ? node.read(`${path}/snap/db`) : 'none',
+  );
+  return `${data.join(' ')} ${node.has(manifest) ? 'manifest' : 'none'}`;
+}
+
+describe('fence, start and undo on a master', () => {
+  for (const [before, script, end] of [
+    [[], fence, 'none old none'],
+    [[fence], start, 'restored old manifest'],
+    [[fence], unfence, 'old none manifest'],
+  ] as const)
+    it(`${script[0]} comes to the same end, wherever it was killed`, async (t) => {
+      for (let n = 1, isKilled = true; isKilled; n++) {
+        const master = preparedMaster(t);
+        for (const earlier of before) await master.run(earlier);
+        master.shell(`set -T; moves=0
+trap 'case $BASH_COMMAND in mv\\ *|rm\\ *|ln\\ *) moves=$((moves + 1)); [ $moves -lt ${n} ] || kill -9 $$ ;; esac' DEBUG`);
+        isKilled = await master.run(script).then(
+          () => false,
+          () => true,
+        );
+        assert.ok(n < 20 && (isKilled || n > 2));
+        master.shell();
+        await master.run(script);
+        assert.equal(stateOf(master), end, `killed before change ${n}`);
+      }
+    });
+
+  it('starts nothing beside old data, or after an undo', async (t) => {
+    const master = preparedMaster(t);
+    await assert.rejects(master.run(start), /old data/);
+    await master.run(unfence);
+    for (const late of [fence, start]) await assert.rejects(master.run(late), /aborted/);
+    assert.equal(stateOf(master), 'old none manifest');
+  });
+
+  it('neither undoes nor fences after the start', async (t) => {
+    const master = preparedMaster(t);
+    for (const script of [fence, start, fence]) await master.run(script);
+    await assert.rejects(master.run(unfence), /second cluster/);
+    assert.equal(stateOf(master), 'restored old manifest');
+  });
+
+  it('moves nothing while its member has a leader, or another etcd listens', async (t) => {
+    const master = preparedMaster(t);
+    master.shell(`curl() { echo '{"leader":"7"}'; }`);
+    await assert.rejects(master.run(fence), /the quorum is back/);
+    master.shell('ss() { echo LISTEN; }');
+    await assert.rejects(master.run(fence), /listens on port 2380/);
+    assert.equal(stateOf(master), 'old none manifest');
+  });
+
+  it('as a guard leaves a member of the restored cluster alone, and fences another one even if it has a leader', async (t) => {
+    const master = preparedMaster(t);
+    master.shell(`curl() { echo '{"leader":"7"}'; }`);
+    await master.run(['fence-etcd.sh', '0', 'a1']);
+    assert.equal(stateOf(master), 'old none manifest');
+    await master.run(['fence-etcd.sh', '0', 'b2']);
+    assert.equal(stateOf(master), 'none old none');
+  });
+
+  it('gives no manifest to data that somebody has put back', async (t) => {
+    const master = preparedMaster(t);
+    await master.run(fence);
+    master.write(`${member}/snap/db`, 'copied');
+    await assert.rejects(master.run(['release-etcd.sh']), /somebody has put data/);
+    assert.equal(stateOf(master), 'copied old none');
+  });
+
+  it('starts a copy of a directory that was set aside, and keeps that and the one in its place', async (t) => {
+    const master = preparedMaster(t);
+    master.write('var/lib/etcd-backup/member/snap/db', 'stopped');
+    for (const _ of [1, 2]) await master.run(['start-etcd.sh', '/var/lib/etcd-backup/member']);
+    assert.deepEqual(
+      [stateOf(master), master.has('var/lib/etcd-backup/member/snap/db')],
+      ['stopped old manifest', true],
+    );
+  });
+});

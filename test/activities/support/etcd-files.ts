@@ -1,0 +1,39 @@
+/** etcd's files, with as much in them as `etcd-files.sh` reads. `test/lab/etcd-files.test.ts` has it read real ones. */
+
+function varint(number: number | bigint): number[] {
+  const rest = BigInt(number);
+  return rest < 128n ? [Number(rest)] : [Number(rest % 128n) + 128, ...varint(rest / 128n)];
+}
+
+function frame(type: number, data: number[]): Buffer {
+  const record = [8, type, 16, ...varint(0xdead_beef), 26, ...varint(data.length), ...data];
+  const padding = (8 - (record.length % 8)) % 8;
+  const bytes = Buffer.from([
+    0,
+    0,
+    0,
+    0,
+    0,
+    0,
+    0,
+    padding && 128 + padding,
+    ...record,
+    ...Buffer.alloc(padding),
+  ]);
+  bytes.writeUInt32LE(record.length);
+  return bytes;
+}
+
+export const entry = (term: number, index: number, data: Iterable<number> = []) =>
+  frame(2, [8, 0, 16, ...varint(term), 24, ...varint(index), ...data]);
+
+export const committed = (index: number) => frame(3, [8, 1, 16, ...varint(2n ** 63n), 24, ...varint(index)]);
+
+export function heartbeat(node: string, at: string): number[] {
+  return [...Buffer.from(node), 16, 40, 34, 8, 8, ...varint(Date.parse(at) / 1000), 16, 1];
+}
+
+export function logOf(clusterId: string, ...records: Buffer[]): Buffer {
+  const whose = frame(1, [8, ...varint(0xffff_ffff_ffff_fffen), 16, ...varint(BigInt(`0x${clusterId}`))]);
+  return Buffer.concat([whose, ...records, Buffer.alloc(8192)]);
+}

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { surveyMaster } from '../../activities/etcd-quorum/survey.ts';
+import { parseStatus } from '../../activities/etcd/parse/etcdctl.ts';
+import { laneTo } from '../../activities/index.ts';
+import { on } from '../../lab/faults/shared/node-health.ts';
+import { openLab } from '../../lab/lab.ts';
+import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
+
+const node = 'master-0';
+const snapshot = '/root/surveyed.db';
+
+test('what a survey reads in the files of a real etcd is what etcd itself says', async (t) => {
+  const lab = (await openLab()) ?? assert.fail('no lab is running');
+  const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
+  const ask = async () => parseStatus(await lab.etcdctl(node, ['endpoint', 'status', '-w', 'json']));
+  t.after(() => on(lab, node, 'rm', '-f', snapshot));
+
+  const before = await ask();
+  await lab.etcdctl(node, ['snapshot', 'save', snapshot]);
+  const reach = { cluster, lane: laneTo(cluster), signal: t.signal };
+  const { directories, snapshots } = await surveyMaster(reach, node, {
+    scope: 'all',
+    runId: 'observe',
+    snapshot,
+  });
+  await lab.etcdctl(node, ['del', '/control-plane-recovery-test/none']);
+  const after = await ask();
+
+  const { log, until } = directories[0]!;
+  assert.ok(log);
+  assert.deepEqual({ clusterId: log.clusterId, memberId: log.memberId }, before.self);
+  assert.ok(before.status.raftIndex <= log.index && log.index <= after.status.raftIndex, JSON.stringify(log));
+  assert.ok(until && snapshots[0]?.until, 'both have a heartbeat');
+  const { revision } = JSON.parse(
+    await on(lab, node, 'etcdutl', 'snapshot', 'status', snapshot, '-w', 'json'),
+  );
+  assert.deepEqual(
+    [snapshots[0]?.revision, snapshots[0]?.whole, snapshots[0]?.hosts.length],
+    [revision, 'yes', 3],
+  );
+});
