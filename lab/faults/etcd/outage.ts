@@ -51,6 +51,7 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
 
     async break(lab, node, { progress, signal }) {
       const damaged = victims(lab, node);
+      const since = Date.now();
       await stillDamaged(lab, name, damaged);
       for (const master of damaged) await requireGoodData(lab, name, master);
       await during(progress, `${damaged.join(', ')}: data of etcd damaged`, async () => {
@@ -61,7 +62,8 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
       });
       const text = 'etcd has no quorum, and the API is gone';
       const probe = async () => {
-        for (const master of damaged) if (!(await hasEnded(lab, master))) return `${master}: etcd runs`;
+        for (const master of damaged)
+          if (!(await hasEnded(lab, master, since))) return `${master}: etcd runs`;
         const shown = await shows(lab, node);
         return shown === true ? apiIsGone(lab) : shown;
       };
@@ -99,13 +101,15 @@ async function requireGoodData(lab: Lab, fault: string, master: string): Promise
   throw new Error(`${master}: its etcd member is already unhealthy. Heal that fault first.`);
 }
 
-/** True when the newest etcd container has ended, and is not the first: the kubelet tries again and again. */
-async function hasEnded(lab: Lab, master: string): Promise<boolean> {
+/** True when the newest etcd container was made since then, and has ended. The kubelet may wait for minutes before it tries another. */
+async function hasEnded(lab: Lab, master: string, sinceMs: number): Promise<boolean> {
   const list = JSON.parse(await on(lab, master, 'crictl', 'ps', '-a', '-o', 'json', '--name', '^etcd$')) as {
-    containers: { createdAt: string; state: string; metadata: { attempt: number } }[];
+    containers: { createdAt: string; state: string }[];
   };
   const [newest] = list.containers.toSorted((a, b) => Number(b.createdAt) - Number(a.createdAt));
-  return newest !== undefined && newest.state === 'CONTAINER_EXITED' && newest.metadata.attempt > 0;
+  return (
+    newest !== undefined && newest.state === 'CONTAINER_EXITED' && Number(newest.createdAt) / 1e6 > sinceMs
+  );
 }
 
 function apiIsGone({ api }: Lab): Promise<true | string> {

@@ -41,7 +41,8 @@ export function forgetData(lab: Lab, fault: string, node: string): void {
 
 /** Those that need their data back. One that works again forgets it: after a restore it is the data of another cluster. */
 export async function stillDamaged(lab: Lab, fault: string, nodes: readonly string[]): Promise<string[]> {
-  for (const node of nodes) if (await isEtcdHealthy(lab, node)) forgetData(lab, fault, node);
+  for (const node of nodes)
+    if (isDataKept(lab, fault, node) && (await isEtcdHealthy(lab, node))) forgetData(lab, fault, node);
   return nodes.filter((node) => isDataKept(lab, fault, node));
 }
 

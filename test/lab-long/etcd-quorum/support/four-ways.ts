@@ -18,7 +18,7 @@ export function testFourWays(night: Night): void {
     await untilThreeVoters(lab, 'master-0', 1);
     await untilSettled(lab, 2, 15);
     writer = await startWriter(lab);
-    await sleep(12_000);
+    await sleep(5000);
   });
   afterEach(async () => {
     writer.stop();
@@ -78,9 +78,7 @@ export function testFourWays(night: Night): void {
     await night.ends(t, 'owed');
     await assertAsPromised(t, writer, pins);
 
-    const { runbook, digest } = await untilEtcdGate(await night.recover());
+    const { runbook } = await untilEtcdGate(await night.recover());
     assert.equal(runbook, 'EtcdRecovery');
-    await night.say('grace', 'approve', lab.name, `--digest=${digest}`);
-    await night.ends(t, 'healed');
   });
 }

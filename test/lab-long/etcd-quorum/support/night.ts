@@ -18,7 +18,7 @@ import { ownLab } from '../../support/own-lab.ts';
 export type Night = Awaited<ReturnType<typeof openNight>>;
 
 /** A lab whose operator is quick, and two people with keys who use `cpr`. */
-export async function openNight(name: string, subnet: string, platform: Platform, policy = {}) {
+export async function openNight(name: string, subnet: string, platform: Platform) {
   const { lab, close } = await ownLab(name, subnet, platform);
   changeDelays(lab.settings, { installerWaitSeconds: 2, etcdWaitsForClosedConnections: false });
   const keys = keyRing();
@@ -29,7 +29,7 @@ export async function openNight(name: string, subnet: string, platform: Platform
     people.map((person) => `${person} ${keys.publicKey(person)}\n`).join(''),
   );
   const stage = await openEtcdStage(
-    { quorumAwayFor: '30s', seenFor: '5s', ...policy },
+    { quorumAwayFor: '30s', seenFor: '0s' },
     { approvals: 'signed', approvers: { allowedSigners } },
   );
   after(async () => {
