@@ -30,3 +30,8 @@ export function approved({ plan: { cluster, pins } }: QuorumStage): QuorumActInp
 export function upTo(minutes: number): Takes {
   return { startToCloseTimeout: `${minutes}m`, scheduleToCloseTimeout: `${minutes + 30}m` };
 }
+
+/** For an act that may meet a member that restarts, or its own earlier attempt that still copies a database. */
+export function patiently(minutes: number): Takes {
+  return { ...upTo(minutes), retry: { initialInterval: '1s', maximumInterval: '1m', maximumAttempts: 15 } };
+}

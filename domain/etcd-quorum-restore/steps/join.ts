@@ -3,7 +3,7 @@ import type { ActResult } from '../../run/acts.ts';
 import { listOf } from '../../text.ts';
 import type { Admission } from '../acts.ts';
 import { joining } from '../plan/pins.ts';
-import { approved, type QuorumStage, type QuorumStep, upTo } from '../stage.ts';
+import { approved, patiently, type QuorumStage, type QuorumStep } from '../stage.ts';
 import { abortMeans } from './start.ts';
 
 /** Rounds of a minute. The operator's own pod may have to start first, and a learner of eight gigabytes takes minutes. */
@@ -47,7 +47,7 @@ const stuck = {
 
 async function joinAll(stage: QuorumStage): Promise<ActResult> {
   const nodes = joining(stage.plan.pins);
-  const admit = () => stage.do.admitNext({ ...approved(stage), nodes }, upTo(5));
+  const admit = () => stage.do.admitNext({ ...approved(stage), nodes }, patiently(5));
   for (let rounds = 1; ; rounds++) {
     // An abort counts between two rounds.
     const { waiting, turn } = await stage.beyondReturn(admit, abortMeans);

@@ -1,7 +1,7 @@
 import { quarantineDirectory, snapshotDirectory } from '../../cluster/etcd/names.ts';
 import { removal } from '../../etcd-recovery/stage.ts';
 import { sourceText } from '../plan/words.ts';
-import { approved, type QuorumStep, upTo } from '../stage.ts';
+import { approved, patiently, type QuorumStep, upTo } from '../stage.ts';
 
 const titles = {
   survivor: 'Take a snapshot of the survivor, and prepare the new data',
@@ -27,7 +27,7 @@ export const prepare: QuorumStep = {
   script: 'prepare-restore.sh',
   act: async (stage) => {
     const { first, runId, restore } = stage.plan.pins;
-    const result = await stage.do.prepareRestore(approved(stage), upTo(60));
+    const result = await stage.do.prepareRestore(approved(stage), patiently(60));
     const directory = snapshotDirectory(runId);
     if (restore?.source.way !== 'snapshot')
       stage.keep(
