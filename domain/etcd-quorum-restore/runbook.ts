@@ -1,3 +1,4 @@
+import type { Finding } from '../diagnosis/finding.ts';
 import { quorumLostObjection } from '../etcd-recovery/guards/cluster.ts';
 import type { AlsoSeen, Question, Runbook } from '../run/runbook.ts';
 import { decideQuorumRestore } from './decide.ts';
@@ -27,11 +28,18 @@ export const etcdQuorumRestore = {
     etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
     recoveryRefuses: etcd !== undefined && quorumLostObjection(etcd) !== undefined,
   }),
-  // With two masters silent no finding is sure of the quorum.
-  explains: ({ findings }) =>
-    ['ApiUnreachable', 'EtcdMemberUnhealthy'].every((one) => findings.some(({ code }) => code === one)),
+  explains: ({ findings }) => mayHaveLostQuorum(findings),
   summary: summaryOfQuorumPlan,
   achieved: achievedBy,
   // It concerns the whole cluster.
   oneAfterAnother: true,
 } satisfies Runbook;
+
+/** No finding is sure of it while the last leases are still valid, or while the only member in reach answers nobody. */
+function mayHaveLostQuorum(findings: Finding[]): boolean {
+  const without = findings.filter(({ code }) => code === 'NodeUnreachable' || code === 'EtcdMemberUnhealthy');
+  return (
+    new Set(without.map(({ node }) => node)).size > 1 &&
+    findings.some(({ code }) => code === 'ApiServerUnhealthy')
+  );
+}

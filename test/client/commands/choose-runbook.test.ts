@@ -48,6 +48,14 @@ describe('cpr recover starts', () => {
     assert.equal(await startedFor(findings), 'EtcdQuorumRestore');
   });
 
+  it('EtcdQuorumRestore in the first seconds after two masters went off, when no finding says so yet', async () => {
+    const some = { severity: 'critical' as const, sentence: '', evidence: [], remedy: { page: '' } };
+    const api = { ...some, code: 'ApiServerUnhealthy' as const, node: 'master-0' };
+    const one = { ...some, code: 'NodeUnreachable' as const, node: 'master-1' };
+    assert.equal(await startedFor([api, one, { ...one, node: 'master-2' }]), 'EtcdQuorumRestore');
+    assert.notEqual(await startedFor([api, one]), 'EtcdQuorumRestore');
+  });
+
   it('nothing for what only follows from another fault', async () => {
     const cause = { code: 'EtcdOutOfSpace' as const };
     const space = finding('EtcdOutOfSpace', 'EtcdSpace', 'lab');
