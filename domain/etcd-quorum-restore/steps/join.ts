@@ -12,11 +12,9 @@ const roundsAtMost = 25;
 
 export const join: QuorumStep = {
   id: 'join',
-  title: ({ pins }) =>
-    `Have the operator add ${listOf(joining(pins))}${joining(pins).length > 1 ? ', one at a time' : ''}`,
   needed: ({ pins }) => joining(pins).length > 0,
   text: ({ pins }) => ({
-    sentence: `Have the operator add ${listOf(joining(pins))}, never two at once`,
+    sentence: `Have the operator add ${listOf(joining(pins))}${joining(pins).length > 1 ? ', one at a time' : ''}`,
     changes: [
       ...joining(pins).map((node) => ({
         what: `etcd on ${node}`,
