@@ -3,8 +3,8 @@ import { test, type TestContext } from 'node:test';
 import { guardWorkflowId } from '../../../domain/etcd-quorum-restore/plan/pins.ts';
 import { eraseData } from '../../../lab/faults/shared/kept-data.ts';
 import { switchOff, switchOn } from '../../../lab/faults/shared/power.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
 import { startWriter } from '../../lab/support/writer.ts';
-import { requireSteady } from '../support/etcd-cases.ts';
 import { assertWhole } from '../support/etcd-health.ts';
 import { watchClusters } from './support/clusters.ts';
 import { openNight } from './support/night.ts';
@@ -25,12 +25,12 @@ async function restoreWithout(t: TestContext, silent: string[]): Promise<void> {
   await switchOn(lab, silent);
   const told = await stage.temporal.client.workflow.getHandle(guardWorkflowId(lab.name, pins.runId)).result();
   t.diagnostic(told.join(' '));
-  await requireSteady(lab);
+  // The operator restarts the members meanwhile.
+  await waitUntil('one cluster of three', () => assertWhole(lab).then(() => true), { withinMs: 300_000 });
   assert.equal((await clusters.finish()).length, 1);
   const { acknowledged, lost } = await writer.finish();
   t.diagnostic(`${acknowledged} writes were acknowledged`);
   assert.deepEqual([acknowledged > 0, lost], [true, []]);
-  await assertWhole(lab);
 }
 
 test(

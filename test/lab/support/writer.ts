@@ -53,11 +53,12 @@ export async function startWriter(lab: Lab): Promise<Writer> {
       stop.abort();
       await work;
       const range = { key: base64(prefix), range_end: base64(`${prefix.slice(0, -1)}0`) };
-      const answer = await post(lab.masters[0], '/v3/kv/range', range);
+      const onAny = (path: string) => Promise.any(lab.masters.map((member) => post(member, path, range)));
+      const answer = await onAny('/v3/kv/range');
       const there = new Map(
         ((answer.kvs ?? []) as KeyValue[]).map(({ key, value }) => [fromBase64(key), fromBase64(value)]),
       );
-      await post(lab.masters[0], '/v3/kv/deleterange', range);
+      await onAny('/v3/kv/deleterange');
       const lost = [...acknowledged].filter(([key, value]) => there.get(key) !== value).map(([key]) => key);
       return { acknowledged: acknowledged.size, failed, lost, writes };
     },
@@ -110,8 +111,8 @@ async function etcdClient(lab: Lab): Promise<Post> {
         call.end(JSON.stringify(body));
       });
   const range = { key: base64(prefix) };
-  const answers = PORTS.map((port) =>
-    postTo(port)('master-0', '/v3/kv/range', range).then(() => postTo(port)),
+  const answers = PORTS.flatMap((port) =>
+    lab.masters.map((member) => postTo(port)(member, '/v3/kv/range', range).then(() => postTo(port))),
   );
   return Promise.any(answers);
 }
