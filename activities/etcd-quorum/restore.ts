@@ -55,7 +55,7 @@ export async function startQuorum(hands: Hands): Promise<ActResult> {
   const nodes = listOf(starts.map(({ node }) => node));
   return {
     changed: true,
-    sentence: `The kubelet starts etcd on ${nodes}, with ${restore ? 'the restored' : 'its old'} data.`,
+    sentence: `The kubelet starts etcd on ${nodes}, with ${restore ? 'the restored' : 'the old'} data.`,
   };
 }
 

@@ -4,7 +4,7 @@ import { on } from '../../lab/faults/shared/node-health.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import type { Lab } from '../../lab/lab.ts';
-import { requireSteady } from '../../test/lab-long/support/etcd-cases.ts';
+import { untilSettled } from '../../test/lab-long/support/etcd-operator.ts';
 import { assertHealed, openEtcdStage, untilEtcdGate } from '../../test/lab-long/support/etcd-recoveries.ts';
 import { ended } from '../../test/lab/support/stage.ts';
 import { approve } from '../../test/temporal/support/people/commands.ts';
@@ -22,9 +22,9 @@ export type QuorumTimes = { step: string; run: number; bare?: number | undefined
 export async function measureQuorum(lab: Lab, say: (text: string) => void): Promise<QuorumTimes> {
   const lose = async (by: string) => {
     say(`etcd-quorum-lost, ended by ${by}`);
-    await requireSteady(lab);
     await faultNamed('etcd-quorum-lost').break(lab, SURVIVOR, { progress: silentProgress() });
   };
+  await untilSettled(lab, 2, 15);
   await lose('a bare script');
   const bare = await timesOf(bareSteps(lab));
 

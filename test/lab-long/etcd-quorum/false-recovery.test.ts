@@ -9,7 +9,7 @@ import { waitUntil } from '../../../lab/host/wait.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-const { lab, close } = await ownLab('quofalse', '10.75.0', 'main');
+const { lab, close } = await ownLab('quofalse', '10.75.0', 'none');
 after(close);
 const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
 const hosts = Object.fromEntries(lab.masters.map((node) => [node, lab.address(node)]));
