@@ -27,18 +27,18 @@ export function whyThisSource(source: Source, all: Source[]): string {
 export function lossText({ restore, lastSeen }: QuorumPins): string {
   if (!restore) return 'No acknowledged write is lost.';
   const { source } = restore;
-  const log = source.way === 'copy' ? ', and what its log has committed beyond that' : '';
+  const [log, rest] =
+    source.way === 'copy'
+      ? [', and what its log has committed beyond that', 'the rest of that log, and ']
+      : ['', ''];
   const signs = [
     ...(lastSeen.revision > source.revision ? [`revision ${lastSeen.revision}`] : []),
     ...(lastSeen.until !== undefined && lastSeen.until > (source.until ?? '')
       ? [timeText(lastSeen.until)]
       : []),
   ];
-  const end =
-    signs.length > 0
-      ? `all later writes, at least up to ${listOf(signs)}`
-      : 'any later write; the masters that answer know of none';
-  return `Kept: everything up to ${progressText(source)}${log}. Lost: ${end}.`;
+  const end = signs.length > 0 ? `writes up to ${listOf(signs)}` : 'no later one';
+  return `Kept: everything up to ${progressText(source)}${log}. Lost: ${rest}any later write. The masters that answer tell of ${end}.`;
 }
 
 /** What nobody but people can know, and what they say by approving. */
