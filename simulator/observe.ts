@@ -95,8 +95,7 @@ function withState(seen: Observation, node: SimulatedNode, name: string, now: Da
   if (master.kubelet.known) {
     describeKubelet(master.kubelet.value, node, now);
     describeAdmin(master.kubelet.value, node);
-    if (node.kept && node.certificate === 'missing')
-      master.kubelet.value.clientFiles = [clientFile(name, { isCurrent: false, ...keptFile })];
+    if (node.kept && node.certificate === 'missing') master.kubelet.value.clientFiles = [keptOn(name, now)];
   }
   if (master.mirrorPods.known) {
     for (const pod of master.mirrorPods.value) pod.statusTime = node.mirrorPodsSince ?? observedAt;
@@ -132,6 +131,12 @@ export const keptFile = {
   path: '/var/lib/kubelet/pki/kubelet-client-2026-11-01-00-00-00.pem',
   sha256: '0f'.repeat(32),
 };
+
+/** Valid whatever day it is. Moved by whole weeks, so that two looks see the same certificate. */
+function keptOn(name: string, now: Date): ReturnType<typeof clientFile> {
+  const sinceMs = now.getTime() - Date.parse(observedAt);
+  return shifted(clientFile(name, { isCurrent: false, ...keptFile }), sinceMs - (sinceMs % (7 * 86_400_000)));
+}
 
 /** Where cluster-admin credentials are: where the platform keeps them, and where a run has lent them. */
 function describeAdmin(kubelet: KubeletEvidence, { lent, runsAsAdmin, bootstrap }: SimulatedNode): void {
