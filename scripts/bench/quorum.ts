@@ -13,7 +13,7 @@ import { timesOf } from './runbook.ts';
 
 const SURVIVOR = 'master-1';
 const MANIFEST = '/etc/kubernetes/manifests/etcd-pod.yaml';
-const SNAPSHOT = '/root/survivor.db';
+const SNAPSHOT = '/var/lib/survivor.db';
 
 /** Milliseconds; `bare` is absent where the script has no such step. */
 export type QuorumTimes = { step: string; run: number; bare?: number | undefined }[];
@@ -46,8 +46,8 @@ export async function measureQuorum(lab: Lab, say: (text: string) => void): Prom
 function bareSteps(lab: Lab): Record<string, () => Promise<unknown>> {
   const sh = (node: string, script: string) => on(lab, node, 'sh', '-ec', script);
   const url = peerUrlOf(lab.address(SURVIVOR));
-  const putBack = `mv /root/etcd-pod.yaml ${MANIFEST}`;
-  const stop = `mv ${MANIFEST} /root; while pidof etcd; do sleep 0.2; done; cd /var/lib/etcd; rm -rf member revision.json`;
+  const putBack = `mv /var/lib/etcd-pod.yaml ${MANIFEST}`;
+  const stop = `mv ${MANIFEST} /var/lib; while pidof etcd; do sleep 0.2; done; cd /var/lib/etcd; rm -rf member revision.json`;
   return {
     prepare: async () => {
       await lab.etcdctl(SURVIVOR, ['snapshot', 'save', SNAPSHOT]);

@@ -8,7 +8,7 @@ import { openLab } from '../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 
 const node = 'master-0';
-const snapshot = '/root/surveyed.db';
+const snapshot = '/var/lib/surveyed.db';
 
 test('what a survey reads in the files of a real etcd is what etcd itself says', async (t) => {
   const lab = (await openLab()) ?? assert.fail('no lab is running');

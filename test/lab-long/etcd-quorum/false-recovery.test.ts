@@ -53,18 +53,18 @@ async function write(times: number): Promise<void> {
 }
 
 test('the proof fails on a cluster that was restored without raising its revision', async () => {
-  await lab.etcdctl('master-0', ['snapshot', 'save', '/root/by-hand.db']);
-  const input = await on(lab, 'master-0', 'base64', '/root/by-hand.db');
+  await lab.etcdctl('master-0', ['snapshot', 'save', '/var/lib/by-hand.db']);
+  const input = await on(lab, 'master-0', 'base64', '/var/lib/by-hand.db');
   const members = lab.masters.map((node) => `${node}=${peerUrlOf(lab.address(node))}`).join();
   for (const node of lab.masters) {
-    await lab.sh(node, ['sh', '-c', 'base64 -d >/root/by-hand.db'], { input });
+    await lab.sh(node, ['sh', '-c', 'base64 -d >/var/lib/by-hand.db'], { input });
     const own = `--name ${node} --initial-cluster ${members} --initial-advertise-peer-urls ${peerUrlOf(lab.address(node))}`;
     await on(
       lab,
       node,
       'sh',
       '-c',
-      `etcdutl snapshot restore /root/by-hand.db --data-dir /var/lib/etcd/new ${own}`,
+      `etcdutl snapshot restore /var/lib/by-hand.db --data-dir /var/lib/etcd/new ${own}`,
     );
   }
   await write(2000);
