@@ -1,22 +1,29 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { hash as digest } from 'node:crypto';
 import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it, test } from 'node:test';
+import { releasedCodes } from '../../../activities/node-scripts/released.ts';
 import * as present from '../../../activities/node-scripts/scripts.ts';
 import { makeUpgradedCopy } from '../support/upgraded-copy.ts';
 
 const { scriptHashes, codeOf } = present;
 
-/** SHA-256 of every node script, one file for each release. */
-const releases = join(import.meta.dirname, 'released');
+/** The number of node scripts in each release. */
+const releases = { '070bd17': 20, '9a5be0b': 20, a11d06fd: 41 };
 
-for (const file of readdirSync(releases)) {
-  test(`every node script of release ${file.replace('.json', '')} can still be sent`, () => {
-    const hashes = JSON.parse(readFileSync(join(releases, file), 'utf8')) as Record<string, string>;
-    for (const [name, hash] of Object.entries(hashes) as [present.NodeScriptName, string][]) {
-      assert.ok(present.codeWithHash(name, hash), `${name} is not as it was released`);
-    }
+for (const [release, count] of Object.entries(releases)) {
+  test(`every node script of release ${release} is archived`, () => {
+    const manifest = readFileSync(join(import.meta.dirname, `released/${release}.json`), 'utf8');
+    const hashes = Object.entries(JSON.parse(manifest) as Record<string, string>);
+    assert.equal(hashes.length, count);
+    // An identical current script does not count: it may be edited at any time.
+    for (const [name, hash] of hashes)
+      assert.ok(
+        releasedCodes(name).some((code) => digest('sha256', code) === hash),
+        `${name} is not archived`,
+      );
   });
 }
 

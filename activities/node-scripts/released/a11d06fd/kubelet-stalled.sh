@@ -1,0 +1,132 @@
+# Before the scripts that look at a kubelet which says nothing, or restart it: do it and its container runtime answer, and the API server it?
+
+# An abort of this runbook puts nothing back, and only writes down that the run is over.
+refuse_over() { # called under the lock
+    refuse_late
+    [ "$(cat "$run_dir/concluded" 2>/dev/null || :)" != 'put back' ] || precondition 'this run was aborted on this node, and nothing is changed any more'
+}
+
+# Directly before the restart: if this script is killed, the next one knows by the mark which process was to be ended.
+begin() {
+    [ ! -e "$mark" ] || return 0
+    unbegun=''
+    mkdir -p -m 700 "$recovery" "$run_dir"
+    printf '%s\n' "${is[InvocationID]}" >"$mark.new"
+    sync "$mark.new"
+    mv "$mark.new" "$mark"
+    sync "$run_dir"
+}
+
+declare -A is=()
+look_at_unit() { # UNIT; sets is, by property
+    local line
+    is=()
+    while IFS= read -r line; do is[${line%%=*}]=${line#*=}; done < <(exec systemctl show "$1" \
+        -p LoadState,ActiveState,SubState,Result,MainPID,InvocationID,ExecMainStartTimestamp,KillMode,ControlGroup 2>/dev/null)
+}
+is_stopped() { case ${is[ActiveState]:-} in inactive | failed) return 0 ;; *) return 1 ;; esac; }
+
+# Sets runtime_unit: to the one of the two that is there. Where both are, the kubelet's unit says after which it starts.
+find_runtime() {
+    local name after there=()
+    runtime_unit=''
+    for name in crio containerd; do
+        look_at_unit "$name"
+        case ${is[LoadState]:-} in loaded | masked) there+=("$name") ;; esac
+    done
+    if [ ${#there[@]} -le 1 ]; then runtime_unit=${there[0]:-}; return 0; fi
+    after=" $(systemctl show kubelet -p After --value) "
+    for name in "${there[@]}"; do
+        case $after in *" $name.service "*) runtime_unit+=$name ;; esac
+    done
+    [ "$runtime_unit" != criocontainerd ] || runtime_unit=''
+}
+
+# Each says answers, refused, silent, or what else it was. Whatever port 10248 answers, its kubelet does not hang.
+ask_kubelet() {
+    local rc=0
+    curl -q -s --noproxy '*' -m 3 -o /dev/null http://127.0.0.1:10248/healthz || rc=$?
+    case $rc in 0) echo answers ;; 7) echo refused ;; 28) echo silent ;; *) echo "curl ended with exit code $rc" ;; esac
+}
+ask_runtime() {
+    local rc=0
+    timeout 5 crictl ps -q >/dev/null 2>"$work/runtime-said" || rc=$?
+    case $rc:$(tail -n1 "$work/runtime-said") in
+    0:*) echo answers ;;
+    124:* | *DeadlineExceeded* | *'deadline exceeded'*) echo silent ;;
+    *'connection refused'* | *'no such file or directory'*) echo refused ;;
+    *) echo "crictl ended with exit code $rc" ;;
+    esac
+}
+
+# The threads that the kernel does not let go, each with where it waits.
+stuck_threads() { # PID
+    local task line state
+    for task in "$root/proc/$1/task"/*; do
+        state=''
+        while IFS= read -r line; do case $line in State:*) state=${line#State:}; break ;; esac; done 2>/dev/null <"$task/status" || :
+        case $state in
+        *D*'disk sleep'*) printf '%s %s\n' "${task##*/}" "$(awk '{ sub(/\+0x.*/, "", $2); printf "%s%s", (NR > 1 ? " < " : ""), $2 } NR == 3 { exit }' "$task/stack" 2>/dev/null || :)" ;;
+        esac
+    done
+}
+
+# Sets kubelet and runtime to what they answer, and stuck to where threads of the kubelet hang. Whoever does not answer is asked again ten
+# seconds later: one that was only busy does then, and a thread that only waited for the disk has gone on.
+look_twice() {
+    local pid before first_kubelet first_runtime
+    stuck=''
+    look_at_unit kubelet
+    pid=${is[MainPID]:-0}
+    ask_both
+    if [ "$runtime" = answers ] && { [ "$kubelet" = answers ] || is_stopped; }; then return 0; fi
+    first_kubelet=$kubelet first_runtime=$runtime
+    before=$(stuck_threads "$pid")
+    sleep 10
+    look_at_unit kubelet
+    ask_both
+    if [ "$first_kubelet" = answers ]; then kubelet=answers; fi
+    if [ "$first_runtime" = answers ]; then runtime=answers; fi
+    # Another process, or another way of not answering: it is only just starting.
+    if [ "$kubelet" != answers ] && [ "$first_kubelet ${is[MainPID]:-0}" != "$kubelet $pid" ]; then kubelet='it was started only just now'; fi
+    stuck=$(comm -12 <(sort <<<"$before") <(stuck_threads "$pid" | sort) | cut -d' ' -f2- | sort -u)
+}
+ask_both() {
+    ask_runtime >"$work/runtime" &
+    kubelet=$(ask_kubelet)
+    wait $!
+    runtime=$(<"$work/runtime")
+}
+
+# Would the API server take this kubelet for its node? Asked where it asks, with its own certificate. Sets accepted (yes, rejected, unknown),
+# fault (one of those that its log is searched for) and detail.
+ask_as_kubelet() {
+    local status rc
+    accepted=unknown fault='' detail=''
+    if [ ! -e "$current" ]; then detail='it has no client certificate'; return 0; fi
+    if holds_admin "$current"; then detail="its client certificate is $found, and no look asks with that"; return 0; fi
+    server_of "$kubeconfig" "$bootstrap"
+    if [ -z "$api_url" ]; then detail='no kubeconfig names the API server'; return 0; fi
+    first_try
+    while :; do
+        rc=0
+        status=$(curl -q -sS --noproxy '*' -m 4 -o "$work/answer" -w '%{http_code}' --cacert "$work/api-ca" --cert "$current" --key "$current" \
+            "${api_connect[@]}" "$api_url/api/v1/nodes/$node" 2>"$work/why") || rc=$?
+        [ "$rc" != 0 ] && once_more || break
+    done
+    case $rc:$status in
+    0:200)
+        if is_own_and_valid "$current"; then accepted=yes; else accepted=rejected; fi
+        return 0 ;;
+    0:401 | 0:403) accepted=rejected; return 0 ;;
+    0:*) detail="the API server answers HTTP $status"; return 0 ;;
+    esac
+    detail=$(tail -n1 "$work/why" | cut -c1-200)
+    case $rc:$detail in
+    6:* | 28:*esolving*) fault=dns ;;
+    7:*'No route'* | 7:*nreachable* | 7:*' is down'*) fault=unroutable ;;
+    7:*) fault=refused ;;
+    28:*) fault=timedOut ;;
+    51:* | 60:* | 35:*ertificate*) fault=certificate ;;
+    esac
+}
