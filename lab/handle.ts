@@ -184,7 +184,7 @@ async function etcdctl(
   options: RunOptions = {},
 ): Promise<string> {
   const { ca, cert, key } = etcdCredential(node);
-  const env = { ETCDCTL_API: '3', ETCDCTL_CACERT: ca, ETCDCTL_CERT: cert, ETCDCTL_KEY: key };
+  const env = { ETCDCTL_CACERT: ca, ETCDCTL_CERT: cert, ETCDCTL_KEY: key };
   // etcdctl refuses an endpoint that is given as flag and as variable.
   const named = args.some((arg) => arg.startsWith('--endpoints'));
   const endpoints = named ? [] : ['--endpoints=https://localhost:2379'];
@@ -216,7 +216,10 @@ interface CriContainer {
 }
 
 async function containers(sh: Lab['sh'], node: string): Promise<Container[]> {
-  const output = outputOf(await sh(node, ['crictl', 'ps', '-o', 'json']), `crictl ps on ${node}`);
+  const output = outputOf(
+    await sh(node, ['crictl', '--timeout=60s', 'ps', '-o', 'json']),
+    `crictl ps on ${node}`,
+  );
   const list = (JSON.parse(output) as { containers: CriContainer[] }).containers;
   const found = list.map(({ id, metadata, labels }) => ({
     id,

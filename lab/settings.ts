@@ -81,3 +81,6 @@ function checkedSubnet(text: string): string {
     `CPR_LAB_SUBNET: expected the first three bytes of a private /24, such as 10.78.0, got ${text}.`,
   );
 }
+
+/** etcdctl and etcdutl on a node, for the lab's own use. Not on the PATH of ssh sessions or node scripts. */
+export const ETCD_TOOLS = '/opt/lab/images/bin';

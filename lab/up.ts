@@ -36,7 +36,7 @@ export interface UpOptions {
   etcdOperator?: EtcdOperator | undefined;
   /** With a worker beside the masters; added to a lab that is up. Default: as it is. */
   worker?: boolean | undefined;
-  /** Asked when there is no Kubernetes yet: build it, or download its release? Default: build. */
+  /** Asked when there is no Kubernetes yet. Default: conda-forge, or a build. */
   chooseSource?: ChooseSource | undefined;
 }
 
@@ -75,7 +75,7 @@ export async function labUp({
       const what = 'a half-up earlier lab removed';
       await during(progress, what, () => clean(settings));
     }
-    const foundations = await ensureFoundations({ progress, signal, chooseSource });
+    const foundations = await ensureFoundations({ progress, signal, chooseSource, platform });
     const state: LabState = {
       phase: 'starting',
       startedAt: new Date().toISOString(),

@@ -1,4 +1,4 @@
-import { ensureBuilt, toolsBuild } from '../binaries/ensure.ts';
+import { crictlBuild, ensureBuilt, type EnsureOptions, etcdBuild, toolsBuild } from '../binaries/ensure.ts';
 import {
   type ChooseSource,
   ensureKubernetes,
@@ -9,6 +9,7 @@ import {
 import type { Progress } from '../host/progress.ts';
 import { ensureCommands, LAB_COMMANDS } from '../host/requirements.ts';
 import { together } from '../host/together.ts';
+import type { Platform } from '../platforms.ts';
 import { ensureImages } from './images.ts';
 import { ensureBase, ensureDebian } from './root.ts';
 
@@ -17,7 +18,7 @@ export interface Foundations {
   /**
    * Debian root that all nodes share as the lower layer of their overlays: systemd, sshd (key only, user `core`,
    * no key in it: each lab writes `/home/core/.ssh/authorized_keys` into its nodes' own layer), sudo, containerd,
-   * runc, haproxy, CNI plugins in /usr/lib/cni, etcdctl; kubelet, kubectl and crictl in /usr/local/bin.
+   * runc, haproxy, CNI plugins in /usr/lib/cni; kubelet, kubectl and crictl in /usr/local/bin. No etcdctl, as on RHCOS.
    * Not enabled: kubelet (the lab brings the unit) and haproxy. No ssh host keys, no hostname, an empty machine-id.
    */
   baseRoot: string;
@@ -43,21 +44,29 @@ export interface Foundations {
 export interface FoundationOptions {
   progress: Progress;
   signal?: AbortSignal | undefined;
-  /** Asked when Kubernetes is missing, before any long work begins. Default: it is built. */
+  /** Asked when Kubernetes is missing, before any long work begins. Default: conda-forge, or a build. */
   chooseSource?: ChooseSource | undefined;
+  /** `main` runs etcd 3.6; the others run Debian's etcd 3.5. */
+  platform?: Platform | undefined;
+}
+
+interface Tools {
+  toolsDir: string;
+  crictlDir: string;
+  etcdDir: string | undefined;
 }
 
 /** Makes what is missing; with everything there it takes milliseconds. Throws sentences that name the remedy. */
 export async function ensureFoundations(options: FoundationOptions): Promise<Foundations> {
-  const { progress, chooseSource = () => 'build' } = options;
+  const { progress, platform, chooseSource = (preferred) => preferred ?? 'build' } = options;
   await ensureCommands(LAB_COMMANDS, progress, options.signal);
-  const source = await sourceOfKubernetes(chooseSource);
-  let tools: Promise<string> | undefined;
+  const source = await sourceOfKubernetes(chooseSource, options);
+  let tools: Promise<Tools> | undefined;
   // Compiles while the rest is downloaded; a missing compiler or network shows in the first minute.
-  const [debian, toolsDir, kubernetes] = await together<[string, string, Kubernetes]>(options.signal, [
+  const [debian, toolDirs, kubernetes] = await together<[string, Tools, Kubernetes]>(options.signal, [
     (signal) => ensureDebian({ progress, signal }),
     (signal) => {
-      tools = toolsBuild().then((build) => ensureBuilt(build, { progress, signal }));
+      tools = ensureTools(platform, { progress, signal });
       return tools;
     },
     async (signal) => {
@@ -69,8 +78,16 @@ export async function ensureFoundations(options: FoundationOptions): Promise<Fou
       return ensureKubernetes(source, { progress, signal });
     },
   ]);
-  const parts = { debian, binDir: kubernetes.dir, toolsDir, ...options };
+  const parts = { debian, binDir: kubernetes.dir, ...toolDirs, ...options };
   const baseRoot = await ensureBase(parts);
   const images = await ensureImages({ ...parts, kubernetesVersion: kubernetes.version });
   return { baseRoot, binDir: kubernetes.dir, kubernetesVersion: kubernetes.version, ...images };
+}
+
+async function ensureTools(platform: Platform | undefined, options: EnsureOptions): Promise<Tools> {
+  return {
+    crictlDir: await ensureBuilt(await crictlBuild(), options),
+    toolsDir: await ensureBuilt(await toolsBuild(), options),
+    etcdDir: platform === 'main' ? await ensureBuilt(await etcdBuild(), options) : undefined,
+  };
 }

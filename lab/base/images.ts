@@ -15,28 +15,31 @@ export interface Images {
 }
 
 interface ImagesOptions {
-  /** The Debian root: busybox and etcd come from it. */
+  /** The Debian root: busybox, etcd 3.5 and shared libraries come from it. */
   debian: string;
   binDir: string;
   /** pause and etcd-readyz come from it. */
   toolsDir: string;
+  /** An etcd build to use instead of Debian's. */
+  etcdDir: string | undefined;
   kubernetesVersion: string;
   progress: Progress;
   signal?: AbortSignal | undefined;
 }
 
 /** Raise it when the layout of the images changes; the key covers their binaries. */
-const LAYOUT = 'layout-2';
+const LAYOUT = 'layout-3';
 const CONTROL_PLANE = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
-const ETCD = ['etcd', 'etcdctl', 'etcdutl'];
+/** Each command, and its name in a Go build. */
+const ETCD = { etcd: 'server', etcdctl: 'etcdctl', etcdutl: 'etcdutl' };
 
 /** The three archives, packed from Debian's and our own binaries: the lab has no registry. */
 export async function ensureImages(options: ImagesOptions): Promise<Images> {
-  const { debian, binDir, toolsDir, kubernetesVersion, progress, signal } = options;
+  const { debian, binDir, toolsDir, etcdDir = '', kubernetesVersion, progress, signal } = options;
   const target = join(
     cacheDir(),
     'images',
-    `${kubernetesVersion}-${keyOf(LAYOUT, ...[debian, binDir, toolsDir].map((dir) => basename(dir)))}`,
+    `${kubernetesVersion}-${keyOf(LAYOUT, ...[debian, binDir, toolsDir, etcdDir].map((dir) => basename(dir)))}`,
   );
   const what = "the lab's container images";
   await buildOnce(
@@ -55,20 +58,10 @@ export async function ensureImages(options: ImagesOptions): Promise<Images> {
   };
 }
 
-function names(kubernetesVersion: string, etcdVersion: string) {
-  return {
-    pauseImage: PAUSE_IMAGE,
-    etcdImage: `lab.local/etcd:${etcdVersion}`,
-    hyperkubeImage: `lab.local/hyperkube:${kubernetesVersion}`,
-  };
-}
-
 async function pack(
   dir: string,
-  { debian, binDir, toolsDir, kubernetesVersion, signal }: ImagesOptions,
+  { debian, binDir, toolsDir, etcdDir, kubernetesVersion, signal }: ImagesOptions,
 ): Promise<void> {
-  const etcdVersion = await packagedEtcdVersion(debian, signal);
-  const image = names(kubernetesVersion, etcdVersion);
   const rootfs = join(dir, 'rootfs');
   const work = join(dir, 'work');
   const build = async (name: string, file: string, fill: () => Promise<void>, entrypoint?: string) => {
@@ -81,24 +74,26 @@ async function pack(
     await writeFile(join(dir, `${file}.names`), `${name} ${byDigest}\n`);
     await rm(rootfs, { recursive: true });
   };
-  await build(image.pauseImage, 'pause', () => cp(join(toolsDir, 'pause'), join(rootfs, 'pause')), '/pause');
-  await build(image.hyperkubeImage, 'hyperkube', async () => {
+  await build(PAUSE_IMAGE, 'pause', () => cp(join(toolsDir, 'pause'), join(rootfs, 'pause')), '/pause');
+  await build(`lab.local/hyperkube:${kubernetesVersion}`, 'hyperkube', async () => {
     await addBusybox(debian, rootfs, signal);
+    await addLibc(debian, rootfs, signal);
     for (const name of CONTROL_PLANE) await cp(join(binDir, name), join(rootfs, 'usr/bin', name));
   });
-  await build(image.etcdImage, 'etcd', async () => {
+  // Also kept beside the archives, for the lab's own faults and checks.
+  const etcdBin = join(dir, 'bin');
+  for (const [name, built] of Object.entries(ETCD))
+    await cp(etcdDir ? join(etcdDir, built) : join(debian, 'usr/bin', name), join(etcdBin, name));
+  const etcd = etcdDir ? [join(etcdBin, 'etcd')] : ['chroot', debian, 'etcd'];
+  const [etcdVersion = ''] =
+    /\d+\.\d+\.\d+/.exec((await mustRun([...etcd, '--version'], { signal })).stdout) ?? [];
+  await build(`lab.local/etcd:${etcdVersion}`, 'etcd', async () => {
     await addBusybox(debian, rootfs, signal);
-    for (const name of ETCD) await addWithLibraries(debian, `/usr/bin/${name}`, rootfs, signal);
+    await addLibc(debian, rootfs, signal);
+    await cp(etcdBin, join(rootfs, 'usr/bin'), { recursive: true });
     await cp(join(toolsDir, 'etcd-readyz'), join(rootfs, 'usr/bin/etcd-readyz'));
   });
   await writeFile(join(dir, 'etcd.version'), `${etcdVersion}\n`);
-}
-
-/** "3.5.16-4" -> "3.5.16": without Debian's revision. */
-async function packagedEtcdVersion(debian: string, signal?: AbortSignal): Promise<string> {
-  const query = ['chroot', debian, 'dpkg-query', '--show', '--showformat=${Version}', 'etcd-server'];
-  const { stdout } = await mustRun(query, { signal });
-  return stdout.replace(/[-+~].*$/, '');
 }
 
 /** A shell and the usual commands, so that pods can run scripts and a person can look around in them. */
@@ -114,15 +109,10 @@ async function addBusybox(debian: string, rootfs: string, signal?: AbortSignal):
   await writeFile(join(rootfs, 'etc/group'), 'root:x:0:\n');
 }
 
-/** Debian links etcd dynamically, so it needs its libraries and loader. */
-async function addWithLibraries(
-  debian: string,
-  path: string,
-  rootfs: string,
-  signal?: AbortSignal,
-): Promise<void> {
-  const { stdout } = await mustRun(['chroot', debian, 'ldd', path], { signal });
-  for (const file of [path, ...(stdout.match(/\/\S+/g) ?? [])]) {
+/** Debian's etcd needs libc, and conda-forge's Kubernetes needs its loader. */
+async function addLibc(debian: string, rootfs: string, signal?: AbortSignal): Promise<void> {
+  const { stdout } = await mustRun(['chroot', debian, 'ldd', '/usr/bin/etcd'], { signal });
+  for (const file of stdout.match(/\/\S+/g) ?? []) {
     await mkdir(dirname(join(rootfs, file)), { recursive: true });
     await cp(join(debian, file), join(rootfs, file), { dereference: true });
   }

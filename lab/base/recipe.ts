@@ -101,9 +101,9 @@ export const FILES: Readonly<Record<string, RootFile>> = {
     ),
   },
   '/etc/systemd/system.conf.d/lab.conf': { content: lines('[Manager]', 'DefaultTimeoutStopSec=20s') },
-  // The limits of Debian's unit cannot be raised in a container without CAP_SYS_RESOURCE.
+  // The limits of Debian's unit cannot be raised in a container without CAP_SYS_RESOURCE. The stop timeout is CRI-O's.
   '/etc/systemd/system/containerd.service.d/lab.conf': {
-    content: lines('[Service]', 'ExecStartPre=', 'OOMScoreAdjust=0'),
+    content: lines('[Service]', 'ExecStartPre=', 'OOMScoreAdjust=0', 'TimeoutStopSec=90s'),
   },
   '/etc/containerd/config.toml': {
     content: lines(

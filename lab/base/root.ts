@@ -30,15 +30,17 @@ export async function ensureDebian({ progress, signal }: RootOptions): Promise<s
 export async function ensureBase({
   debian,
   binDir,
-  toolsDir,
+  crictlDir,
   progress,
   signal,
-}: RootOptions & { debian: string; binDir: string; toolsDir: string }): Promise<string> {
-  const key = keyOf(debian, basename(binDir), basename(toolsDir));
+}: RootOptions & { debian: string; binDir: string; crictlDir: string }): Promise<string> {
+  const key = keyOf(debian, basename(binDir), basename(crictlDir));
   const target = join(cacheDir(), 'base', `${recipe.SUITE}-${key}`);
-  const commands = [join(binDir, 'kubelet'), join(binDir, 'kubectl'), join(toolsDir, 'crictl')];
+  const commands = [join(binDir, 'kubelet'), join(binDir, 'kubectl'), join(crictlDir, 'crictl')];
   const build = async (root: string) => {
     await mustRun(['cp', '--archive', '--link', debian, root], { signal });
+    // RHCOS has etcd's programs only in its image, so no node script may find them on the host.
+    await removeMatching(root, '/usr/bin/etcd*');
     for (const command of commands) await cp(command, join(root, 'usr/local/bin', basename(command)));
   };
   const what = "the nodes' root with kubelet and tools";

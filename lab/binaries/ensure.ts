@@ -19,6 +19,8 @@ export interface CachedBuild extends GoBuild {
 
 const KUBERNETES = join(import.meta.dirname, 'kubernetes');
 const TOOLS = join(import.meta.dirname, 'tools');
+const CRICTL = join(import.meta.dirname, 'crictl');
+const ETCD = join(import.meta.dirname, 'etcd');
 const TEMPORAL = join(import.meta.dirname, 'temporal');
 const TEMPORAL_SERVER = join(import.meta.dirname, 'temporal-server');
 
@@ -30,8 +32,8 @@ export const KUBERNETES_COMMANDS = [
   'kubectl',
   'kube-scheduler',
 ] as const;
-/** Our own: a small crictl, the pause container, and the server that answers for etcd on port 9980. */
-const OWN_COMMANDS = ['crictl', 'pause', 'etcd-readyz'] as const;
+/** Our own: the pause container, and the server that answers for etcd on port 9980. */
+const OWN_COMMANDS = ['pause', 'etcd-readyz'] as const;
 
 export async function kubernetesVersion(): Promise<string> {
   return requiredVersion(await readFile(join(KUBERNETES, 'go.mod'), 'utf8'), 'k8s.io/kubernetes');
@@ -60,10 +62,33 @@ export async function toolsBuild(): Promise<CachedBuild> {
       module: TOOLS,
       packages: OWN_COMMANDS.map((name) => `./${name}`),
       variables: {},
-      usually: '20 s',
+      usually: '5 s',
     },
     await Promise.all(sources),
   );
+}
+
+export async function crictlBuild(): Promise<CachedBuild> {
+  const version = requiredVersion(await readFile(join(CRICTL, 'go.mod'), 'utf8'), 'sigs.k8s.io/cri-tools');
+  return cachedBuild(`crictl-${version}`, {
+    what: `crictl ${version}`,
+    module: CRICTL,
+    packages: ['sigs.k8s.io/cri-tools/cmd/crictl'],
+    variables: { 'sigs.k8s.io/cri-tools/pkg/version.Version': version },
+    usually: '90 s on 2 cores',
+  });
+}
+
+/** etcd 3.6, which Debian does not package. Go names the etcd binary `server`, after its module. */
+export async function etcdBuild(): Promise<CachedBuild> {
+  const version = requiredVersion(await readFile(join(ETCD, 'go.mod'), 'utf8'), 'go.etcd.io/etcd/server/v3');
+  return cachedBuild(`etcd-${version}`, {
+    what: `etcd ${version}`,
+    module: ETCD,
+    packages: ['server', 'etcdctl', 'etcdutl'].map((name) => `go.etcd.io/etcd/${name}/v3`),
+    variables: {},
+    usually: '1 min on 2 cores',
+  });
 }
 
 /** Builds the `temporal` command, server and Web UI included, when it is missing; returns its path. */

@@ -1,15 +1,17 @@
 import { exists } from '../host/cache.ts';
+import { messageOf } from '../host/message.ts';
 import { during, type Step } from '../host/progress.ts';
+import { canUseConda, CONDA_KUBERNETES, condaDir, ensureFromConda } from './conda.ts';
 import { fetchModules } from './go.ts';
 import { ensureBuilt, type EnsureOptions, kubernetesBuild, kubernetesVersion } from './ensure.ts';
 import { ensureRelease, releaseDir } from './release.ts';
 import { ensureGo } from './toolchain.ts';
 
-/** Where a missing Kubernetes comes from: built from its Go modules, or downloaded as its official release. */
-export type Source = 'build' | 'download';
+/** Where a missing Kubernetes comes from: its Go modules, its official release, or conda-forge. */
+export type Source = 'build' | 'download' | 'conda';
 
-/** Asked only when Kubernetes is missing. */
-export type ChooseSource = () => Source | Promise<Source>;
+/** Asked only when Kubernetes is missing. `preferred` applies unless the user has named another source. */
+export type ChooseSource = (preferred?: Source) => Source | Promise<Source>;
 
 /** The commands of Kubernetes. */
 export interface Kubernetes {
@@ -18,14 +20,24 @@ export interface Kubernetes {
   version: string;
 }
 
-/** Asks `choose` only where neither is there yet. */
-export async function sourceOfKubernetes(choose: ChooseSource): Promise<Source> {
+/** Asks `choose` only if no Kubernetes is cached, and once more if conda-forge fails. */
+export async function sourceOfKubernetes(choose: ChooseSource, options: EnsureOptions): Promise<Source> {
   if (await exists((await kubernetesBuild()).dir)) return 'build';
   if (await exists(releaseDir(await kubernetesVersion()))) return 'download';
-  return choose();
+  if (await exists(condaDir())) return 'conda';
+  const source = await choose(canUseConda() ? 'conda' : undefined);
+  try {
+    if (source === 'conda') await ensureFromConda(options);
+    return source;
+  } catch (error) {
+    options.signal?.throwIfAborted();
+    options.progress.say(`Continuing without conda-forge: ${messageOf(error)}`);
+    return choose();
+  }
 }
 
 export async function ensureKubernetes(source: Source, options: EnsureOptions): Promise<Kubernetes> {
+  if (source === 'conda') return { dir: await ensureFromConda(options), version: CONDA_KUBERNETES };
   const version = await kubernetesVersion();
   const dir =
     source === 'download'

@@ -10,10 +10,10 @@ R=$N/root
 mount --make-rprivate /
 mount -t overlay "$NETNS" -o "lowerdir=$BASE,upperdir=$N/upper,workdir=$N/work" "$R"
 
-# Directories that must not be on an overlay (containerd nests overlays, etcd syncs) or outlive the root.
-for d in containerd kubelet etcd; do
-    mkdir -p "$R/var/lib/$d"; mount --bind "$N/data/$d" "$R/var/lib/$d"
-done
+# /var/lib must not be on an overlay: containerd nests overlays, and etcd syncs.
+for d in "$R"/var/lib/*; do [ -e "$N/data/${d##*/}" ] || cp -a "$d" "$N/data/"; done
+chmod 755 "$N/data"; mount --bind "$N/data" "$R/var/lib"
+for d in ${OWN_MOUNTS:-containerd kubelet etcd}; do mount --bind "$N/data/$d" "$R/var/lib/$d"; done
 mkdir -p "$R/opt/lab/images"; mount --bind "$IMAGES" "$R/opt/lab/images"; mount -o remount,ro,bind "$R/opt/lab/images"
 
 mount -t proc proc "$R/proc" -o nosuid,nodev,noexec

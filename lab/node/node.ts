@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run, type RunOptions, type RunResult } from '../host/run.ts';
-import { type LabSettings, nodeDir } from '../settings.ts';
+import { ETCD_TOOLS, type LabSettings, nodeDir } from '../settings.ts';
 import { cgroupDriver, hierarchies, kill, killCgroups, makeCgroups, removeCgroups } from './cgroups.ts';
 import { type NodeFile, writeTree } from './files.ts';
 import { connectNode, disconnectNode, namespaceOf } from './network.ts';
@@ -27,6 +27,8 @@ export function createNode(settings: LabSettings, node: string, parts: NodeParts
     NETNS: namespaceOf(settings, node),
     BASE: parts.baseRoot,
     IMAGES: parts.imagesDir,
+    // Both layouts occur in OpenShift, and they differ in where a quarantine can go.
+    OWN_MOUNTS: node === 'master-1' ? 'containerd kubelet etcd' : 'containerd kubelet',
     CGROUP: `${settings.prefix}/${node}`,
   };
   writeTree(dir, [
@@ -108,7 +110,10 @@ export async function inNode(
   const init = initPid(settings, node);
   if (init === undefined) throw new Error(`${node} is not running.`);
   const enter = ['nsenter', '-t', String(init), '-m', '-p', '-u', '-i', '-n', '-C', '--wdns=/', '--'];
-  const env = { HOME: '/root', PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' };
+  const env = {
+    HOME: '/root',
+    PATH: `/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:${ETCD_TOOLS}`,
+  };
   return run([...enter, ...argv], { ...options, env: { ...env, ...options.env } });
 }
 

@@ -111,7 +111,7 @@ interface Sandbox {
 
 /** Pod name to the hash of the manifest that its sandbox was made from. */
 async function runningHashes(of: Lab, node: string): Promise<Map<string, string>> {
-  const { stdout } = await of.sh(node, ['crictl', 'pods', '-o', 'json']);
+  const { stdout } = await of.sh(node, ['crictl', '--timeout=60s', 'pods', '-o', 'json']);
   const { items } = JSON.parse(stdout) as { items: Sandbox[] };
   const ready = items.filter(({ state }) => state === 'SANDBOX_READY');
   return new Map(

@@ -45,7 +45,7 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
     progress.say('\nStopping everything; press Ctrl-C again to leave at once.'),
   );
   narrator.chapter(texts.opening);
-  const source = chooseSource(io, options.yes ? { build: true, ...options } : options);
+  const source = chooseSource(io, options);
   try {
     return await play({ progress, signal, chooseSource: source }, async (stage) => {
       const code = await tellStory(context, options, narrator, stage);

@@ -6,18 +6,19 @@ import { cancelled } from '../../terminal/interruptible.ts';
 export interface SourceOptions {
   download?: boolean;
   build?: boolean;
+  /** Ask no questions. */
+  yes?: boolean;
 }
 
 export const downloadOption = () =>
   new Option('--download', 'download Kubernetes if it is missing (350 MB)').conflicts('build');
-export const buildOption = () =>
-  new Option('--build', 'build Kubernetes if it is missing (the default without a terminal)');
+export const buildOption = () => new Option('--build', 'build Kubernetes if it is missing (about 5 minutes)');
 
-/** Without a terminal the default is to build, so that a script does not download anything unexpectedly. */
-export function chooseSource(io: Io, { download, build }: SourceOptions): ChooseSource {
+/** Unless a person chooses the download, only package registries are contacted. */
+export function chooseSource(io: Io, { download, build, yes }: SourceOptions): ChooseSource {
   if (download) return () => 'download';
-  if (build || !io.interactive) return () => 'build';
-  return () => ask(io);
+  if (build) return () => 'build';
+  return (preferred) => preferred ?? (yes || !io.interactive ? 'build' : ask(io));
 }
 
 const QUESTION =

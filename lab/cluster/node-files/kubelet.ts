@@ -41,7 +41,7 @@ export function kubeletConfig(cgroupDriver: string): string {
   });
 }
 
-/** Flags, restart policy and interval are those of OpenShift's unit. */
+/** Flags, restart policy and interval are those of OpenShift's on-premises unit, which listens on the node's address only. */
 export function kubeletUnit(node: string): string {
   return `[Unit]
 Description=Kubernetes Kubelet
@@ -53,7 +53,10 @@ After=containerd.service lab-images.service network-online.target
 Type=notify
 EnvironmentFile=-/etc/kubernetes/kubelet-env
 Environment=KUBELET_NODE_NAME=${node}
+ExecStartPre=/bin/sh -c 'echo KUBELET_NODE_IP=$$(hostname -i) >/run/kubelet-node-ip'
+EnvironmentFile=-/run/kubelet-node-ip
 ExecStart=/usr/local/bin/kubelet \\
+  --address=\${KUBELET_NODE_IP} \\
   --config=/etc/kubernetes/kubelet.conf \\
   --bootstrap-kubeconfig=${BOOTSTRAP_KUBECONFIG} \\
   --kubeconfig=${KUBELET_KUBECONFIG} \\

@@ -4,7 +4,15 @@ import { currentAddress } from '../../node/address.ts';
 import { cgroupDriver, hierarchies } from '../../node/cgroups.ts';
 import type { NodeFile } from '../../node/files.ts';
 import { sshNodeFiles } from '../../node/ssh.ts';
-import { apiIntName, INFRA, KNOWN_NODES, type LabSettings, MASTERS, WORKER } from '../../settings.ts';
+import {
+  apiIntName,
+  ETCD_TOOLS,
+  INFRA,
+  KNOWN_NODES,
+  type LabSettings,
+  MASTERS,
+  WORKER,
+} from '../../settings.ts';
 import { auditPolicy } from '../api/audit-log.ts';
 import type { ClusterPki } from '../certificates/cluster-pki.ts';
 import { ETCD_SCRIPTS } from '../static-pods/etcd.ts';
@@ -201,7 +209,8 @@ function convenience(node: string): NodeFile[] {
   const { ca, cert, key } = paths.etcdCredential(node);
   const lines = [
     `export KUBECONFIG=${paths.NODE_KUBECONFIGS}/localhost.kubeconfig`,
-    `export ETCDCTL_API=3 ETCDCTL_CACERT=${ca} ETCDCTL_CERT=${cert} ETCDCTL_KEY=${key}`,
+    `export PATH=$PATH:${ETCD_TOOLS}`,
+    `export ETCDCTL_CACERT=${ca} ETCDCTL_CERT=${cert} ETCDCTL_KEY=${key}`,
   ];
   return [
     { path: 'root', directory: true, mode: 0o700 },

@@ -18,7 +18,7 @@ import {
 } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
 import { moveNode } from '../shared/move-node.ts';
-import { on, untilHealthy } from '../shared/node-health.ts';
+import { crictl, untilHealthy } from '../shared/node-health.ts';
 import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 
 const NAME = 'etcd-address-change';
@@ -125,8 +125,8 @@ function hasRefused({ status }: EtcdPod): boolean {
  * runs without its peers until its pod restarts; that restart begins the incident, so it is done at once.
  */
 export async function restartPod(lab: Lab, node: string): Promise<void> {
-  const sandboxes = (await on(lab, node, 'crictl', 'pods', '-q', '--name', `^etcd-${node}$`)).split('\n');
-  for (const id of sandboxes.filter(Boolean)) await on(lab, node, 'crictl', 'stopp', id);
+  const sandboxes = (await crictl(lab, node, 'pods', '-q', '--name', `^etcd-${node}$`)).split('\n');
+  for (const id of sandboxes.filter(Boolean)) await crictl(lab, node, 'stopp', id);
 }
 
 async function healByForce(lab: Lab, node: string, { progress, signal }: FaultOptions): Promise<void> {

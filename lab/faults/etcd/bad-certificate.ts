@@ -5,7 +5,7 @@ import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
 import { etcdContainer, isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { writeSecret } from '../shared/node-files.ts';
-import { on, untilHealthy } from '../shared/node-health.ts';
+import { crictl, untilHealthy } from '../shared/node-health.ts';
 import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 import { untilCannotStart } from './data.ts';
 
@@ -30,7 +30,7 @@ export const etcdBadCertificate: Fault = {
       await spoil(lab, node);
       // etcd reads the files only for new connections, and would keep its old ones.
       const etcd = await etcdContainer(lab, node);
-      if (etcd) await on(lab, node, 'crictl', 'stop', etcd.id);
+      if (etcd) await crictl(lab, node, 'stop', etcd.id);
     });
     await untilCannotStart(lab, node, { progress, signal });
   },

@@ -5,7 +5,7 @@ import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { etcdContainer } from '../shared/etcd-members.ts';
-import { on, untilHealthy } from '../shared/node-health.ts';
+import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 
 const QUOTA = 64 * 1024 ** 2;
 /** Goes into the script that starts etcd, below its first line. Of two such flags the last one counts, but etcd refuses flag and variable together. */
@@ -92,7 +92,7 @@ async function hasSmallQuota(lab: Lab, node: string): Promise<boolean> {
 /** The container alone, which the kubelet starts again at once. Under the alarm etcdctl calls no member healthy, but each answers reads. */
 async function restartEtcd(lab: Lab, node: string, signal: AbortSignal | undefined): Promise<void> {
   const before = await etcdContainer(lab, node);
-  if (before) await on(lab, node, 'crictl', 'stop', before.id);
+  if (before) await crictl(lab, node, 'stop', before.id);
   const answers = async () => {
     const now = await etcdContainer(lab, node);
     if (now === undefined || now.id === before?.id) return 'etcd has not been restarted';

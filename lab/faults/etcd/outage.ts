@@ -5,7 +5,7 @@ import type { Fault, FaultOptions } from '../fault.ts';
 import { isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { forgetData, isDataKept, keepData, putDataBack, stillDamaged } from '../shared/kept-data.ts';
 import { type ManifestFault, putManifestBack, takeManifest } from '../shared/manifest.ts';
-import { on, untilHealthy } from '../shared/node-health.ts';
+import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 import { OVERWRITE_DATABASE } from './data.ts';
 
 /** The API is gone in both, so the masters are asked, and their kubelets must not be restarted. */
@@ -103,7 +103,7 @@ async function requireGoodData(lab: Lab, fault: string, master: string): Promise
 
 /** True when the newest etcd container was made since then, and has ended. The kubelet may wait for minutes before it tries another. */
 async function hasEnded(lab: Lab, master: string, sinceMs: number): Promise<boolean> {
-  const list = JSON.parse(await on(lab, master, 'crictl', 'ps', '-a', '-o', 'json', '--name', '^etcd$')) as {
+  const list = JSON.parse(await crictl(lab, master, 'ps', '-a', '-o', 'json', '--name', '^etcd$')) as {
     containers: { createdAt: string; state: string }[];
   };
   const [newest] = list.containers.toSorted((a, b) => Number(b.createdAt) - Number(a.createdAt));

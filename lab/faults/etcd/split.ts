@@ -5,7 +5,7 @@ import type { Fault } from '../fault.ts';
 import { isEtcdHealthy, parseMembers, peerUrlOf, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
 import { type ManifestFault, putManifestBack, takeManifest } from '../shared/manifest.ts';
-import { on, untilHealthy } from '../shared/node-health.ts';
+import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 
 const MANIFEST: ManifestFault = { fault: 'etcd-split', file: 'etcd-pod.yaml', container: 'etcd' };
 const SNAPSHOT = '/run/lab-snapshot.db';
@@ -67,7 +67,7 @@ function restore(lab: Lab, node: string): string {
 async function restartApiServers(lab: Lab, signal?: AbortSignal): Promise<void> {
   for (const master of lab.masters) {
     const server = (await lab.containers(master)).find(({ name }) => name === 'kube-apiserver');
-    if (server) await on(lab, master, 'crictl', 'stop', server.id);
+    if (server) await crictl(lab, master, 'stop', server.id);
     await untilEtcdHealthy(lab, master, signal);
     await untilHealthy(lab, master, new Date(), { signal });
   }

@@ -26,10 +26,10 @@ export const runtimeHung: Fault = hung({
   unit: 'containerd',
   sentence: "The node's container runtime hangs; the kubelet works, and the containers run on.",
   symptom:
-    'crictl hangs; the kubelet renews its lease and says "Skipping pod synchronization"; the Node turns NotReady after ' +
+    'crictl times out; the kubelet renews its lease and says "Skipping pod synchronization"; the Node turns NotReady after ' +
     'two minutes, with "container runtime is down".',
   heal: 'Restart the container runtime.',
-  asked: ['crictl', 'ps'],
+  asked: ['crictl', '--timeout=60s', 'ps'],
   restart: async (lab, node) => {
     await on(lab, node, 'systemctl', 'restart', 'containerd');
   },

@@ -2,7 +2,7 @@ import { MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { restartKubelet } from './kubelet-unit.ts';
-import { on } from './node-health.ts';
+import { crictl, on } from './node-health.ts';
 import { forget, isSaved, restoreFiles, saveFiles } from './saved-files.ts';
 
 /** More than a healthy kubelet needs to stop a static pod whose manifest is gone. */
@@ -56,5 +56,5 @@ async function isRunning(lab: Lab, node: string, container: string): Promise<boo
 async function stopByHand(lab: Lab, node: string, container: string): Promise<void> {
   await restartKubelet(lab, node);
   const running = (await lab.containers(node)).filter(({ name }) => name === container);
-  for (const { id } of running) await on(lab, node, 'crictl', 'stop', id);
+  for (const { id } of running) await crictl(lab, node, 'stop', id);
 }

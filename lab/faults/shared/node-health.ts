@@ -107,3 +107,8 @@ export async function on(lab: Lab, node: string, ...argv: string[]): Promise<str
   if (code === 0) return stdout;
   throw new Error(`${node}: ${argv.join(' ')} ended with exit code ${code}: ${stderr.trim()}`);
 }
+
+/** crictl's default timeout of 2 s is too short for a busy machine. */
+export function crictl(lab: Lab, node: string, ...args: string[]): Promise<string> {
+  return on(lab, node, 'crictl', '--timeout=60s', ...args);
+}

@@ -28,6 +28,15 @@ describe('whether Kubernetes is downloaded or built', () => {
     assert.equal(err(), '');
   });
 
+  it('is conda-forge where that is available, unless an option names another source', async () => {
+    const { io, err } = fakeConsole({ answers: [] });
+    assert.equal(await chooseSource(io, {})('conda'), 'conda');
+    assert.equal(await chooseSource(io, { yes: true })('conda'), 'conda');
+    assert.equal(await chooseSource(io, { yes: true })(), 'build');
+    assert.equal(await chooseSource(io, { build: true })('conda'), 'build');
+    assert.equal(err(), '');
+  });
+
   it('is not asked without a terminal: it is built', async () => {
     assert.equal(await chooseSource(fakeConsole().io, {})(), 'build');
   });

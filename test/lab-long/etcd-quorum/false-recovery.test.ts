@@ -86,6 +86,6 @@ test('the proof fails on an object that only the API servers still list, though 
 });
 
 test('the proof holds once the API servers and controllers were restarted', async () => {
-  await onAll("crictl ps -q --name '^kube-' | xargs crictl stop");
+  await onAll("crictl --timeout=60s ps -q --name '^kube-' | xargs crictl --timeout=60s stop");
   assert.equal((await prove(10 * 60_000)).proofs.length, 6);
 });

@@ -241,7 +241,7 @@ export async function lastMirrorPodAt(lab: Lab, node: string): Promise<number> {
 }
 
 async function sandboxHashes(lab: Lab, node: string): Promise<Record<string, string>> {
-  const text = await root(lab, node, 'crictl pods -o json');
+  const text = await root(lab, node, 'crictl --timeout=60s pods -o json');
   const { items } = JSON.parse(text) as {
     items: {
       state: string;
