@@ -3,32 +3,24 @@ import { type Api, create } from '../cluster/api/client.ts';
 import { messageOf } from '../host/message.ts';
 import { MASTERS } from '../settings.ts';
 import { NAMESPACE } from './objects.ts';
-import { ETCD, type EtcdResource } from './own-status.ts';
 import { guardBudget } from './pods/guard-pod.ts';
 import { operatorDeployment } from './pods/operator-pod.ts';
 
-const OPERATOR_NAMESPACE = 'openshift-etcd-operator';
+export const OPERATOR_NAMESPACE = 'openshift-etcd-operator';
 const OPERATOR_ACCOUNT = 'etcd-operator';
 const TOKEN_SECONDS = 30 * 24 * 3600;
 const RBAC = 'rbac.authorization.k8s.io';
 
-export interface Beginning {
-  /** For its own account, so that the audit log shows its writes. */
-  token: string;
-  /** `etcds/cluster` as an earlier operator, or the installation, has left it. */
-  resource: EtcdResource;
-}
-
 /**
  * Makes the operator's account (cluster-admin, like the real one's), its deployment, the accounts of its pods, and the guards'
- * disruption budget. Waits for an API that is down; undefined when the signal aborts first.
+ * disruption budget, and returns the account's token. Waits for an API that is down; undefined when the signal aborts first.
  */
 export async function makeOperatorObjects(
   api: Api,
   image: string,
   log: (line: string) => void,
   signal: AbortSignal,
-): Promise<Beginning | undefined> {
+): Promise<string | undefined> {
   while (!signal.aborted) {
     try {
       return await makeOnce(api, image);
@@ -40,7 +32,7 @@ export async function makeOperatorObjects(
   return undefined;
 }
 
-async function makeOnce(api: Api, image: string): Promise<Beginning> {
+async function makeOnce(api: Api, image: string): Promise<string> {
   const own = accounts(OPERATOR_NAMESPACE);
   await create(api, own, { metadata: { name: OPERATOR_ACCOUNT } });
   for (const name of ['installer-sa', 'guard-sa'])
@@ -66,7 +58,7 @@ async function makeOnce(api: Api, image: string): Promise<Beginning> {
       spec: { expirationSeconds: TOKEN_SECONDS },
     },
   );
-  return { token: status.token, resource: await api.get<EtcdResource>(ETCD) };
+  return status.token;
 }
 
 function accounts(namespace: string): string {

@@ -3,7 +3,9 @@ import { openApi } from '../cluster/api/client.ts';
 import { type Lab, type LabState, stateFile } from '../handle.ts';
 import { readDelays } from '../platform/delays.ts';
 import { makeOperatorObjects } from './install.ts';
+import { awaitRestart, holdLease } from './leader-election.ts';
 import { runOperator } from './operator.ts';
+import { ETCD, type EtcdResource } from './own-status.ts';
 import { type ProfileName, PROFILES } from './rules/profiles.ts';
 
 export interface EtcdOperatorOptions {
@@ -14,24 +16,30 @@ export interface EtcdOperatorOptions {
 }
 
 /**
- * Stands in for OpenShift's cluster-etcd-operator until the signal aborts. Apart from caches its state is in the API, so
- * it may be killed and restarted at any moment, like the real one.
+ * Stands in for OpenShift's cluster-etcd-operator until the signal aborts or it has to restart. Apart from caches its state is
+ * in the API, so it may be killed and restarted at any moment, like the real one.
  */
 export async function runEtcdOperator({ lab, profile, signal, write }: EtcdOperatorOptions): Promise<void> {
   const { settings, pki } = lab;
   const log = (line: string) => write(`${new Date().toISOString()} etcd-operator: ${line}`);
   const { foundations } = JSON.parse(readFileSync(stateFile(settings), 'utf8')) as LabState;
-  const beginning = await makeOperatorObjects(lab.api, foundations.etcdImage, log, signal);
-  if (beginning === undefined) return;
-  const { token, resource } = beginning;
-  await runOperator({
-    api: openApi(settings, pki.read('kube-apiserver-server-ca.crt'), { token }),
+  const token = await makeOperatorObjects(lab.api, foundations.etcdImage, log, signal);
+  if (token === undefined) return;
+  const api = openApi(settings, pki.read('kube-apiserver-server-ca.crt'), { token });
+  const resource = await api.get<EtcdResource>(ETCD);
+  const leadership = new AbortController();
+  const operator = runOperator({
+    api,
     profile: PROFILES[profile],
     resource,
     images: foundations,
     delays: () => readDelays(settings),
     pki,
     log,
-    signal,
+    signal: leadership.signal,
   });
+  await Promise.all([operator, holdLease(api, signal).finally(() => leadership.abort())]);
+  if (signal.aborted) return;
+  log('leader election lost');
+  await awaitRestart(lab, signal);
 }

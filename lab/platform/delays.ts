@@ -16,6 +16,8 @@ export interface Delays {
    * Tests of something else leave that out. The next revision brings a change to the nodes.
    */
   etcdWaitsForClosedConnections: boolean;
+  /** How long a restarted etcd operator waits for the leader lease of its predecessor. */
+  operatorLeaseSeconds: number;
   /** How long a condition of the etcd operator must last before its ClusterOperator is Degraded. */
   degradedAfterSeconds: number;
   /** What a write to etcd's disks takes, as the monitoring tells the etcd operator. */
@@ -31,6 +33,7 @@ export const DEFAULT_DELAYS: Delays = {
   servingApprovedAfterSeconds: 0,
   installerWaitSeconds: 30,
   etcdWaitsForClosedConnections: true,
+  operatorLeaseSeconds: 154,
   // Measured from cause to effect: 10 min 44 s.
   degradedAfterSeconds: 600,
   fsyncSeconds: 0.01,

@@ -40,7 +40,7 @@ export const syncTargetConfig: Sync = async (view, operator) => {
   await apply(api, view.object('configmap', 'etcd-scripts'), {
     kind: 'configmap',
     name: 'etcd-scripts',
-    data: scripts(waitsForClosedConnections(view, operator)),
+    data: scripts(waitsForClosedConnections(view, operator), profile.needsClusterId),
   });
   const isCurrent = before !== undefined && sameContent(before.data ?? {}, data);
   const need = isCurrent ? undefined : JSON.stringify(data);
@@ -55,11 +55,11 @@ function waitsForClosedConnections(view: View, { delays, ownStatus }: Operator):
   return delays().etcdWaitsForClosedConnections && !isFirst;
 }
 
-function scripts(closedConnections: boolean): Content {
+function scripts(closedConnections: boolean, needsClusterId: boolean): Content {
   const files = ['etcd-start.sh', 'etcd-rev.sh'];
   return {
     ...Object.fromEntries(files.map((file) => [file, readFileSync(join(PODS, file), 'utf8')])),
-    'etcd.env': `SOCKETS=${closedConnections ? '-tan' : '-ltn'}\n`,
+    'etcd.env': `SOCKETS=${closedConnections ? '-tan' : '-ltn'}\nNEEDS_CLUSTER_ID=${needsClusterId}\n`,
   };
 }
 

@@ -69,7 +69,11 @@ export function etcdPodTemplate({ masters, endpoints, images, profile }: EtcdPod
         { name: 'etcd-resources-copy', ...common, command: ['/bin/true'] },
       ],
       containers: [
-        container('etcdctl', { command: IDLE, volumeMounts: Object.values(MOUNTS) }),
+        container('etcdctl', {
+          command: IDLE,
+          securityContext: { readOnlyRootFilesystem: true },
+          volumeMounts: [...Object.values(MOUNTS), { mountPath: '/tmp', name: 'tmp-dir' }],
+        }),
         container('etcd', etcd()),
         container('etcd-metrics', { command: IDLE }),
         container('etcd-readyz', readyz()),
@@ -78,7 +82,10 @@ export function etcdPodTemplate({ masters, endpoints, images, profile }: EtcdPod
           volumeMounts: [MOUNTS.certs, MOUNTS.data],
         }),
       ],
-      volumes: Object.entries(VOLUMES).map(([name, path]) => ({ name, hostPath: { path } })),
+      volumes: [
+        ...Object.entries(VOLUMES).map(([name, path]) => ({ name, hostPath: { path } })),
+        { name: 'tmp-dir', emptyDir: {} },
+      ],
     },
   };
 }

@@ -2,7 +2,8 @@
 # etcd-start NODE_NAME ADDRESS [ETCD FLAGS] - finds out whether this member may start, by the same table as OpenShift's
 # discover-etcd-initial-cluster, then becomes etcd (busybox sh; environment: see the pod's manifest).
 set -u
-. "${0%/*}/etcd.env"   # SOCKETS: those that have to be gone before etcd starts, as an option of netstat
+# SOCKETS: those that have to be gone before etcd starts, as an option of netstat. NEEDS_CLUSTER_ID: true from 4.18 on.
+. "${0%/*}/etcd.env"
 name=$1 address=$2; shift 2
 peer=https://$address:2380
 data=no; [ -d "$ETCD_DATA_DIR/member/snap" ] && { data=yes; echo "dataDir is present on $name"; }
@@ -20,7 +21,7 @@ members() {   # columns: id, started|unstarted, name, peer urls, client urls, le
     for ep in $(echo "$ALL_ETCD_ENDPOINTS" | tr , ' '); do
         [ "$ep" = "https://$address:2379" ] && continue
         # etcdctl refuses an endpoint that is given as flag and as variable.
-        ETCDCTL_ENDPOINTS=$ep etcdctl --command-timeout=3s --dial-timeout=2s "$@" 2>&1 && return 0
+        ETCDCTL_ENDPOINTS=$ep etcdctl --command-timeout=3s --dial-timeout=2s "$@" 2>/dev/null && return 0
     done
     return 1
 }
@@ -38,11 +39,16 @@ other_cluster() {
     [ -n "$own" ] && [ -n "$live" ] && [ "$own" != "$live" ]
 }
 
+if [ "${NEEDS_CLUSTER_ID:-}" = true ] && [ $data = no ] && [ ! -e "$ETCD_DATA_DIR/revision.json" ]; then
+    echo 'no local cluster ID: there is no data and no revision.json'
+    exit 1
+fi
+
 attempt=0
 while [ $attempt -lt 135 ]; do
     echo "#### attempt $attempt"; attempt=$((attempt + 1))
     if ! list=$(members member list); then
-        echo "member list request failed: $list"
+        echo "member list request failed"
         [ $data = yes ] || exit 1
         # All masters start together after a power cut: somebody must be first.
         echo "failed to create etcd client, but the server is already initialized as member \"$name\" before, starting as etcd member"

@@ -27,5 +27,8 @@ sed -e "s/REVISION/$REVISION/g; s/NODE_NAME/$NODE_NAME/g; s/NODE_ENVVAR_NAME/$NO
     /installer/revisioned/etcd-pod/pod.yaml > "$pod/etcd-pod.yaml"
 mkdir -p /etc/kubernetes/manifests
 cp "$pod/etcd-pod.yaml" "$pod/.manifest"; chmod 600 "$pod/.manifest"
+# The real installer deletes the manifest first, so etcd restarts even if the content is the same.
+rm -f /etc/kubernetes/manifests/etcd-pod.yaml
+sleep 0.2
 mv "$pod/.manifest" /etc/kubernetes/manifests/etcd-pod.yaml
 echo "wrote /etc/kubernetes/manifests/etcd-pod.yaml"

@@ -17,6 +17,8 @@ export interface Profile {
   endpointsFallBack: boolean;
   /** Decides the messages of the init container that checks the address. */
   ensureEnv: 'binary' | 'shell';
+  /** etcd fails at startup if it has neither data nor `revision.json`. */
+  needsClusterId: boolean;
   /** Format of the member's id in the event MemberRemove. */
   eventIds: 'hex' | 'decimal';
   /** Sometimes writes fields of `nodeStatuses` that are zero. */
@@ -46,6 +48,7 @@ export const PROFILES: Record<ProfileName, Profile> = {
     waitsForStableRevision: false,
     endpointsFallBack: false,
     ensureEnv: 'shell',
+    needsClusterId: false,
     eventIds: 'decimal',
     zeroFields: false,
     lag: { endpoints: 1000, pod: 3000, secrets: 4000, allCerts: 1000, revision: 2000 },
@@ -58,6 +61,7 @@ export const PROFILES: Record<ProfileName, Profile> = {
     waitsForStableRevision: true,
     endpointsFallBack: true,
     ensureEnv: 'binary',
+    needsClusterId: true,
     eventIds: 'hex',
     zeroFields: true,
     lag: { endpoints: 2000, pod: 4000, secrets: 8000, allCerts: 9000, revision: 6000 },

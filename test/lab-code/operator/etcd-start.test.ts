@@ -82,7 +82,15 @@ test('etcd waits for a closed connection to its ports only where it is told to',
   assert.ok((await start({ ...started, sockets: '-tan', waits: true })).killed);
 });
 
+test('from 4.18 on, etcd fails if it has neither data nor revision.json', async () => {
+  const { code, stdout } = await start({ members: OTHERS, data: false, needsClusterId: true });
+  assert.equal(code, 1);
+  assert.match(stdout, /no local cluster ID/);
+  assert.equal((await start({ members: [...OTHERS, STARTED], data: true, needsClusterId: true })).code, 0);
+});
+
 interface Case {
+  needsClusterId?: boolean;
   /** What `etcdctl member list` answers; undefined: nobody answers. */
   members: readonly string[] | undefined;
   data: boolean;
@@ -94,7 +102,14 @@ interface Case {
   netstat?: string;
 }
 
-async function start({ members, data, waits = false, sockets = '-tan', netstat = 'exit 0' }: Case) {
+async function start({
+  members,
+  data,
+  waits = false,
+  sockets = '-tan',
+  netstat = 'exit 0',
+  needsClusterId,
+}: Case) {
   const place = join(dir, String(count++));
   const bin = join(place, 'bin');
   const dataDir = join(place, 'data');
@@ -106,7 +121,7 @@ async function start({ members, data, waits = false, sockets = '-tan', netstat =
   command(bin, 'netstat', netstat);
   const script = join(place, 'etcd-start.sh');
   copyFileSync(SCRIPT, script);
-  writeFileSync(join(place, 'etcd.env'), `SOCKETS=${sockets}\n`);
+  writeFileSync(join(place, 'etcd.env'), `SOCKETS=${sockets}\nNEEDS_CLUSTER_ID=${needsClusterId}\n`);
   const env = {
     PATH: `${bin}:${process.env['PATH']}`,
     ETCD_DATA_DIR: dataDir,
