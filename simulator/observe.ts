@@ -22,6 +22,7 @@ import {
   server,
   unreachableBySsh,
 } from './looks/control-plane.ts';
+import { yearsAfter } from './looks/etcd.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 import { waitingRequestsIn } from './waiting-requests.ts';
 
@@ -94,7 +95,7 @@ function withState(seen: Observation, node: SimulatedNode, name: string, now: Da
   }
   if (master.kubelet.known) {
     describeKubelet(master.kubelet.value, node, now);
-    describeAdmin(master.kubelet.value, node);
+    describeAdmin(master.kubelet.value, node, now);
     if (node.kept && node.certificate === 'missing') master.kubelet.value.clientFiles = [keptOn(name, now)];
   }
   if (master.mirrorPods.known) {
@@ -139,7 +140,11 @@ function keptOn(name: string, now: Date): ReturnType<typeof clientFile> {
 }
 
 /** Where cluster-admin credentials are: where the platform keeps them, and where a run has lent them. */
-function describeAdmin(kubelet: KubeletEvidence, { lent, runsAsAdmin, bootstrap }: SimulatedNode): void {
+function describeAdmin(
+  kubelet: KubeletEvidence,
+  { lent, runsAsAdmin, bootstrap }: SimulatedNode,
+  now: Date,
+): void {
   const admin = { commonName: 'system:admin', organizations: ['system:masters'] };
   kubelet.adminKubeconfigs = [
     {
@@ -148,7 +153,7 @@ function describeAdmin(kubelet: KubeletEvidence, { lent, runsAsAdmin, bootstrap 
       server,
       caSha256: 'ca'.repeat(32),
       ...admin,
-      notAfter: '2030-01-01T00:00:00.000Z',
+      notAfter: yearsAfter(now, 3),
     },
   ];
   if (bootstrap.kind === 'admin') kubelet.adminCredentials.push('/etc/kubernetes/kubeconfig');

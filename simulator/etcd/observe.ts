@@ -54,8 +54,8 @@ function describeMaster(seen: EtcdObservation, cluster: EtcdModel, name: string)
   inside(master.kubelet).authenticates = kubelet === 'well';
   master.certificates = known(
     {
-      secrets: secrets === '' ? missing(name) : certificatesFor(name, [secrets]),
-      inAllCerts: inAllCerts === '' ? missing(name) : certificatesFor(name, [inAllCerts]),
+      secrets: secrets === '' ? missing(name) : certificatesFor(name, [secrets], new Date(seen.at)),
+      inAllCerts: inAllCerts === '' ? missing(name) : certificatesFor(name, [inAllCerts], new Date(seen.at)),
     },
     'GET secrets in openshift-etcd',
   );

@@ -194,13 +194,22 @@ function healthyView(name: string, index: number, members: EtcdMember[]): Member
   };
 }
 
-export function certificatesFor(node: string, addresses: string[]): CertificateFacts[] {
+/** An expiry date that is in the future whatever day it is, and the same in consecutive observations. */
+export function yearsAfter(now: Date, years: number): string {
+  return `${now.getUTCFullYear() + years}-11-01T00:00:00Z`;
+}
+
+export function certificatesFor(
+  node: string,
+  addresses: string[],
+  now = new Date(lookedAt),
+): CertificateFacts[] {
   return certificateSecrets(node).map((name) => ({
     name,
     state: 'present',
     addresses: [...addresses, '127.0.0.1', '::1'],
     notBefore: '2026-11-01T00:00:00Z',
-    notAfter: '2031-11-01T00:00:00Z',
+    notAfter: yearsAfter(now, 5),
   }));
 }
 

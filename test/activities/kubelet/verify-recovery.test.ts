@@ -50,7 +50,7 @@ function api({ path }: FakeCall): FakeAnswer {
 /** A node that is itself again; how often it was looked at is counted. */
 async function node(t: TestContext, change: (look: number) => Record<string, string> = () => ({})) {
   const own = await certificate('O=system:nodes, CN=system:node:master-1', {
-    notAfter: new Date('2027-01-01'),
+    notAfter: new Date(Date.now() + 30 * 86_400_000),
   });
   const looks = { count: 0 };
   const now = new Date().toISOString();

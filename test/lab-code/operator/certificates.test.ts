@@ -28,7 +28,7 @@ function world(addressOf: (index: number) => string) {
   for (const index of [0, 1, 2]) {
     const annotations = {
       'auth.openshift.io/certificate-hostnames': hostnamesOf(master(index).address).join(','),
-      'auth.openshift.io/certificate-not-after': '2099-01-01T00:00:00Z',
+      'auth.openshift.io/certificate-not-after': new Date(Date.now() + 365 * 86_400_000).toISOString(),
     };
     for (const kind of NODE_CERTIFICATES) {
       const name = `${kind}-master-${index}`;

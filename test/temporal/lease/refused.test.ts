@@ -136,7 +136,7 @@ describe(
         { ...good, cluster: 'released' },
         { ...good, owner: { workflow: 'w' } },
         { ...good, deadline: 'tomorrow' },
-        { ...good, deadline: '2099-01-01T00:00:00Z' },
+        { ...good, deadline: new Date(Date.now() + 365 * 86_400_000).toISOString() },
       ].entries()) {
         const run = await temporal.client.workflow.start('OverrideLease', {
           taskQueue: 'runbooks',
