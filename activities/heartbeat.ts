@@ -1,7 +1,20 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Context } from '@temporalio/activity';
+import { redact } from './redact.ts';
 
 const HEARTBEAT_EVERY_MS = 1000;
+
+/** The details of each heartbeat. `cpr status` and the Web UI's Pending Activities show them, and they add nothing to the history. */
+const details = new AsyncLocalStorage<{ waitingFor?: string[] }>();
+
+/** Publishes the conditions that the current activity is waiting for. */
+export function reportWaiting(conditions: string[]): void {
+  const current = details.getStore();
+  if (!current) return;
+  const more = conditions.length > 8 ? [`and ${conditions.length - 8} more`] : [];
+  current.waitingFor = [...conditions.slice(0, 8).map((condition) => redact(condition, 300)), ...more];
+}
 
 /**
  * Runs `work` with a heartbeat every second, so that a killed worker is noticed within the heartbeat timeout of five.
@@ -12,10 +25,11 @@ const HEARTBEAT_EVERY_MS = 1000;
  */
 export async function heartbeating<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const context = Context.current();
-  const timer = setInterval(() => context.heartbeat(), HEARTBEAT_EVERY_MS);
+  const current: { waitingFor?: string[] } = {};
+  const timer = setInterval(() => context.heartbeat(current.waitingFor && current), HEARTBEAT_EVERY_MS);
   context.heartbeat();
   try {
-    return await work(context.cancellationSignal);
+    return await details.run(current, work, context.cancellationSignal);
   } catch (error) {
     if (context.cancellationSignal.aborted) return await context.cancelled;
     throw error;

@@ -1,4 +1,4 @@
-import { pause } from './heartbeat.ts';
+import { pause, reportWaiting } from './heartbeat.ts';
 
 interface Waiting {
   soakMs: number;
@@ -22,12 +22,22 @@ export async function untilHeld<Look extends { missing: string[] }>(
     const look = await lookOnce();
     const now = Date.now();
     heldSince = look.missing.length > 0 ? undefined : (heldSince ?? now);
-    if (heldSince !== undefined && now - heldSince >= soakMs) return look;
+    if (heldSince !== undefined && now - heldSince >= soakMs) {
+      reportWaiting([]);
+      return look;
+    }
     if (now >= deadline) throw notYet(missingIn(look, soakMs), look);
+    reportUnmet(look, soakMs);
     await pause(pollMs, signal);
   }
 }
 
 export function missingIn({ missing }: { missing: string[] }, soakMs: number): string {
   return missing.length === 0 ? `it has not yet held for ${soakMs / 1000} s` : missing.join('; ');
+}
+
+export function reportUnmet({ missing }: { missing: string[] }, soakMs: number): void {
+  reportWaiting(
+    missing.length > 0 ? missing : [`all checks pass, and must keep passing for ${soakMs / 1000} s`],
+  );
 }

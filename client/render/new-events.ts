@@ -1,7 +1,7 @@
 import type { RunState } from '../../domain/run/run.ts';
 import { timeLeft } from './gate.ts';
 import { eventLine } from './run.ts';
-import { titleOfStep } from './steps.ts';
+import { titleOfStep, waitingLines } from './steps.ts';
 import { cut, oneLine, PAGE_WIDTH, printable } from './text.ts';
 import { formatDuration } from './time.ts';
 import type { View } from './view.ts';
@@ -13,7 +13,18 @@ export function newEvents(before: RunState | undefined, after: RunState, view: V
   const { timeline } = after;
   const last = seen ? timeline.findLastIndex(({ at, text }) => at === seen.at && text === seen.text) : -1;
   const events = timeline.slice(last + 1).map(({ at, text }) => eventLine(at, text, view));
-  return [...events, ...planChanges(before, after)];
+  return [...events, ...newWaits(before, after, view), ...planChanges(before, after)];
+}
+
+/** Conditions that differ only in a counter or a time are printed once. */
+function newWaits(before: RunState | undefined, after: RunState, view: View): string[] {
+  const known = new Set(before?.steps.flatMap(waitingLines).map(withoutNumbers));
+  const fresh = after.steps.flatMap(waitingLines).filter((line) => !known.has(withoutNumbers(line)));
+  return fresh.map((line) => eventLine(new Date(view.now).toISOString(), line, view));
+}
+
+function withoutNumbers(line: string): string {
+  return line.replaceAll(/(?<![a-z]-)\d+/g, '');
 }
 
 /** The difference to the earlier plan, line by line. */
@@ -36,5 +47,6 @@ export function currentActivity(state: RunState, now: number): string {
 
 const activities: Partial<Record<RunState['phase'], string>> = {
   observing: 'looking at the cluster',
+  closed: 'checking for other faults',
   deciding: 'deciding what to do',
 };

@@ -6,7 +6,7 @@ import { renderGate } from './gate.ts';
 import { labelled } from './labelled.ts';
 import { renderPlanOf } from './plan.ts';
 import { renderRefusal } from './refusal.ts';
-import { renderBlocked, renderSteps, withRight } from './steps.ts';
+import { renderBlocked, renderSteps, waitingLines, withRight } from './steps.ts';
 import { oneLine, table, WIDE, wrap } from './text.ts';
 import { formatDuration, formatTime, timeOfDay, withLocalTimes } from './time.ts';
 import type { View } from './view.ts';
@@ -54,7 +54,7 @@ function everyStep({ steps }: RunState): string {
   if (steps.length === 0) return '';
   const rows = steps.map((step) => {
     const what = step.note ? `${step.sentence}: ${step.note}` : step.sentence;
-    return [step.id, step.state, took(step), what];
+    return [step.id, step.state, took(step), [what, ...waitingLines(step)].join('. ')];
   });
   return table(['STEP', 'STATE', 'TOOK', 'WHAT'], rows, WIDE);
 }

@@ -43,7 +43,12 @@ function stepLines(
   const title = wrap(titleOfStep(state, step), INDENT, PAGE_WIDTH - 12, stepStart(mark, number));
   const line = paintOf(mark, style)(withRight(title, duration(step, now)));
   const showsNote = step.state === 'running' || step.state === 'skipped';
-  return showsNote && step.note ? `${line}\n${style.dim(wrap(step.note, INDENT))}` : line;
+  const notes = [...(showsNote && step.note ? [step.note] : []), ...waitingLines(step)];
+  return [line, ...notes.map((note) => style.dim(wrap(note, INDENT)))].join('\n');
+}
+
+export function waitingLines({ waitingFor = [] }: StepState): string[] {
+  return waitingFor.map((condition) => `Waiting: ${condition}`);
 }
 
 function markOf({ plan }: RunState, { id, state }: StepState): string {

@@ -15,6 +15,7 @@ import type { RunRef, RunSummary } from '../gateway.ts';
 import type { Session } from './connect.ts';
 import { sendMessage, sendQuery, withinDeadline } from './delivered.ts';
 import { translate, translated } from './errors.ts';
+import { waitingIn } from './waiting.ts';
 
 export function newestRun(session: Session, cluster: string): Promise<RunSummary | undefined> {
   return describe(session, cluster);
@@ -99,8 +100,16 @@ function summarize(info: WorkflowInfo, cluster: string): RunSummary {
   return { cluster, workflowId, runId, runbook, status: status.name, startedAt, ...closed };
 }
 
-export function stateOf(session: Session, run: RunRef): Promise<RunState> {
-  return ask(session, run, stateQuery, 'ask for the state of');
+export async function stateOf(session: Session, run: RunRef): Promise<RunState> {
+  const state = await ask(session, run, stateQuery, 'ask for the state of');
+  const running = state.steps.find((step) => step.state === 'running');
+  if (!running) return state;
+  // The state is useful without this.
+  const waitingFor = await withinDeadline(session, () => handleOf(session, run).describe())
+    .then(waitingIn)
+    .catch(() => []);
+  if (waitingFor.length > 0) running.waitingFor = waitingFor;
+  return state;
 }
 
 export function ask<Answer>(

@@ -83,6 +83,8 @@ export interface StepState {
   endedAt?: string;
   /** What the step found and did, in one sentence. */
   note?: string;
+  /** The unmet conditions of a running step. The client adds them from the activity's heartbeat. */
+  waitingFor?: string[];
 }
 
 /** A plan that people saw, and the one that took its place. */
@@ -178,6 +180,8 @@ export interface Outcome {
   sentence: string;
   evidence: Evidence[];
   handOver?: string;
+  /** The runbook for another fault that the cluster still has. */
+  nextRunbook?: string;
   owed?: Owed;
   votes: CastVote[];
   endedAt: string;
