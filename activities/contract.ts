@@ -22,6 +22,7 @@ import type { SignatureVerdict } from '../domain/people/signed-fields.ts';
 import type { NodeRef, RunRef } from '../domain/run/acts.ts';
 import type { ClosedRecovery } from '../domain/run/damping.ts';
 import type { Policy } from '../domain/run/policy.ts';
+import type { PriorFaults } from '../domain/run/proof/kubelet.ts';
 import type { Verdict } from '../domain/run/verdict.ts';
 import type { AccessActivities } from './access/contract.ts';
 import type { EtcdActivities } from './etcd/contract.ts';
@@ -85,7 +86,7 @@ export interface CloserLookInput {
   node?: string;
 }
 
-export interface VerifyInput extends RunRef {
+export interface VerifyInput extends RunRef, PriorFaults {
   /** The approved server. The kubelet's own kubeconfig must name it. */
   server: string;
   /** The kubelet's start, ISO 8601. The status of mirror pods must be newer. */

@@ -45,10 +45,15 @@ export function workerAddress(cluster: ClusterConnection, node: NodeObject): str
       `${name} is ${role}, and the inventory of ${cluster.name} does not name it: add it there`,
     );
   }
-  // The first is the one that the kubelet itself uses. The API accepts any text as an address, and ssh may pass it to a shell.
-  const address = node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '';
-  if (isIP(address) !== 0) return address;
+  const address = internalAddress(node);
+  if (address !== undefined) return address;
   throw failure('NodeUnreachable', `the Node ${name} has no valid InternalIP`);
+}
+
+/** The first is the one that the kubelet itself uses. The API accepts any text as an address, and ssh may pass it to a shell. */
+export function internalAddress(node: NodeObject): string | undefined {
+  const address = node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '';
+  return isIP(address) === 0 ? undefined : address;
 }
 
 /** Scripts also run on these workers. The API is reached as before: none of them has an API server. */

@@ -20,7 +20,7 @@ if (nodeScripts.every((name) => releasedCodes(name).includes(codeOf(name)))) {
 } else if (existsSync(folder)) {
   throw new Error(`${folder} has other scripts, and what is kept never changes. Name another release.`);
 } else {
-  mkdirSync(folder);
+  mkdirSync(join(folder, 'lib'), { recursive: true });
   for (const file of new Set(nodeScripts.flatMap(filesOf)))
     copyFileSync(join(scripts, file), join(folder, file));
   writeFileSync(

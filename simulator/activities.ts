@@ -79,7 +79,7 @@ function simulatedObservation(
 
 /** One look is enough: nothing changes by itself in the model. */
 function verify(cluster: SimulatedCluster, input: VerifyInput, now: Date): VerifyResult {
-  const { node: name, server, since, stage, bootstrapOwed = false } = input;
+  const { node: name, server, since, stage, bootstrapOwed = false, etcdWasUnhealthy } = input;
   const master = masterOf(observationOf(cluster, now), name);
   const { kubelet, node, mirrorPods, etcd, apiServer } = master;
   if (!kubelet.known || !node.known || !mirrorPods.known || !etcd.known || !apiServer.known)
@@ -92,7 +92,7 @@ function verify(cluster: SimulatedCluster, input: VerifyInput, now: Date): Verif
     etcd: etcd.value,
     apiServer: apiServer.value,
   };
-  const { proofs, missing } = prove(seen, { node: name, server, since, bootstrapOwed });
+  const { proofs, missing } = prove(seen, { node: name, server, since, bootstrapOwed, etcdWasUnhealthy });
   if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
   return { proofs, evidence: kubelet.value };
 }

@@ -161,7 +161,8 @@ export function newCsr(
   node: string,
   now = new Date(),
 ): ReturnType<typeof kubeletCsr> {
-  const number = cluster.csrs.length + 1;
+  const taken = cluster.csrs.map(({ name }) => Number(/^csr-(\d+)$/.exec(name)?.[1] ?? 0));
+  const number = Math.max(cluster.csrs.length, ...taken) + 1;
   return kubeletCsr(node, { name: `csr-${number}`, uid: `uid-csr-${number}`, createdAt: now.toISOString() });
 }
 

@@ -96,11 +96,7 @@ export function simulatedEtcdSpace(
     proveSpace: async ({ pins }) => {
       const { model } = askAll(cluster, pins);
       if (model.alarms) throw failure('NotYetHealthy', `the alarm ${model.alarms} is raised`);
-      const proofs = [
-        'no member lists an alarm',
-        'the API has written an object',
-        'all members have the same hash',
-      ];
+      const proofs = ['no member lists an alarm', 'etcd commits writes', 'all members have the same hash'];
       const space = spaceOn(model, pins.executor.node);
       const outlook = outlookOf({ space, kinds: kindsIn(model), isOpenShift: true });
       return { changed: false, sentence: `${proofs.join('; ')}.`, proofs, outlook };

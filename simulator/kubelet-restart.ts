@@ -1,11 +1,11 @@
 import type { CloserLooks } from '../activities/contract.ts';
 import { failure } from '../activities/failure.ts';
-import { known, type Reading, unknown } from '../domain/cluster/reading.ts';
+import { known, type Reading, unknown, valueOf } from '../domain/cluster/reading.ts';
 import type { KubeletRestartActs } from '../domain/kubelet-restart/acts.ts';
 import type { ExaminedNode, KubeletExamined } from '../domain/kubelet-restart/look.ts';
 import type { RunRef } from '../domain/run/acts.ts';
 import { approvedNode, change, startKubelet, unchanged } from './acts.ts';
-import { readyOf } from './observe.ts';
+import { observationOf, readyOf } from './observe.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 
 const runtime = 'crio';
@@ -56,6 +56,9 @@ export function simulatedKubeletRestart(
     proveKubeletServes: async (input) => {
       const node = approvedNode(cluster, input);
       if (readyOf(node) !== 'True') throw failure('NotYetHealthy', `Node ${input.node} is not Ready`);
+      const master = observationOf(cluster, clock()).masters.find(({ name }) => name === input.node);
+      if (master && !valueOf(master.etcd)?.healthy && !input.etcdWasUnhealthy)
+        throw failure('NotYetHealthy', `the etcd member on ${input.node} is not healthy`);
       return serves(node, input);
     },
   };

@@ -59,6 +59,8 @@ export function simulatedNodeCertificate(
 
 function approveClient(cluster: SimulatedCluster, input: Approving, name: string, now: Date): void {
   const node = approvedNode(cluster, { ...input, node: name });
+  if (!node.kubeletActive)
+    throw failure('PreconditionFailed', `${name}: its kubelet does not run, so it asks for nothing`);
   if (node.certificate === 'present') return;
   const since = Date.parse(node.startedAt);
   let found = chooseClientRequest(fittingIn(cluster, name), (csr) => Date.parse(csr.createdAt) >= since);

@@ -9,6 +9,7 @@ import type {
 import { known } from '../domain/cluster/reading.ts';
 import { readLeaseIn } from '../domain/lease/rules.ts';
 import { remediatorsIn, viewOf } from './etcd/observe.ts';
+import { serving } from './etcd/operator.ts';
 import type { EtcdModel } from './etcd/state.ts';
 import {
   apiUnreachable,
@@ -65,6 +66,8 @@ export function readyOf({ kubeletActive, hangs }: SimulatedNode): WorkerNode['re
 
 function describeEtcd(seen: Observation, cluster: EtcdModel): void {
   seen.platform.remediators = remediatorsIn(cluster);
+  for (const { name, etcd } of seen.masters)
+    if (etcd.known && !serving(cluster, name)) etcd.value.healthy = false;
   // Where ssh is closed nobody has asked the member.
   for (const master of seen.masters) if (master.member) master.member = viewOf(cluster, master.name);
 }

@@ -118,3 +118,12 @@ export function healthyNode(): SimulatedNode {
     lockHeld: false,
   };
 }
+
+/** Whether its kubelet reports pods to the API. True for a master that only the etcd model has. */
+export function kubeletReports({ nodes }: SimulatedCluster, name: string): boolean {
+  const node = nodes[name];
+  return (
+    !node ||
+    (node.kubeletActive && !node.hangs && (node.certificate === 'present' || node.runsAsAdmin === true))
+  );
+}

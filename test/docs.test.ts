@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
+import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
@@ -87,19 +87,14 @@ test('docs/node-access.md says of every node script what it may touch', () => {
 });
 
 test('docs/node-access.md says how the hash of every node script is made', () => {
-  const between = new Map(
-    [...page('node-access.md').matchAll(/^\| (`[^|]*`) \| ((?:`[\w-]+\.sh`(?:, )?)+) \|$/gm)].flatMap(
-      ([, names, parts]) => scriptsIn(names).map((name) => [name, scriptsIn(parts)] as const),
-    ),
-  );
-  const hashes = scriptHashes();
-  for (const name of nodeScripts) {
-    const files = ['prelude.sh', ...(between.get(name) ?? []), name];
-    const text = files.map((file) =>
-      readFileSync(new URL(`../activities/node-scripts/${file}`, import.meta.url), 'utf8'),
+  const [, recipe = ''] = /```bash\n([^`]*sha256sum)\n```/.exec(page('node-access.md')) ?? [];
+  const cwd = new URL('../activities/node-scripts/', import.meta.url);
+  for (const [name, hash] of Object.entries(scriptHashes()))
+    assert.equal(
+      execFileSync('bash', ['-c', `script=${name}; ${recipe}`], { cwd, encoding: 'utf8' }),
+      `${hash}  -\n`,
+      name,
     );
-    assert.equal(createHash('sha256').update(text.join('')).digest('hex'), hashes[name], name);
-  }
 });
 
 /** Beside those that others may meet too. The type has them all. */

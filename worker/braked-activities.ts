@@ -25,6 +25,7 @@ const unbraked: readonly (keyof Activities)[] = [
   'proveObjectsFit',
   'proveSpace',
   'proveEtcdWhole',
+  'provePlatformRestored',
   'awaitOldMembers',
   'verifyStatement',
   'notify',

@@ -7,7 +7,7 @@ import {
   workflowInfo,
 } from '@temporalio/workflow';
 import type { QuorumActInput } from '../domain/etcd-quorum-restore/acts.ts';
-import { joining } from '../domain/etcd-quorum-restore/plan/pins.ts';
+import { joining, joiningLater } from '../domain/etcd-quorum-restore/plan/pins.ts';
 import { upTo } from '../domain/etcd-quorum-restore/stage.ts';
 import { list, safe } from '../domain/pages/markdown.ts';
 import { fieldsOf } from '../domain/people/input.ts';
@@ -23,8 +23,8 @@ interface Watch {
 }
 
 /**
- * Meets the masters that were silent while the quorum was restored, for as long as that takes and without the cluster's lock. The plan
- * that two people approved has named them. Returns what it has done.
+ * Meets the masters that were silent, or whose kubelet had no certificate, while the quorum was restored, for as long as that takes
+ * and without the cluster's lock. The plan that two people approved has named them. Returns what it has done.
  */
 export async function OldMemberGuard(input: QuorumActInput & { watch?: Watch }): Promise<string[]> {
   if (!Array.isArray(fieldsOf(fieldsOf(input)?.['pins'])?.['silent']))
@@ -32,7 +32,7 @@ export async function OldMemberGuard(input: QuorumActInput & { watch?: Watch }):
       'Only a run of EtcdQuorumRestore starts this workflow.',
       'BadRequest',
     );
-  const { cluster, pins, watch = { silent: pins.silent, fenced: [], told: [] } } = input;
+  const { cluster, pins, watch = { silent: joiningLater(pins), fenced: [], told: [] } } = input;
   while (watch.silent.length + watch.fenced.length > 0) {
     if (workflowInfo().continueAsNewSuggested)
       return continueAsNew<typeof OldMemberGuard>({ cluster, pins, watch });

@@ -1,7 +1,7 @@
-# Run as root by `cpr doctor`: which commands of the node scripts are missing here, and how large etcd's database is. Changes nothing.
+# Run as root by `cpr doctor`: which of the programs in the arguments are missing here, and how large etcd's database is. Changes nothing.
 export LC_ALL=C PATH="${CPR_BIN:+$CPR_BIN:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 echo "cpr-user $(id -u)"
-for name in awk base64 crictl curl flock jq journalctl openssl sha256sum stat sync systemctl timeout; do
+for name; do
     command -v "$name" >/dev/null || echo "cpr-missing $name"
 done
 command -v kubectl >/dev/null || command -v oc >/dev/null || echo 'cpr-missing kubectl'

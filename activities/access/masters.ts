@@ -7,6 +7,7 @@ import { type ClusterConnection, masterOf } from '../connections/cluster.ts';
 import { sshArguments } from '../connections/node/ssh-arguments.ts';
 import { messageOf } from '../failure.ts';
 import { lookAtHealth } from '../kubelet/observe-kubelet.ts';
+import { requiredPrograms } from '../node-scripts/programs.ts';
 import { redact } from '../redact.ts';
 
 export interface ReachOptions {
@@ -20,7 +21,7 @@ interface CheckedMaster {
   etcdBytes?: number;
 }
 
-const lookAround = readFileSync(join(import.meta.dirname, 'look-around.sh'), 'utf8');
+let lookAround: string | undefined;
 const LIMITS = { timeoutMs: 15_000, silentMs: 10_000, stdoutBytes: 64 * 1024 };
 
 /** The first thing that keeps node scripts from running on a master. */
@@ -62,6 +63,7 @@ async function lookAroundBySsh(
   const { address } = masterOf(cluster, node);
   const what = { command: 'sudo -n -- /bin/bash -s' };
   const argv = [ssh, ...sshArguments(cluster, { name: node, address }, 'none', what)];
+  lookAround ??= `set -- ${requiredPrograms().join(' ')}\n${readFileSync(join(import.meta.dirname, 'look-around.sh'), 'utf8')}`;
   const end = await runBounded(argv, lookAround, { ...LIMITS, signal }).catch((error: unknown) => {
     signal.throwIfAborted();
     return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : Promise.reject(error);
@@ -70,7 +72,7 @@ async function lookAroundBySsh(
     return { fault: 'ssh is not installed on the worker', remedy: 'Install the OpenSSH client there.' };
   const said = new Map(end.stdout.split('\n').map((line) => line.split(' ') as [string, string]));
   if (said.get('cpr-user') !== '0' || !said.has('cpr-etcd')) return faultOf(end, cluster, address);
-  const missing = [...end.stdout.matchAll(/^cpr-missing (\w+)$/gm)].map(([, command]) => command);
+  const missing = [...end.stdout.matchAll(/^cpr-missing ([\w-]+)$/gm)].map(([, command]) => command);
   if (missing.length > 0)
     return {
       fault: `it has no ${missing.join(', ')}`,

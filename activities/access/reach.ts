@@ -3,13 +3,15 @@ import type { Reach } from '../connections/api/cluster-api.ts';
 import { checkApi } from './api.ts';
 import { checkCopies } from './copies.ts';
 import { checkMaster, type ReachOptions } from './masters.ts';
+import { checkWorkerKeys } from './workers.ts';
 
 /** Whether this host reaches a cluster, and may do there what recoveries need. */
 export async function checkReach(reach: Reach, options: ReachOptions = {}): Promise<Check[]> {
-  const [masters, api] = await Promise.all([
+  const [masters, workers, api] = await Promise.all([
     Promise.all(Object.keys(reach.cluster.masters).map((node) => checkMaster(reach, node, options))),
+    checkWorkerKeys(reach),
     checkApi(reach),
   ]);
   const sizes = masters.flatMap(({ etcdBytes }) => etcdBytes ?? []);
-  return [...masters.map(({ check }) => check), ...api, await checkCopies(reach.cluster, sizes)];
+  return [...masters.map(({ check }) => check), ...workers, ...api, await checkCopies(reach.cluster, sizes)];
 }

@@ -5,7 +5,7 @@ import { admitNext } from './admit.ts';
 import type { Hands } from './hands.ts';
 import { noteLoss } from './note-loss.ts';
 import { awaitOldMembers, fenceOldMember } from './old-members.ts';
-import { proveEtcdWhole, proveQuorumServes } from './prove.ts';
+import { proveEtcdWhole, provePlatformRestored, proveQuorumServes } from './prove.ts';
 import { bringApiBack, fenceMasters, prepareRestore, startQuorum, unfenceMasters } from './restore.ts';
 import { surveyEtcd } from './survey.ts';
 
@@ -28,6 +28,7 @@ export function createQuorumActivities(access: ClusterAccess): Pick<CloserLooks,
     admitNext: (input) => onMasters(input, (hands) => admitNext(hands, input.nodes)),
     proveQuorumServes: (input) => onMasters(input, (hands) => proveQuorumServes(hands, input)),
     proveEtcdWhole: (input) => onMasters(input, (hands) => proveEtcdWhole(hands, input)),
+    provePlatformRestored: (input) => onMasters(input, (hands) => provePlatformRestored(hands, input)),
     awaitOldMembers: (input) => onMasters(input, (hands) => awaitOldMembers(hands, input.nodes, input.forMs)),
     fenceOldMember: (input) => onMasters(input, (hands) => fenceOldMember(hands, input.node)),
   };

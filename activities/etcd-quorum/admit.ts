@@ -1,41 +1,77 @@
 import type { EtcdMember } from '../../domain/cluster/etcd/member.ts';
 import type { Admission } from '../../domain/etcd-quorum-restore/acts.ts';
 import { peerUrlOf } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import { stuck } from '../../domain/etcd-quorum-restore/steps/join.ts';
 import { withApi } from '../connections/api/cluster-api.ts';
 import { need } from '../connections/node/script-values.ts';
 import { readStaticPodOperator } from '../connections/objects/platform-reads.ts';
 import { parseMembers } from '../etcd/parse/etcdctl.ts';
+import { reportWaiting } from '../heartbeat.ts';
 import { parseEtcdOperator } from '../platform/parse-platform.ts';
 import { type Hands, memberOn, runOn } from './hands.ts';
+import { wakeControlPlane } from './restore.ts';
 
-const ROUND_SECONDS = 60;
+/** A round is a minute. The kubelet's back-off is ended before each poll. */
+const POLLS = 6;
+const POLL_SECONDS = 10;
 
 type MemberOf = (node: string) => EtcdMember | undefined;
+
+interface Membership {
+  memberOf: MemberOf;
+  operatorInactive: boolean;
+  /** The node's current and target pod revision in the restored data. Empty for a restore by released scripts. */
+  podRevisions: (node: string) => string[];
+}
 
 /** Whose turn it is follows from what is seen, so a second caller, or a second attempt, lets no second master begin. */
 export async function admitNext(hands: Hands, nodes: string[]): Promise<Admission> {
   const waitingIn = (memberOf: MemberOf) => nodes.filter((node) => memberOf(node)?.learner !== false);
-  const before = await promoteLearners(hands);
-  const next = await whoseTurn(hands, waitingIn(before), before);
+  let seen = await promoteLearners(hands);
+  const next = await whoseTurn(hands, waitingIn(seen.memberOf), seen.memberOf);
   if (!next) return { waiting: [] };
 
   const { node, manifest } = next;
-  await runOn(hands, node, ['release-etcd.sh']);
-  const after = await promoteLearners(hands, node);
-  const member = after(node);
   const absent = manifest === 'missing' ? 'no-manifest' : 'not-added';
-  const listed = member?.learner ? 'learner' : 'joined';
-  return { waiting: waitingIn(after), turn: { node, state: member ? listed : absent } };
+  for (let poll = 0; poll < POLLS && seen.memberOf(node)?.learner !== false; poll++) {
+    const { lastError } = await runOn(hands, node, ['release-etcd.sh', ...seen.podRevisions(node)]);
+    reportWaiting([
+      seen.operatorInactive
+        ? 'the etcd operator has not taken its leader lease yet, which takes about three minutes after a restore'
+        : `${stuck[seen.memberOf(node) ? 'learner' : absent]} ${node} yet`,
+      ...(lastError ? [`etcd on ${node} exited and is being restarted: ${lastError}`] : []),
+    ]);
+    if (seen.operatorInactive && poll % 3 === 0) await wakeControlPlane(hands);
+    seen = await promoteLearners(hands, node);
+  }
+  return admissionOf(seen, { node, state: absent }, waitingIn(seen.memberOf));
 }
 
-/** With `awaited`, goes on for a round or until that master is a voter. */
-async function promoteLearners(hands: Hands, awaited?: string): Promise<MemberOf> {
+function admissionOf(
+  { memberOf, operatorInactive }: Membership,
+  unlisted: NonNullable<Admission['turn']>,
+  waiting: string[],
+): Admission {
+  const member = memberOf(unlisted.node);
+  if (member) return { waiting, turn: { node: unlisted.node, state: member.learner ? 'learner' : 'joined' } };
+  return { waiting, turn: unlisted, ...(operatorInactive && { operatorInactive }) };
+}
+
+/** With `awaited`, goes on for one poll or until that master is a voter. */
+async function promoteLearners(hands: Hands, awaited?: string): Promise<Membership> {
   const { pins } = hands;
   const urls = Object.keys(pins.hosts).map((node) => peerUrlOf(pins, node));
-  const wait = awaited === undefined ? [0, 'nobody'] : [ROUND_SECONDS, peerUrlOf(pins, awaited)];
+  const wait = awaited === undefined ? [0, 'nobody'] : [POLL_SECONDS, peerUrlOf(pins, awaited)];
   const said = await runOn(hands, pins.first, ['promote-learner.sh', ...wait, ...urls], 2);
   const { members } = parseMembers(need(said, 'members'));
-  return (node) => members.find(({ peerUrls }) => peerUrls.includes(peerUrlOf(pins, node)));
+  const revisions = said['podRevisions']?.split('\n').map((line) => line.split(' '));
+  const renewedAt = Number(said['operatorLease']);
+  return {
+    memberOf: (node) => members.find(({ peerUrls }) => peerUrls.includes(peerUrlOf(pins, node))),
+    operatorInactive: renewedAt > 0 && renewedAt <= (pins.restore?.raisedTo ?? 0),
+    podRevisions: (node) =>
+      revisions ? (revisions.find(([name]) => name === node)?.slice(1) ?? ['0', '0']) : [],
+  };
 }
 
 /** The operator may have begun with a master by itself: that one comes first. */

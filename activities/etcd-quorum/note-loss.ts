@@ -18,8 +18,13 @@ export async function noteLoss(hands: Hands): ReturnType<QuorumActs['noteLoss']>
   signal.throwIfAborted();
   const changes = lastChanges(said.flatMap((values) => linesOf(values['changes'] ?? '')));
   const untold = [...pins.silent, ...nodes.filter((_, at) => said[at]?.['whole'] !== 'yes')];
+  const rotated = nodes.flatMap((node, at) => {
+    const from = Date.parse(said[at]?.['logsFrom'] ?? '');
+    return from > Date.parse(since) ? [`on ${node} at ${timeText(new Date(from).toISOString())}`] : [];
+  });
   const sentences = [
     `Objects changed since ${timeText(since)}, by audit logs and kubelets: ${changes.length || 'none'}.`,
+    rotated.length > 0 && `The list is incomplete: the audit logs begin ${listOf(rotated)}.`,
     changes.length > 0 && 'Changes of the first ten seconds may be kept.',
     changes.length > SHOWN && `All are in ${snapshotDirectory(pins.runId)}/changes.txt on the masters.`,
     untold.length > 0 && `${listOf(untold)} could not tell everything.`,

@@ -1,4 +1,4 @@
-import { quarantineDirectory } from '../../domain/cluster/etcd/names.ts';
+import { quarantineDirectory, vendorRestoreWarning } from '../../domain/cluster/etcd/quarantine.ts';
 import type { QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
 import { ownDirectory } from '../../domain/etcd-quorum-restore/survey.ts';
 import type { ActResult } from '../../domain/run/acts.ts';
@@ -38,8 +38,14 @@ export async function fenceOldMember(hands: Hands, node: string): Promise<ActRes
   const clusterId = restored.answer?.hasLeader && ownDirectory(restored)?.log?.clusterId;
   if (restored.run !== 'started' || !clusterId)
     throw failure('OutcomeUnknown', `no cluster that run ${runId} has restored serves on ${first}`);
-  const { changed, data } = await runOn(hands, node, ['fence-etcd.sh', 0, clusterId]);
-  const found =
-    data === 'moved' ? `its old data is in ${quarantineDirectory(runId)}` : 'it has no old data in place';
-  return { changed: changed === 'yes', sentence: `${node} is back; ${found}.` };
+  const {
+    changed,
+    data,
+    directory = quarantineDirectory(hands.pins, node),
+  } = await runOn(hands, node, ['fence-etcd.sh', 0, clusterId]);
+  const found = data === 'moved' ? `its old data is in ${directory}` : 'it has no old data in place';
+  return {
+    changed: changed === 'yes',
+    sentence: `${node} is back; ${found}.${data === 'moved' ? vendorRestoreWarning(directory) : ''}`,
+  };
 }

@@ -1,6 +1,6 @@
 import { hostOf } from '../../domain/cluster/etcd/addresses.ts';
 import { urlHostVariable } from '../../domain/cluster/etcd/names.ts';
-import type { Directory, Remains, SnapshotFile } from '../../domain/etcd-quorum-restore/survey.ts';
+import type { Contents, Directory, Remains, SnapshotFile } from '../../domain/etcd-quorum-restore/survey.ts';
 import { count, linesOf, need, type Values } from '../connections/node/script-values.ts';
 import { parseStatus } from '../etcd/parse/etcdctl.ts';
 import { verbatim } from '../redact.ts';
@@ -29,7 +29,36 @@ export function parseRemains(values: Values, masters: string[], nowMs: number): 
     directories: numbered('directory').map(directoryOf),
     snapshots: numbered('snapshot').map(snapshotOf),
     ...(lastWriteAt && { lastWriteAt }),
+    ...preflightIn(values),
   };
+}
+
+/** Only the survey before a plan has these. */
+function preflightIn({
+  arbiter,
+  stalled,
+  clientCertificate,
+  encryptionKeys,
+  images,
+}: Values): Partial<Remains> {
+  return {
+    ...(arbiter === 'yes' && { isArbiter: true }),
+    ...(stalled && { stalled: oneOf(stalled, ['kubelet', 'runtime']) }),
+    ...(clientCertificate === 'no' && { unauthenticated: true }),
+    ...(encryptionKeys && { encryptionKeys: keyNames(linesOf(encryptionKeys)) }),
+    ...(images && { images: verbatim(images, 12) }),
+  };
+}
+
+function keyNames(lines: string[]): string[] {
+  return lines.map((line) => verbatim(line)).toSorted();
+}
+
+function alarmsIn(lines: string[]): Pick<Contents, 'alarms'> {
+  const alarms = (['NOSPACE', 'CORRUPT'] as const).filter((alarm) =>
+    lines.some((line) => line.includes(alarm)),
+  );
+  return alarms.length > 0 ? { alarms } : {};
 }
 
 function oneOf<const Word extends string>(said: string, words: Word[]): Word {
@@ -46,7 +75,13 @@ function answerIn(text: string): NonNullable<Remains['answer']> {
   const { self, status } = parseStatus(`[{"Status":${text}}]`);
   // A learner remembers its last leader for ever.
   const hasLeader = status.leader !== '0' && !status.learner;
-  return { clusterId: self.clusterId, hasLeader, revision: status.revision, bytes: status.dbSizeBytes };
+  return {
+    clusterId: self.clusterId,
+    hasLeader,
+    revision: status.revision,
+    bytes: status.dbSizeBytes,
+    ...alarmsIn(status.errors),
+  };
 }
 
 function peersIn(text: string, masters: string[]): Remains['peers'] {
@@ -72,9 +107,20 @@ function factsIn(text: string) {
   return { all, first, number: (name: string) => count(first(name) || '0', name) };
 }
 
-function fileOf({ first, number }: Facts) {
+function fileOf({ all, first, number }: Facts) {
+  const release = first('release');
+  const contents: Contents = {
+    ...alarmsIn(all('alarm')),
+    ...(first('keys') === 'checked' && { requiredKeys: keyNames(all('key')) }),
+    ...((release === 'same' || release === 'other') && { release }),
+  };
   const until = secondOf(number('heartbeat'));
-  return { path: first('path'), bytes: number('bytes'), ...(until && { until }) };
+  return {
+    path: first('path'),
+    bytes: number('bytes'),
+    ...(number('revision') > 0 && { contents }),
+    ...(until && { until }),
+  };
 }
 
 function directoryOf(facts: Facts): Directory {
@@ -87,7 +133,14 @@ function directoryOf(facts: Facts): Directory {
     commit: number('commit'),
   };
   const removed = all('removed').map((id) => verbatim(id, 16));
-  const database = { revision: number('revision'), members: membersIn(facts), removed };
+  const [until, bytes] = [secondOf(number('databaseHeartbeat')), number('databaseBytes')];
+  const database = {
+    revision: number('revision'),
+    members: membersIn(facts),
+    removed,
+    ...(until && { until }),
+    ...(bytes > 0 && { bytes }),
+  };
   return {
     ...fileOf(facts),
     ...(log.clusterId !== '' && log.index > 0 && { log }),

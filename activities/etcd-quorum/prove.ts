@@ -1,9 +1,16 @@
 import { canonicalHost } from '../../domain/cluster/etcd/addresses.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
-import { membersAtEnd } from '../../domain/etcd-quorum-restore/plan/pins.ts';
-import { type Comparison, proveServing } from '../../domain/etcd-quorum-restore/proof.ts';
+import type { QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
+import { membersAtEnd, type QuorumPins } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import {
+  type Comparison,
+  proveServing,
+  proveSettled,
+  type Serving,
+} from '../../domain/etcd-quorum-restore/proof.ts';
 import { ownDirectory } from '../../domain/etcd-quorum-restore/survey.ts';
 import type { Proved } from '../../domain/run/proof/claims.ts';
+import { observeControlPlane } from '../cluster/observe-control-plane.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { count, linesOf, need } from '../connections/node/script-values.ts';
 import { awaitEtcd } from '../etcd/observe/await-etcd.ts';
@@ -31,28 +38,33 @@ export async function proveQuorumServes(
   const lookOnce = async (): Promise<Proved> => {
     if (!collected.known || !collected.value)
       collected = await readingOf(isCollected(hands), collected.source);
-    const apiServers = await Promise.all(
-      answering(pins).map(async (node) => {
-        const comparison = await readingOf(compare(hands, node), 'compare-api.sh');
-        if (comparison.known && !leases.has(node)) leases.set(node, comparison.value.lease);
-        return { node, comparison, leaseBefore: leases.get(node) };
-      }),
-    );
+    const apiServers: Serving['apiServers'] = [];
+    // One at a time: each comparison makes the same member read every object.
+    for (const node of withApiServer(pins)) {
+      const comparison = await readingOf(compare(hands, node), 'compare-api.sh');
+      if (comparison.known && !leases.has(node)) leases.set(node, comparison.value.lease);
+      apiServers.push({ node, comparison, leaseBefore: leases.get(node) });
+    }
     const members = await readingOf(hashMembers(hands), 'hash-etcd.sh');
-    return proveServing({ apiServers, collected, members }, pins.restore?.raisedTo);
+    return proveServing({ apiServers, collected, members }, pins.restore?.raisedTo, pins.unauthenticated);
   };
   const waiting = { soakMs, timeoutMs, pollMs: POLL_MS, signal };
   const { proofs } = await untilHeld(lookOnce, (missing) => failure('NotYetHealthy', missing), waiting);
   return { proofs };
 }
 
+function withApiServer(pins: QuorumPins): string[] {
+  return answering(pins).filter((node) => !pins.arbiters?.includes(node));
+}
+
 async function isCollected(hands: Hands): Promise<boolean> {
-  return (await runOn(hands, hands.pins.first, ['probe-controller.sh'], 2))['collected'] === 'yes';
+  const [node = hands.pins.first] = withApiServer(hands.pins);
+  return (await runOn(hands, node, ['probe-controller.sh'], 2))['collected'] === 'yes';
 }
 
 async function compare(hands: Hands, node: string): Promise<Comparison> {
   const { hosts, first } = hands.pins;
-  const said = await runOn(hands, node, ['compare-api.sh', hosts[first] ?? ''], 3);
+  const said = await runOn(hands, node, ['compare-api.sh', hosts[first] ?? ''], 6);
   const number = (key: string) => count(need(said, key), key);
   return {
     compared: number('compared'),
@@ -104,4 +116,16 @@ export async function proveEtcdWhole(
     { cluster: cluster.name, pins, goal: 'recovered', soakMs, timeoutMs },
     signal,
   );
+}
+
+export async function provePlatformRestored(
+  { cluster, lane, signal }: Hands,
+  { soakMs, timeoutMs }: Waiting,
+): ReturnType<QuorumActs['provePlatformRestored']> {
+  const { proofs, notReady } = await untilHeld(
+    async () => proveSettled(await observeControlPlane(cluster, lane, signal)),
+    (missing) => failure('NotYetHealthy', missing),
+    { soakMs, timeoutMs, pollMs: POLL_MS, signal },
+  );
+  return { proofs, notReady };
 }

@@ -1,10 +1,11 @@
-import { quarantineDirectory } from '../../domain/cluster/etcd/names.ts';
+import { quarantinesOn } from '../../domain/cluster/etcd/quarantine.ts';
 import { objectionToFence, objectionToStart } from '../../domain/etcd-quorum-restore/guards/before-act.ts';
-import { peerUrlOf, type QuorumPins } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import { peerUrlOf, type QuorumPins, remainingAlarms } from '../../domain/etcd-quorum-restore/plan/pins.ts';
 import { reachedIn, type Survey } from '../../domain/etcd-quorum-restore/survey.ts';
 import type { ActResult } from '../../domain/run/acts.ts';
 import { listOf } from '../../domain/text.ts';
 import { failure, messageOf } from '../failure.ts';
+import { reportWaiting } from '../heartbeat.ts';
 import { untilHeld } from '../until-held.ts';
 import { answering, type Hands, memberOn, runOn } from './hands.ts';
 import { readFromEtcd, surveyEtcd } from './survey.ts';
@@ -14,25 +15,33 @@ export async function prepareRestore(hands: Hands): Promise<ActResult> {
   if (!restore) throw failure('PreconditionFailed', 'the plan restores nothing');
   const { way, path, identity, revision } = restore.source;
   const args = [way, path, identity, revision, restore.raisedTo, peerUrlOf(hands.pins, first)];
-  const said = await runOn(hands, first, ['prepare-restore.sh', ...args], 55);
+  const accepted = hands.pins.alarms?.filter((alarm) => alarm === 'CORRUPT') ?? [];
+  reportWaiting([
+    `${first} is copying, verifying and restoring the data, which takes about a minute per GiB`,
+  ]);
+  const said = await runOn(hands, first, ['prepare-restore.sh', ...args, ...accepted], 55);
+  const disarmed = said['disarmed'] ? ` Disarmed: ${said['disarmed']}.` : '';
   return {
     changed: said['changed'] === 'yes',
-    sentence: `A verified snapshot of revision ${said['revision']} is ready on ${first} as cluster ${said['cluster']}, raised to ${restore.raisedTo}.`,
+    sentence: `A verified snapshot of revision ${said['revision']} is ready on ${first} as cluster ${said['cluster']}, raised to ${restore.raisedTo}.${disarmed}`,
   };
 }
 
 export async function fenceMasters(hands: Hands): Promise<ActResult> {
-  const { fenced, restore, runId } = hands.pins;
+  const { fenced, restore } = hands.pins;
   if ((await lookAgain(hands, objectionToFence)) === 'started')
     return { changed: false, sentence: 'This run has started etcd already.' };
   const moved: string[] = [];
   for (const node of fenced) {
+    reportWaiting([`the etcd pod on ${node} is stopping`]);
     const { data } = await runOn(hands, node, ['fence-etcd.sh', restore?.raisedTo ?? 0]);
     if (data === 'moved') moved.push(node);
   }
   const where =
     moved.length > 0
-      ? `the data of ${listOf(moved)} is in ${quarantineDirectory(runId)}`
+      ? quarantinesOn(hands.pins, moved)
+          .map(([directory, nodes]) => `the data of ${nodes} is in ${directory}`)
+          .join('; ')
       : 'there was no data to move';
   return { changed: true, sentence: `No etcd runs on ${listOf(fenced)}; ${where}.` };
 }
@@ -96,8 +105,31 @@ export async function bringApiBack(hands: Hands, timeoutMs: number): Promise<Act
     if (!(await memberOn(hands, pins.first)).answer?.hasLeader)
       throw new Error(`etcd on ${pins.first} has no leader`);
   });
-  // It only saves time.
-  await Promise.allSettled(answering(pins).map((node) => runOn(hands, node, ['wake-control-plane.sh'], 1)));
+  await wakeControlPlane(hands);
+  const alarms = remainingAlarms(pins);
+  if (alarms.length > 0)
+    return {
+      changed: true,
+      sentence: `etcd on ${pins.first} has a leader, and refuses writes under the ${listOf(alarms)} alarm.`,
+    };
   await until(() => readFromEtcd(hands));
-  return { changed: true, sentence: `etcd on ${pins.first} has a leader, and the API answers.` };
+  let firstRevision: number | undefined;
+  // API servers renew their own leases every ten seconds.
+  await until(async () => {
+    const { answer } = await memberOn(hands, pins.first);
+    if (answer?.alarms) throw new Error(`etcd refuses writes under the ${listOf(answer.alarms)} alarm`);
+    firstRevision ??= answer?.revision;
+    if (!answer || answer.revision === firstRevision) throw new Error('etcd has not committed a write yet');
+  });
+  return {
+    changed: true,
+    sentence: `etcd on ${pins.first} has a leader and commits writes, and the API answers.`,
+  };
+}
+
+/** This only saves time, so failures are ignored. */
+export async function wakeControlPlane(hands: Hands): Promise<void> {
+  await Promise.allSettled(
+    answering(hands.pins).map((node) => runOn(hands, node, ['wake-control-plane.sh'], 1)),
+  );
 }

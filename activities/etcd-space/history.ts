@@ -1,14 +1,15 @@
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import type { EtcdSpacePins } from '../../domain/etcd-space/pins.ts';
-import { isFilledBy, largestOf } from '../../domain/etcd-space/room.ts';
+import { isFilledBy, largestOf, roomForCopy } from '../../domain/etcd-space/room.ts';
 import type { ActResult } from '../../domain/run/acts.ts';
 import { sizeOf } from '../../domain/text.ts';
 import type { Reach } from '../connections/api/cluster-api.ts';
 import { failure, messageOf } from '../failure.ts';
+import { reportWaiting } from '../heartbeat.ts';
 import { untilHeld } from '../until-held.ts';
 import { type MemberMeasured, weigh, whomToWeigh } from './measure.ts';
 import { membersAtRest } from './members.ts';
-import { isOverQuota } from './space.ts';
+import { isFragmented, isOverQuota } from './space.ts';
 
 /** Longer than the script waits for two compactions. */
 const COMPACT_MS = 840_000;
@@ -29,6 +30,7 @@ export async function compactEtcd(reach: Reach, pins: EtcdSpacePins): Promise<Ac
   }
   const { node } = executor;
   const args = [node, decimalId(clusterId), decimalId(executor.memberId)];
+  reportWaiting([`etcd on ${node} is compacting`]);
   const said = await lane.run({
     node,
     script: 'compact-etcd.sh',
@@ -81,6 +83,12 @@ export async function proveObjectsFit(reach: Reach, pins: EtcdSpacePins): Promis
   const full = members.find((member) => isFilledBy(member.inUseBytes, member));
   const inUse = sizeOf(mostInUse(members));
   const quota = sizeOf(Math.min(...members.map(({ quotaBytes }) => quotaBytes)));
+  const short = members.find((member) => isFragmented(member) && member.freeBytes <= roomForCopy(member));
+  if (!full && short)
+    throw failure(
+      'PreconditionFailed',
+      `${short.node} has ${sizeOf(short.freeBytes)} free in /var/lib/etcd, and its defragmentation needs ${sizeOf(roomForCopy(short))}`,
+    );
   if (!full)
     return { changed: false, sentence: `without history ${inUse} are in use, and the quota is ${quota}` };
   const most = await mostOf(reach, (whomToWeigh(members) ?? full).node);

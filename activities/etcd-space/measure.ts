@@ -61,8 +61,18 @@ export async function measureEtcdSpace(
 
 function onlySpace(seen: Reading<MemberMeasured>): Reading<MemberSpace> {
   if (!seen.known) return seen;
-  const { fileBytes, inUseBytes, quotaBytes, freeBytes, isDefragmenting } = seen.value;
-  return { ...seen, value: { fileBytes, inUseBytes, quotaBytes, freeBytes, isDefragmenting } };
+  const { fileBytes, inUseBytes, quotaBytes, freeBytes, snapshotFreeBytes, isDefragmenting } = seen.value;
+  return {
+    ...seen,
+    value: {
+      fileBytes,
+      inUseBytes,
+      quotaBytes,
+      freeBytes,
+      ...(snapshotFreeBytes !== undefined && { snapshotFreeBytes }),
+      isDefragmenting,
+    },
+  };
 }
 
 /** Throws what the lane throws, and `OutcomeUnknown` when the member does not say all of it. */
@@ -86,6 +96,7 @@ function parseMember(said: Values): Omit<MemberMeasured, 'node'> {
     inUseBytes: numberIn(said, 'used'),
     quotaBytes: numberIn(said, 'quota'),
     freeBytes: numberIn(said, 'free'),
+    ...('snapshotFree' in said && { snapshotFreeBytes: numberIn(said, 'snapshotFree') }),
     isDefragmenting: said['defragmenting'] !== '0',
     ...(read === undefined ? {} : { answer: answerIn(read) }),
     noSpaceAlarms:

@@ -2,7 +2,7 @@ import type { EtcdSpacePins } from '../../domain/etcd-space/pins.ts';
 import { listOf } from '../../domain/text.ts';
 import type { Reach } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
-import { pause } from '../heartbeat.ts';
+import { pause, reportWaiting } from '../heartbeat.ts';
 import { measureMember, type MemberMeasured } from './measure.ts';
 
 /** For eight gigabytes on a slow disk. */
@@ -25,6 +25,7 @@ export async function membersAtRest(reach: Reach, pins: EtcdSpacePins): Promise<
     }
     if (Date.now() > deadline)
       throw failure('OutcomeUnknown', `etcd on ${listOf(busy)} is still being defragmented`);
+    reportWaiting([`etcd on ${listOf(busy)} is still being defragmented`]);
     await pause(POLL_MS, reach.signal);
   }
 }

@@ -6,7 +6,7 @@ import { sizeOf } from '../../domain/text.ts';
 import { type Reach, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { readStaticPodOperator } from '../connections/objects/platform-reads.ts';
-import { orUndefined, readLease } from '../connections/objects/reads.ts';
+import { orUndefined } from '../connections/objects/reads.ts';
 import { readHash } from '../etcd/observe/read-hashes.ts';
 import { failure } from '../failure.ts';
 import { untilHeld } from '../until-held.ts';
@@ -24,22 +24,24 @@ interface Look {
   at: number;
 }
 
-/** Waits until etcd has taken writes of the API without the alarm for `soakMs`, and compares the data of all members. */
+/**
+ * Waits until etcd has committed writes without the alarm for `soakMs`, and compares the data of all members. API servers renew
+ * their own leases every ten seconds, so this does not depend on any kubelet, which may have a fault of its own.
+ */
 export async function proveSpace(
   reach: Reach,
   pins: EtcdSpacePins,
   { soakMs, timeoutMs }: { soakMs: number; timeoutMs: number },
 ): ReturnType<EtcdSpaceActs['proveSpace']> {
   return await withApi(reach, async (api) => {
-    const hasWritten = await watchLeases(api, pins);
+    const began = revisionOf(await membersAtRest(reach, pins));
     let first: Look | undefined;
     const last = await untilHeld(
       async (): Promise<Look> => {
         const members = await membersAtRest(reach, pins);
-        const writer = await hasWritten();
         const missing = [
           ...faultsOf(members),
-          ...(writer === undefined ? ['no kubelet has renewed its lease'] : []),
+          ...(revisionOf(members) > began ? [] : [`etcd has committed no write since revision ${began}`]),
         ];
         const look = { missing, members, at: Date.now() };
         first = missing.length === 0 ? (first ?? look) : undefined;
@@ -52,7 +54,7 @@ export async function proveSpace(
     const proofs = [
       `no alarm NOSPACE is raised, and none was for ${soakMs / 1000} s`,
       `the file of every member is below its quota: ${last.members.map(filled).join(', ')}`,
-      `the API has written: the kubelet of ${await hasWritten()} has renewed its lease`,
+      `etcd commits writes: its revision went from ${began} to ${revisionOf(last.members)}`,
       `all members hold the same data: hash ${hash} at revision ${revision}`,
     ];
     const said = [growth(first ?? last, last), await outlookNow(reach, api, last.members)];
@@ -72,26 +74,8 @@ function filled({ node, fileBytes, quotaBytes }: MemberMeasured): string {
   return `${node} ${sizeOf(fileBytes)} of ${sizeOf(quotaBytes)}`;
 }
 
-/** Every kubelet renews its lease through the API every ten seconds, and none could under the alarm. */
-async function watchLeases(
-  api: Kubernetes,
-  { members }: EtcdSpacePins,
-): Promise<() => Promise<string | undefined>> {
-  const renewed = async (node: string) =>
-    (await readLease(api, 'kube-node-lease', node).catch(() => undefined))?.spec?.renewTime;
-  const before = new Map(
-    await Promise.all(members.map(async ({ node }) => [node, await renewed(node)] as const)),
-  );
-  let writer: string | undefined;
-  return async () => {
-    if (writer !== undefined) return writer;
-    const now = await Promise.all(members.map(async ({ node }) => [node, await renewed(node)] as const));
-    [writer] =
-      now.find(
-        ([node, at]) => at !== undefined && before.get(node) !== undefined && at !== before.get(node),
-      ) ?? [];
-    return writer;
-  };
+function revisionOf(members: MemberMeasured[]): number {
+  return Math.max(...members.map(({ answer }) => answer?.revision ?? 0));
 }
 
 /** One member after another, since a member takes no writes while it reads all of its data for this. */

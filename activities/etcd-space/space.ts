@@ -5,6 +5,7 @@ import type { ActResult } from '../../domain/run/acts.ts';
 import { sizeOf } from '../../domain/text.ts';
 import type { Reach } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
+import { reportWaiting } from '../heartbeat.ts';
 import type { MemberMeasured } from './measure.ts';
 import { membersAtRest } from './members.ts';
 
@@ -22,6 +23,7 @@ export async function defragmentNext(
   if (!next) return { changed: false, done: true, sentence: 'no file is larger than what it holds' };
   const { node, inUseBytes } = next;
   const sizes = [smallEnough(next), roomForCopy(next)].map(String);
+  reportWaiting([`etcd on ${node} is defragmenting ${sizeOf(inUseBytes)}`]);
   const said = await callMember(reach, pins, node, 'defragment-etcd.sh', DEFRAGMENT_MS, sizes);
   const [before, after] = [Number(said['before']), Number(said['file'])].map(sizeOf);
   const changed = said['changed'] === 'yes';
@@ -31,8 +33,12 @@ export async function defragmentNext(
 
 function nextOf(members: MemberMeasured[]): MemberMeasured | undefined {
   // A learner refuses to be defragmented.
-  const large = members.filter((one) => !one.isLearner && one.fileBytes > smallEnough(one));
+  const large = members.filter((one) => !one.isLearner && isFragmented(one));
   return large.find(({ isLeader }) => !isLeader) ?? large[0];
+}
+
+export function isFragmented(member: MemberMeasured): boolean {
+  return member.fileBytes > smallEnough(member);
 }
 
 /** A file that was just written is hardly larger than this. */

@@ -1,6 +1,7 @@
 import type { KubeletRestartActs } from '../../domain/kubelet-restart/acts.ts';
 import { proveServes } from '../../domain/kubelet-restart/proof.ts';
 import type { Proved } from '../../domain/run/proof/claims.ts';
+import type { PriorFaults } from '../../domain/run/proof/kubelet.ts';
 import { parseMirrorPods } from '../cluster/parse-objects.ts';
 import { readNodeStatus } from '../cluster/read-nodes.ts';
 import { type Reach, withApi } from '../connections/api/cluster-api.ts';
@@ -38,7 +39,7 @@ export async function proveKubeletServes(
 async function look(
   api: Kubernetes,
   { cluster, lane, signal }: Reach,
-  { node, runId }: { node: string; runId: string },
+  { node, runId, etcdWasUnhealthy }: PriorFaults & { node: string; runId: string },
 ): Promise<Proved> {
   try {
     const asked = Date.now();
@@ -50,6 +51,7 @@ async function look(
     return proveServes(
       { ...seen, node: status, mirrorPods: parseMirrorPods(pods) },
       {
+        etcdWasUnhealthy,
         isMaster: Object.hasOwn(cluster.masters, node),
         // The node's time was read later than ours, so its kubelet's start may seem earlier than it was, but never later.
         apiAheadMs: asked + api.clockOffsetMs() - Date.parse(seen.kubelet.nodeTime),

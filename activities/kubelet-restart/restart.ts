@@ -1,6 +1,7 @@
 import type { KubeletRestartActs } from '../../domain/kubelet-restart/acts.ts';
 import type { Reach } from '../connections/api/cluster-api.ts';
 import { failure, messageOf } from '../failure.ts';
+import { reportWaiting } from '../heartbeat.ts';
 import { lookAtHealth } from '../kubelet/observe-kubelet.ts';
 import { parseSystemdTime } from '../kubelet/parse/kubelet.ts';
 import { runScript } from '../kubelet/run-script.ts';
@@ -26,6 +27,7 @@ export async function restartRuntime(
   { attempt, ...run }: Parameters<Acts['restartRuntime']>[0],
 ): ReturnType<Acts['restartRuntime']> {
   const args = [String(attempt), await howOthersAre(reach, run.node)];
+  reportWaiting([`the container runtime on ${run.node} does not answer yet`]);
   const { changed, values } = await runScript(reach, run, 'restart-runtime.sh', args, {
     timeoutMs: RESTART_MS,
   });
@@ -38,6 +40,7 @@ export async function restartStalledKubelet(
   { attempt, ...run }: Parameters<Acts['restartStalledKubelet']>[0],
 ): ReturnType<Acts['restartStalledKubelet']> {
   const args = [String(attempt), await howOthersAre(reach, run.node)];
+  reportWaiting([`the kubelet on ${run.node} has not started yet`]);
   const { changed, values } = await runScript(reach, run, 'restart-stalled-kubelet.sh', args, {
     timeoutMs: RESTART_MS,
   });

@@ -4,13 +4,13 @@ import type { ClusterAccess } from '../cluster-access.ts';
 import { type Reach, withApi } from '../connections/api/cluster-api.ts';
 import { isNotFound } from '../connections/api/kubernetes-errors.ts';
 import { failureTypeOf, messageOf } from '../failure.ts';
+import { sideBySide } from '../side-by-side.ts';
 import { giveClientCertificate } from './client-certificate.ts';
 import { reachNodes } from './nodes.ts';
 import { patiently } from './patiently.ts';
 import { listRequestsOf } from './requests.ts';
 import { checkQuorum, type Round } from './round.ts';
 import { giveServingCertificate } from './serving-certificate.ts';
-import { sideBySide } from './side-by-side.ts';
 
 type Approving = NodeCertificateActs['approveNodes'];
 

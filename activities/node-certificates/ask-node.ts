@@ -4,6 +4,7 @@ import { readCertificate } from '../cluster/parse-certificates.ts';
 import type { NodeLane } from '../connections/node/lane.ts';
 import { need, time, type Values } from '../connections/node/script-values.ts';
 import { failure, messageOf } from '../failure.ts';
+import { reportWaiting } from '../heartbeat.ts';
 import { parseUnit } from '../kubelet/parse/kubelet.ts';
 
 /** What a node's kubelet has by now. */
@@ -37,6 +38,7 @@ export async function askNode(
   { node, runId, until = { kind: 'client', known: 'none', seconds: 0 } }: NodeQuestion,
 ): Promise<KubeletLook> {
   const { kind, known, seconds } = until;
+  if (seconds > 0) reportWaiting([`the kubelet on ${node} has no new ${kind} certificate yet`]);
   const asked = apiNow();
   const values = await lane.run({
     node,

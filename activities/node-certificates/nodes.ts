@@ -3,14 +3,22 @@ import type { ClusterAccess } from '../cluster-access.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
 import type { Reach } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
+import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeObject } from '../connections/objects/objects.ts';
 import { listWholeNodes, readNode } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
 import { verbatim } from '../redact.ts';
 import { withWorkers, workerAddress, type WorkerAddresses } from '../worker-access.ts';
 
-export async function readKnownNodes(api: Kubernetes): Promise<KnownNode[]> {
-  return (await listWholeNodes(api)).map(parseKnownNode);
+export async function readKnownNodes(api: Kubernetes, cluster: ClusterConnection): Promise<KnownNode[]> {
+  return knownNodesIn(await listWholeNodes(api), cluster);
+}
+
+/** A master whose Node was registered again has no role label, so the inventory counts too. */
+function knownNodesIn(objects: NodeObject[], { masters }: ClusterConnection): KnownNode[] {
+  const nodes = objects.map(parseKnownNode);
+  for (const node of nodes) node.isMaster ||= Object.hasOwn(masters, node.name);
+  return nodes;
 }
 
 function parseKnownNode(object: NodeObject): KnownNode {
@@ -58,7 +66,7 @@ export async function reachNodes(
   }
   return {
     reach: withWorkers(access, reach, workers, scripts),
-    listed: objects.map(parseKnownNode),
+    listed: knownNodesIn(objects, reach.cluster),
     unreachable,
   };
 }

@@ -6,11 +6,11 @@ import { type Reach, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { listNodeLeases, listNodes } from '../connections/objects/reads.ts';
 import { failure, messageOf } from '../failure.ts';
+import { sideBySide } from '../side-by-side.ts';
 import { untilHeld } from '../until-held.ts';
 import { askNode } from './ask-node.ts';
 import { reachNodes } from './nodes.ts';
 import { patiently } from './patiently.ts';
-import { sideBySide } from './side-by-side.ts';
 
 type Proving = NodeCertificateActs['proveNodesServe'];
 

@@ -7,6 +7,7 @@ import { mayI } from '../cluster/read-powers.ts';
 import { mapReading, readingOf, unreadable } from '../cluster/readings.ts';
 import { type Reach, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
+import { withoutHostKey } from '../connections/node/known-hosts.ts';
 import { readKnownNodes } from './nodes.ts';
 import { patiently } from './patiently.ts';
 import { kubeletRequests } from './requests.ts';
@@ -25,14 +26,18 @@ export async function readAwaitedCertificates(reach: Reach): Promise<AwaitedCert
         ask(() => readApprovalPowers(api)),
         'SelfSubjectAccessReview',
       );
-      const nodes = await ask(() => readKnownNodes(api));
+      const nodes = await ask(() => readKnownNodes(api, reach.cluster));
       const requests = await ask(() => allRequests(api));
       return { ...awaitedBy(nodes, requests, Date.now() + api.clockOffsetMs()), powers };
     }),
     source,
   );
+  const workers = (valueOf(seen)?.nodes ?? []).filter(({ isMaster }) => !isMaster).map(({ name }) => name);
+  // With a broken ssh configuration no master can be reached either, and the decision refuses.
+  const unknownHosts = await withoutHostKey(reach.cluster, workers, reach.signal).catch(() => []);
   reach.signal.throwIfAborted();
   return {
+    ...(unknownHosts.length > 0 && { withoutHostKey: unknownHosts }),
     nodes: mapReading(seen, ({ nodes }) => nodes),
     strangers: valueOf(seen)?.strangers ?? [],
     powers: seen.known ? seen.value.powers : unreadable(seen.why, 'SelfSubjectAccessReview'),

@@ -1,14 +1,15 @@
 import { nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
 import type { ClientCsr } from '../../domain/cluster/observation.ts';
+import { valueOf } from '../../domain/cluster/reading.ts';
 import type { Judgement, KnownNode, KubeletRequest } from '../../domain/node-certificates/predicate.ts';
-import { quorumObjection } from '../../domain/node-certificates/quorum.ts';
+import { areAllVotersHealthy, quorumObjection } from '../../domain/node-certificates/quorum.ts';
 import { mapReading, readingOf } from '../cluster/readings.ts';
 import type { Reach } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { CsrObject } from '../connections/objects/objects.ts';
 import { failure, isFailure } from '../failure.ts';
 import { approveNamed } from '../kubelet/certificate/approve-csr.ts';
-import { lookAtHealth } from '../kubelet/observe-kubelet.ts';
+import { lookAtHealth, lookAtNode } from '../kubelet/observe-kubelet.ts';
 import { askNode, type KubeletLook, type NodeQuestion } from './ask-node.ts';
 import { judgeNow } from './nodes.ts';
 import { patiently } from './patiently.ts';
@@ -98,6 +99,10 @@ export async function checkQuorum({ reach, listed }: Round, node: string): Promi
   signal.throwIfAborted();
   const objection = quorumObjection(masters, known);
   if (!objection) return;
+  // The member list takes a full observation, so it is read only now.
+  const healthy = masters.find(({ etcd }) => valueOf(etcd)?.healthy);
+  const full = healthy && (await lookAtNode(lane, healthy.name, { signal }).catch(() => undefined));
+  if (areAllVotersHealthy(full?.member, masters)) return;
   const facts = objection.evidence.map(({ fact }) => fact);
   throw failure('PreconditionFailed', [objection.because, ...facts].join('; '));
 }

@@ -2,6 +2,7 @@
 # up to SECONDS for a valid one whose serial number is not KNOWN, so that nobody has to ask the API server for it again and again.
 # With 0 it also says whether a kubelet without one can ask for one.
 # Changes nothing, takes no lock. Sends a certificate, serial numbers and times; never a key.
+# uses: credentials ask-api
 node=$1 kind=$2 known=$3 seconds=$4
 expect_node "$node"
 [[ $seconds =~ ^[0-9]{1,2}$ ]] || fail "'$seconds' is no time to wait"
@@ -16,7 +17,13 @@ serial_of() { # FILE
     openssl x509 -in "$1" -noout -serial 2>/dev/null || echo none
 }
 # Without a valid certificate a kubelet ends every connection before it answers anything.
-serves() { [ "$(curl -q -s -k -m 3 -o /dev/null -w '%{http_code}' https://127.0.0.1:10250/healthz 2>/dev/null || :)" != 000 ]; }
+serves() {
+    local address
+    # On bare metal, vSphere, OpenStack and Nutanix it listens on the node's address only.
+    read -r _ _ _ address _ < <(exec ss -Hltn 'sport = :10250') || return 1
+    case $address in '*:'* | 0.0.0.0:*) address=127.0.0.1:10250 ;; '[::]:'*) address='[::1]:10250' ;; esac
+    [ "$(curl -q -gsk --noproxy '*' -m 3 -o /dev/null -w '%{http_code}' "https://$address/healthz" 2>/dev/null || :)" != 000 ]
+}
 has_come() {
     openssl x509 -in "$file" -noout -checkend 0 >/dev/null 2>&1 || return 1
     [ "$(serial_of "$file")" != "$known" ] || return 1

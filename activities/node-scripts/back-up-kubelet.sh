@@ -1,5 +1,6 @@
 # back-up-kubelet.sh NODE: copies the kubelet's credentials to /var/lib/kubelet-recovery/<run>/, with a manifest of hashes.
 # The directory appears under its name only when it is whole; one that is there is checked and never overwritten.
+# uses: credentials
 node=$1
 expect_node "$node"
 lock
@@ -13,11 +14,11 @@ if [ -e "$run_dir" ]; then
     say changed no
     report
 fi
-mkdir -p -m 700 "$recovery"
+mkdir -p "$recovery"
 chmod 700 "$recovery"
 rm -rf "$recovery/.$CPR_RUN".unfinished.*
 needed=$(du -sB1 "$pki" 2>/dev/null | cut -f1 || echo 0)
-free=$(df -PB1 "$recovery" | awk 'NR == 2 { print $4 }')
+free=$(free_bytes "$recovery")
 [ "$free" -gt $((needed * 2 + 4194304)) ] || fail "only $free bytes are free under /var/lib/kubelet-recovery"
 unfinished=$(mktemp -d "$recovery/.$CPR_RUN.unfinished.XXXXXX")
 # A backup outlives the incident by months; an admin credential must not survive in it. What holds one is named, and not copied.
@@ -36,6 +37,7 @@ mkdir -m 700 "$unfinished/pki"
 for file in "$pki"/kubelet-client*; do
     if [ -L "$file" ]; then cp -P "$file" "$unfinished/pki/"; elif [ -f "$file" ]; then copy "$file" "pki/${file##*/}"; fi
 done
+# shellcheck disable=SC2094 # find excludes the file that is being written
 (cd "$unfinished" && find . -type f ! -name manifest.sha256 -print0 | sort -z | xargs -0r sha256sum >manifest.sha256)
 sync -f "$unfinished"
 mv -T "$unfinished" "$run_dir"

@@ -2,6 +2,7 @@
 # master. `restore` is an update that undoes one, after which this run updates nothing here any more.
 # MEMBER is changed only while it is listed with exactly the peer URLs FROM, read here directly before. Never by name: the healthy
 # one that comes after it has the same.
+# uses: container etcd-member
 node=$1 cluster=$2 own=$3 change=$4 member=$5 from=$(sorted "$6") to=$(sorted "${7:-}")
 expect_node "$node"
 lock
@@ -45,5 +46,5 @@ in_member 15 etcdctl --command-timeout=12s member "${options[@]}" >"$work/reply"
 look
 case $change:$state in
 remove:removed | update:updated) report yes ;;
-*) end_with unknown "member $hexadecimal is $state after the $change (exit code $code): $(tail -n1 "$work/reply" | cut -c1-300)" ;;
+*) end_with unknown "member $hexadecimal is $state after the $change (exit code $code): $(last_error "$work/reply")" ;;
 esac

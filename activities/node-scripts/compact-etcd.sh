@@ -1,5 +1,6 @@
 # compact-etcd.sh NODE CLUSTER OWN: removes the history of all objects up to the revision that the cluster has now, through the member OWN
 # of this master.
+# uses: container etcd-gateway etcd-member etcd-space
 node=$1 cluster=$2 own=$3
 expect_node "$node"
 lock
@@ -10,7 +11,7 @@ expect_member "$cluster" "$own"
 measure
 expect_sound
 in_member 10 etcdctl --command-timeout=8s -w fields get health --keys-only >"$work/now" 2>"$work/why" ||
-    end_with unknown "its member does not say at which revision it is: $(tail -n1 "$work/why" | cut -c1-300)"
+    end_with unknown "its member does not say at which revision it is: $(last_error "$work/why")"
 revision=$(sed -n 's/^"Revision" : \([0-9]*\)$/\1/p' "$work/now" | head -n1)
 [[ $revision =~ ^[1-9][0-9]+$ ]] || end_with unknown 'its member does not say at which revision it is'
 note "compacts etcd at revision $revision"
@@ -21,7 +22,7 @@ for up_to in $((revision - 1)) "$revision"; do
     # It ends when the history is gone from this member. The others remove theirs meanwhile.
     if in_member 400 etcdctl --command-timeout=390s compaction "$up_to" --physical >"$work/reply" 2>&1; then changed=yes; continue; fi
     grep -q 'required revision has been compacted' "$work/reply" ||
-        end_with unknown "etcd did not say that it is compacted: $(tail -n1 "$work/reply" | cut -c1-300)"
+        end_with unknown "etcd did not say that it is compacted: $(last_error "$work/reply")"
 done
 say changed $changed
 say revision "$revision"

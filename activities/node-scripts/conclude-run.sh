@@ -1,6 +1,7 @@
 # conclude-run.sh NODE HOW: says on the node that this run is over and how (`healed`, `left owing`, `put back`, `cleaned up`), so that nobody
 # takes what it leaves for the traces of one that was killed. Its backup stays. What its scripts were writing when they were
 # killed goes, and so does a copy of a token that expires: what an earlier run had left in place came into the backup as it was.
+# uses: credentials bootstrap-origin
 node=$1 how=$2
 expect_node "$node"
 lock

@@ -1,5 +1,6 @@
 # disarm-etcd.sh NODE CLUSTER OWN: disarms every alarm NOSPACE through the member OWN of this master, and no other alarm. The caller has just
 # seen that no member's file is over its quota.
+# uses: container etcd-gateway etcd-member etcd-space
 node=$1 cluster=$2 own=$3
 expect_node "$node"
 lock
@@ -12,7 +13,7 @@ expect_sound
 [ "$quota" -lt 1 ] || [ "$file" -lt "$quota" ] || precondition "its database has $file bytes, and its quota is $quota: the alarm would be back at once"
 # Ids are in quotes there, and stay what they are.
 raised() {
-    ask_here "$work/alarms" v3/maintenance/alarm '{"action":"GET"}' || end_with unknown "its member does not list the alarms: $(why_unanswered)"
+    ask_etcd localhost 8 v3/maintenance/alarm '{"action":"GET"}' >"$work/alarms" || end_with unknown "its member does not list the alarms: $(last_error)"
     jq -r '.alarms[]? | select(.alarm == "NOSPACE") | .memberID // "0"' "$work/alarms"
 }
 raised >"$work/raised"
@@ -22,7 +23,7 @@ while read -r member; do
     note "disarms the alarm NOSPACE of member $member"
     changed=yes
     # Its answer may be lost; the list is what counts.
-    ask_here "$work/disarmed" v3/maintenance/alarm "{\"action\":\"DEACTIVATE\",\"memberID\":\"$member\",\"alarm\":\"NOSPACE\"}" || :
+    ask_etcd localhost 8 v3/maintenance/alarm "{\"action\":\"DEACTIVATE\",\"memberID\":\"$member\",\"alarm\":\"NOSPACE\"}" >"$work/disarmed" || :
 done <"$work/raised"
 [ $changed = no ] || raised >"$work/raised"
 [ ! -s "$work/raised" ] || precondition 'the alarm NOSPACE is still raised, or was raised again at once'

@@ -1,4 +1,5 @@
 # examine-kubelet.sh NODE: why its kubelet may say nothing, or not get through. Changes nothing, takes no lock.
+# uses: container credentials ask-api ask-together kubelet-certificates kubelet-credentials kubelet-stalled
 node=$1
 expect_node "$node"
 ask_as_kubelet

@@ -1,12 +1,14 @@
 # fence-etcd.sh NODE RAISED [RESTORED]: stops etcd on this master and moves its data into the quarantine of this run. The manifest stays
 # out, but the fence is that there is no data: the operator may write a manifest at any time. RAISED: the revision at which the new
 # cluster begins. RESTORED: its id, once it serves. Before that a member with a leader is left alone; after it, one of that cluster.
+# uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-files
 node=$1 raised=$2 restored=${3:-}
 expect_node "$node"
 lock
 refuse_late
 report() { # CHANGED
     say changed "$1"
+    say directory "${aside#"$root"}"
     say data "$([ -e "$aside/member" ] && echo moved || echo none)"
     end ok
 }

@@ -1,6 +1,7 @@
 # install-admin.sh NODE FILE HASH PLACE EXPECTED: break-glass. FILE, an admin kubeconfig of this master with this hash, is copied to PLACE:
 # `bootstrap` (/etc/kubernetes/kubeconfig) or `kubeconfig` (/var/lib/kubelet/kubeconfig). Its contents never leave the node.
 # EXPECTED is the hash of the bootstrap file that may be replaced, or `missing`.
+# uses: credentials bootstrap-origin
 node=$1 file=$2 hash=$3 place=$4 expected=$5
 expect_node "$node"
 lock

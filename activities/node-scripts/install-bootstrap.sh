@@ -2,6 +2,7 @@
 # EXPECTED is the hash of the file it may replace, or `missing`; a file that this run has put there may be replaced as well, and either of
 # them with newer authorities.
 # It is asked with before it is put in place, so a credential that does not work never gets there.
+# uses: credentials bootstrap-origin
 node=$1 expected=$2
 expect_node "$node"
 lock

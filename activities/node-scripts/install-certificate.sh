@@ -1,6 +1,7 @@
 # install-certificate.sh NODE PUBLIC_KEY: the certificate on CPR_INPUT, for the key that make-kubelet-key.sh has made here, becomes the
 # kubelet's client certificate, once the API server takes it for this node's when it is asked with it. PUBLIC_KEY is the hash of that
 # key's public half, as it was approved.
+# uses: credentials ask-api
 node=$1 expected=$2
 expect_node "$node"
 lock

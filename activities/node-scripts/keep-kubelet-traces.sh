@@ -7,9 +7,9 @@ refuse_late
 kept=$run_dir/traces
 say directory "${kept#"$root"}"
 if [ -e "$kept" ]; then say changed no; end ok; fi
-mkdir -p -m 700 "$recovery" "$run_dir"
+mkdir -p "$recovery" "$run_dir"
 rm -rf "$recovery/.$CPR_RUN".unfinished.*
-free=$(df -PB1 "$recovery" | awk 'NR == 2 { print $4 }')
+free=$(free_bytes "$recovery")
 [ "$free" -gt 67108864 ] || fail "only $free bytes are free under /var/lib/kubelet-recovery, and the traces may need 64 MiB"
 unfinished=$(mktemp -d "$recovery/.$CPR_RUN.unfinished.XXXXXX")
 { timeout 20 journalctl -u kubelet --since '1 hour ago' -o short-iso-precise -q --no-pager 2>/dev/null || :; } | tail -c 33554432 >"$unfinished/journal"

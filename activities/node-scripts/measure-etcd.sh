@@ -1,5 +1,6 @@
 # measure-etcd.sh NODE [objects SECONDS]: how full the database of this master's etcd is, and whether its member answers; with `objects`
 # what those of each kind take, as far as it is known after so many seconds. Changes nothing, takes no lock.
+# uses: container etcd-gateway etcd-member etcd-space weigh-objects
 node=$1 also=${2:-} seconds=${3:-90}
 expect_node "$node"
 if [ "$also" = objects ]; then
@@ -11,18 +12,19 @@ if [ "$also" = objects ]; then
     end ok
 fi
 # Linearizable: a majority has to agree. Any key will do, also one that does not exist.
-ask_here "$work/read" v3/kv/range '{"key":"aGVhbHRo","keys_only":true}' 3>&- 4>&- & reading=$!
-ask_here "$work/alarms" v3/maintenance/alarm '{"action":"GET"}' 3>&- 4>&- & listing=$!
+ask_etcd localhost 8 v3/kv/range '{"key":"aGVhbHRo","keys_only":true}' >"$work/read" 3>&- 4>&- & reading=$!
+ask_etcd localhost 8 v3/maintenance/alarm '{"action":"GET"}' >"$work/alarms" 3>&- 4>&- & listing=$!
 measure
 say file "$file"
 say used "$used"
 say quota "$quota"
-say free "$(free_beside)"
+say free "$(free_bytes "$data")"
+if is_other_file_system; then say snapshotFree "$(free_bytes "$root/var/lib")"; fi
 say defragmenting "$defragmenting"
 say failed "$failed"
 say release "$(release)"
 say leader "$(awk '$1 == "etcd_server_is_leader" { print $2 }' "$work/metrics")"
 say learner "$(awk '$1 == "etcd_server_is_learner" { print $2 }' "$work/metrics")"
-if wait "$reading"; then say read "$(head -c 65536 "$work/read")"; else say unanswered "$(why_unanswered)"; fi
+if wait "$reading"; then say read "$(head -c 65536 "$work/read")"; else say unanswered "$(last_error)"; fi
 if wait "$listing"; then say alarms "$(head -c 65536 "$work/alarms")"; fi
 end ok

@@ -1,5 +1,6 @@
 # note-loss.sh NODE SINCE: what this master tells of changes since that time, which the restored data may lack: writes in the audit log of
 # its API server, and pods that its kubelet has started. Names and times, no content. The whole list stays in the directory of this run.
+# uses: container etcd-member
 node=$1 since=$2
 expect_node "$node"
 lock
@@ -17,10 +18,14 @@ whole=yes
 { find "$root"/var/log/{kube,openshift,oauth}-apiserver -name 'audit*.log' -newermt "$since" 2>/dev/null || :; } | xargs -r ls -t |
     { xargs -r grep -ahE '"verb":"(create|update|patch|delete|deletecollection)"' || :; } |
     timeout 30 jq -Rr --arg since "$since" "$writes" >"$list" || whole=no
-timeout 8 crictl pods -o json | jq -r --arg since "$since" '.items[] | select(.annotations["kubernetes.io/config.source"] == "api")
+cri_list 8 pods '.[] | select(.annotations["kubernetes.io/config.source"] == "api")
     | (.createdAt | tonumber / 1e9 | floor | todate) as $at | select($at[:19] >= $since[:19])
-    | [$at, "start", "pods/\(.metadata.namespace)/\(.metadata.name)", "its kubelet"] | @tsv' >>"$list" || whole=no
+    | [$at, "start", "pods/\(.metadata.namespace)/\(.metadata.name)", "its kubelet"] | @tsv' --arg since "$since" >>"$list" || whole=no
 sort -r -o "$list" "$list"
+# Each API server keeps only ten rotated logs. The list is complete from the latest of their first entries.
+say logsFrom "$(for logs in "$root"/var/log/{kube,openshift,oauth}-apiserver; do
+    { grep -ahom1 '"stageTimestamp":"[^"]*' "$logs"/audit*.log 2>/dev/null || :; } | sort | awk -F'"' 'NR == 1 { print $4 }'
+done | sort | tail -n1)"
 say whole $whole
 say changes "$(awk -F'\t' 'NF == 4 && !seen[$3]++ && ++n <= 5000' "$list")"
 end ok

@@ -1,17 +1,14 @@
 # observe-etcd.sh NODE [member]: what one look at this master shows of its etcd member: what the member says itself, and what lies on
 # the disk; with `member` the former alone. Changes nothing, takes no lock. Sends addresses, ids, dates, hashes and counts; never a key,
 # and nothing of the data.
+# uses: container etcd-gateway etcd-member
 node=$1 only=${2:-}
 expect_node "$node"
-data=$root/var/lib/etcd
-manifest=$root/etc/kubernetes/manifests/etcd-pod.yaml
-resources=$root/etc/kubernetes/static-pod-resources
 certificates=$resources/etcd-certs/secrets/etcd-all-certs
 
 # All at once, since without quorum every one but the first waits for its time to be over. Four seconds, for what is busy is not dead.
 # An answer is written whole: what is as short as these is never torn by another one in a pipe, and half an answer is none.
 read -r -d '' questions <<'SH' || :
-export ETCDCTL_ENDPOINTS=https://localhost:2379
 ask() {
     name=$1
     shift
@@ -34,7 +31,7 @@ ask_member() {
     grep -q $'^etcd\tCONTAINER_RUNNING\t' "$work/containers" || return 0
     shell=$(etcd_shell <"$work/containers")
     if [ -z "$shell" ]; then echo 'neither of its containers etcdctl and etcd runs' >"$work/member-error"; return; fi
-    timeout 18 crictl exec -s "$shell" sh -c "$questions" >"$work/member" 2>"$work/member-error" || :
+    in_member 13 sh -c "$questions" >"$work/member" 2>"$work/member-error" || :
     # One that has no quorum reaches nobody, and who asks it waits.
     if grep -q '^@@end read 0 ' "$work/member"; then ask_reach "$shell"; fi
 }
@@ -50,14 +47,14 @@ ask_reach() { # CONTAINER
     alive=$(grep -vxFf "$work/refused" "$work/urls" | paste -sd, || :)
     echo '[]' >"$work/reach"
     if [ -n "$alive" ]; then
-        timeout 6 crictl exec -s "$1" sh -c "export ETCDCTL_ENDPOINTS='$alive'; exec etcdctl --command-timeout=4s --dial-timeout=2s -w json endpoint health" \
+        in_container "$1" 8 env "ETCDCTL_ENDPOINTS=$alive" etcdctl --command-timeout=4s --dial-timeout=2s -w json endpoint health \
             >"$work/reach" 2>>"$work/member-error" || code=$?
     fi
     if [ -s "$work/refused" ]; then
         said=$(jq -c --arg refused "$(cat "$work/refused")" \
             '. + ($refused | split("\n") | map({endpoint: ., health: false, error: "connection refused"}))' "$work/reach" 2>/dev/null) || said=''
     else said=$(cat "$work/reach"); fi
-    printf '\n@@ask reach\n%s\n\n@@end reach %s %s\n' "$said" "$code" "$(tail -n1 "$work/member-error")" >>"$work/member"
+    printf '\n@@ask reach\n%s\n\n@@end reach %s %s\n' "$said" "$code" "$(last_error "$work/member-error")" >>"$work/member"
 }
 refuses() { # URL
     local place=${1#*://} host said try
@@ -76,13 +73,13 @@ if etcd_containers "$node" >"$work/containers" 2>"$work/runtime"; then
     say containers "$(cat "$work/containers")"
     ask_member &
 else
-    say runtimeError "$(tail -n1 "$work/runtime" | cut -c1-300)"
+    say runtimeError "$(last_error "$work/runtime")"
 fi
 
 say_member() {
     wait
     say member "$(head -c 1048576 "$work/member")"
-    say memberError "$(tail -n1 "$work/member-error" | cut -c1-300)"
+    say memberError "$([ ! -s "$work/member-error" ] || last_error "$work/member-error")"
     end ok
 }
 if [ "$only" = member ]; then say_member; fi
@@ -94,7 +91,7 @@ say nodeTime "$(date -u +%FT%T.%3NZ)"
 free_below() { # DIRECTORY
     local directory=$1
     while [ ! -d "${directory:-/}" ]; do directory=${directory%/*}; done
-    df -PB1 "${directory:-/}" | awk 'NR == 2 { print $4 }'
+    free_bytes "${directory:-/}"
 }
 bytes_at() { # FILE OFFSET COUNT: hexadecimal
     local said
@@ -108,7 +105,7 @@ look_at_data() {
     else say data.state present; fi
     say data.free "$(free_below "$data")"
     say data.writable "$([ -d "$data" ] && [ -w "$data" ] && echo yes || echo no)"
-    say data.ownMount "$(mountpoint -q "$data" 2>/dev/null && echo yes || echo no)"
+    say data.ownMount "$(data_is_own_mount && echo yes || echo no)"
     # The two pages from which the database is opened, one of which must be whole: counts and checksums, no content.
     if [ -f "$member/snap/db" ]; then
         say data.database "$(bytes_at "$member/snap/db" 0 80) $(bytes_at "$member/snap/db" "$(getconf PAGESIZE)" 80)"
@@ -122,9 +119,10 @@ look_at_data
 say room "$(free_below "$root/var/lib/etcd-recovery")"
 
 if [ -f "$manifest" ]; then
-    say manifest.sha256 "$(hash_of "$manifest")"
+    sed -E "s/$lowered_label/\"revision\"/" "$manifest" >"$work/manifest"
+    say manifest.sha256 "$(hash_of "$work/manifest")"
     # Which revision it claims to be stands in the file alone. It is read by the worker and goes no further.
-    say manifest.body "$(head -c 262144 "$manifest")"
+    say manifest.body "$(head -c 262144 "$work/manifest")"
 fi
 hashes_of_copies() {
     local copies=("$resources"/etcd-pod-*/etcd-pod.yaml) sum path
@@ -154,7 +152,7 @@ say certificates "$(for kind in etcd-peer etcd-serving; do echo "$(certificate "
 last_words() {
     local id
     awk -F'\t' '($1 == "etcd" && ++etcd <= 2) || ($1 == "etcd-ensure-env-vars" && !init++) { print $3 }' "$work/containers" |
-        while read -r id; do timeout 5 crictl logs --tail 100 "$id" 2>&1 || :; done
+        while read -r id; do cri 5 logs --tail 100 "$id" 2>&1 || :; done
 }
 # At its start a member compares its data with that of its peers, and gives up if one has other data. Whose is the wrong one, only
 # a majority of others shows: of how many masters, its manifest says.
@@ -175,6 +173,7 @@ signs() {
         /found different hash values from remote peer/ { others++ }
         /found data inconsistency with peers/ { if (others >= majority) corrupt = 1; others = 0 }
         corrupt { n["dataCorrupt"]++ }
+        corrupt && /crc mismatch|WAL|raft log|state.commit/ { n["walCorrupt"]++ }
         { corrupt = outside = 0 }
         /dataDir has been destroyed/ { n["dataDestroyed"]++ }
         /[Ee]xpected .* to be [^ ]+ got / { n["addressRefused"]++ }

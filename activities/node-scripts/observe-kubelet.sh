@@ -4,6 +4,7 @@
 #
 # Every look costs each master what its programs cost to start. So the shell reads what it can itself, openssl, sha256sum and curl are started
 # once for all there is, and only what is out of the ordinary is asked one by one.
+# uses: container etcd-gateway credentials ask-api ask-together ask-member kubelet-certificates kubelet-credentials kubelet-leftovers kubelet-log
 node=$1 window=$2 own_run=${3:-}
 expect_node "$node"
 
@@ -26,10 +27,9 @@ fi
 
 # A container runtime that hangs keeps nobody waiting but this.
 pods() {
-    timeout 5 crictl pods -o json >"$work/pods.json" 2>"$work/pods.error" || { echo "exit code $?: $(tail -n1 "$work/pods.error")" >"$work/pods.failed"; return 0; }
-    exec jq -c '[.items[] | select(.annotations["kubernetes.io/config.source"] == "file")
-        | {namespace: .metadata.namespace, name: .metadata.name, state, createdAt, hash: .annotations["kubernetes.io/config.hash"]}]' \
-        "$work/pods.json" >"$work/pods" 2>/dev/null
+    cri_list 5 pods 'map(select(.annotations["kubernetes.io/config.source"] == "file")
+        | {namespace: .metadata.namespace, name: .metadata.name, state, createdAt, hash: .annotations["kubernetes.io/config.hash"]})' \
+        >"$work/pods" 2>"$work/pods.error" || echo "exit code $?: $(last_error "$work/pods.error")" >"$work/pods.failed"
 }
 pods &
 

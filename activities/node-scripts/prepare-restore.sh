@@ -1,6 +1,8 @@
-# prepare-restore.sh NODE survivor|copy|snapshot PATH IDENTITY REVISION RAISED PEER_URL: takes the snapshot, and makes the data directory
-# of a new cluster from it, beside the old one. Nothing is stopped. IDENTITY: the source's cluster, or a snapshot's trailer.
-node=$1 way=$2 source=$root$3 identity=$4 at_least=$5 raised=$6 peer_url=$7
+# prepare-restore.sh NODE survivor|copy|database|snapshot PATH IDENTITY REVISION RAISED PEER_URL [CORRUPT]: takes a snapshot, restores it
+# beside the old data, and verifies that the result accepts writes. Nothing is stopped. IDENTITY: the source's cluster ID, a member that a
+# database lists, or a snapshot's trailer. CORRUPT: the approvers have accepted data with that alarm.
+# uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-files etcd-snapshot etcd-compatibility etcd-isolated
+node=$1 way=$2 source=$root$3 identity=$4 at_least=$5 raised=$6 peer_url=$7 accepted_alarm=${8:-}
 expect_node "$node"
 lock
 make_run_dir
@@ -10,75 +12,113 @@ report() { # CHANGED
     say changed "$1"
     say revision "$(fact_of revision <"$prepared/record")"
     say cluster "$(fact_of cluster <"$prepared/record")"
+    say disarmed "$(fact_of disarmed <"$prepared/record")"
     end ok
 }
 if grep -qsxF "of $*" "$prepared/record"; then report no; fi
 ! has_started || precondition 'this run has restored other data here already'
 
-rm -rf "$prepared" "$data/.cpr-snapshot-$CPR_RUN".*
+rm -rf "$prepared" "$run_dir/.snapshot.new" "$data/.cpr-snapshot-$CPR_RUN".*
 find_tools
 place=$data/.cpr-snapshot-$CPR_RUN.$CPR_NONCE
 inside=${place#"$root"} unfinished=$place
-mkdir -p -m 700 "$place" "$aside"
-last_words() { tail -n1 "$work/said" | cut -c1-300; }
+mkdir -p "$place" "$aside"
+snapshot=$place/snapshot.db
 
 from_survivor() {
     local cluster
     # One that was restarted meanwhile answers nobody, and `snapshot save` would wait for ever.
-    cluster=$(ask_etcd localhost maintenance/status '{}' | jq -r .header.cluster_id) || precondition 'its member does not answer any more'
+    cluster=$(ask_etcd localhost 4 v3/maintenance/status '{}' | jq -r .header.cluster_id) || precondition 'its member does not answer any more'
     [ "$(printf %x "$cluster")" = "$identity" ] || precondition "its member is not of cluster $identity"
-    in_member 600 timeout 600 etcdctl snapshot save "$inside/snapshot.db" >"$work/said" 2>&1 ||
-        end_with unknown "etcdctl took no snapshot: $(last_words)"
+    in_member 600 etcdctl snapshot save "$inside/snapshot.db" >/dev/null || end_with unknown "etcdctl took no snapshot: $(last_error)"
 }
-# The database alone lacks the newest writes of the log. The copy has no certificates and listens on sockets in a directory that only
-# root can enter, so it reaches no old member, and nobody reaches it.
-read -r -d '' start_copy <<'SH' || :
-cd "$1" || exit
-timeout 900 etcd --data-dir copy --force-new-cluster --quota-backend-bytes 68719476736 --listen-peer-urls unix://peer:0 \
-    --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 >log 2>&1 &
-etcd=$!
-until etcdctl --endpoints unix://client:0 --command-timeout 2s get health >/dev/null 2>&1; do
-    kill -0 $etcd 2>/dev/null || { grep -E 'panic|fatal' log | head -n1; exit 1; }
-    sleep 1
-done
-timeout 600 etcdctl --endpoints unix://client:0 snapshot save snapshot.db
-code=$?
-kill $etcd
-wait
-exit $code
-SH
+# The database lacks the newest writes of the WAL, so etcd replays a copy.
 from_copy() {
     mkdir "$place/copy"
     cp -aLT --reflink=auto "$source" "$place/copy/member"
     [ "$(log_facts "$place/copy/member" | fact_of cluster)" = "$identity" ] || precondition "${source#"$root"} is not of cluster $identity"
-    in_member 1200 sh -c 'exec env -i PATH="$PATH" sh -c "$0" sh "$1"' "$start_copy" "$inside" >"$work/said" 2>&1 ||
-        fail "the copy of ${source#"$root"} gave no snapshot: $(head -n1 "$work/said" | cut -c1-300)"
+    start_isolated "a copy of ${source#"$root"}" copy --force-new-cluster
+    ask_isolated 600 snapshot save snapshot.db
+    stop_isolated
     rm -rf "$place/copy"
 }
-from_snapshot() {
-    cp -L --reflink=auto "$source" "$place/snapshot.db"
-    [ "$(trailer_of "$place/snapshot.db")" = "$identity" ] || precondition "${source#"$root"} is not the snapshot that was approved"
+# A snapshot is a database file followed by its SHA-256.
+from_database() {
+    cp -L --reflink=auto "$source/snap/db" "$snapshot"
+    [[ $(database_facts "$snapshot") == *"listed $identity "* ]] || precondition "the database in ${source#"$root"} does not list member $identity"
+    openssl dgst -sha256 -binary "$snapshot" >"$work/trailer"
+    cat "$work/trailer" >>"$snapshot"
 }
-case $way in survivor | copy | snapshot) "from_$way" ;; *) fail "'$way' is no way to a snapshot" ;; esac
+from_snapshot() {
+    cp -L --reflink=auto "$source" "$snapshot"
+    [ "$(trailer_of "$snapshot")" = "$identity" ] || precondition "${source#"$root"} is not the snapshot that was approved"
+}
+case $way in
+survivor) from_survivor ;;
+copy) from_copy ;;
+database) from_database ;;
+snapshot) from_snapshot ;;
+*) fail "'$way' is no way to a snapshot" ;;
+esac
 
-is_whole "$place/snapshot.db" || fail 'the integrity trailer of the snapshot does not match'
-in_member 300 etcdutl snapshot status "$inside/snapshot.db" >"$work/said" 2>&1 || fail "a page of the snapshot fails its check: $(last_words)"
-revision=$(database_facts "$place/snapshot.db" | fact_of revision 0)
+verify_snapshot "$snapshot" "$inside/snapshot.db"
+[ "$trailer" = yes ] || fail 'the integrity trailer of the snapshot does not match'
+[ "$pages" = yes ] || fail "a page of the snapshot fails its check: $(last_error "$work/pages-error")"
 [ "$revision" -ge "$at_least" ] || precondition "the snapshot has revision $revision, and the plan has promised $at_least"
+alarms=$(database_facts "$snapshot" | sed -n 's/^alarm //p' | sort -u | paste -sd, -)
+[[ $alarms != *CORRUPT* || $accepted_alarm = CORRUPT ]] || precondition 'the data has the CORRUPT alarm, which the plan did not mention'
+# The member's own directory is what the API servers last used. An arbiter has no API server to compare with.
+if [ "$source" != "$member" ] && [ -e "$api_manifest" ]; then
+    required_keys "$snapshot" | cut -d' ' -f2 | sort >"$work/required"
+    missing=$(configured_keys | comm -13 - "$work/required" | paste -sd' ' -)
+    [ -z "$missing" ] || precondition "the data is encrypted with keys that the API server does not have: $missing"
+    [ "$(release_of "$snapshot")" != other ] || precondition 'the data is from another release than the static pods of this master'
+fi
 
 # etcd counts from the newest key, which may be older than the newest compaction.
-newest_key=$(sed -n 's/^[0-9a-f]*, \([0-9]*\), .*/\1/p' "$work/said")
 in_member 900 etcdutl snapshot restore "$inside/snapshot.db" --data-dir "$inside/restored" --name "$node" \
     --initial-cluster "$node=$peer_url" --initial-advertise-peer-urls "$peer_url" --initial-cluster-token "cpr-$CPR_RUN-$CPR_NONCE" \
-    --bump-revision $((raised - newest_key)) --mark-compacted >"$work/said" 2>&1 || fail "etcdutl restored nothing: $(last_words)"
-[ "$(database_facts "$place/restored/member/snap/db" | fact_of revision 0)" -ge "$raised" ] || fail 'etcdutl has not raised the revision'
-printf '%s\n' "of $*" "revision $revision" "cluster $(log_facts "$place/restored/member" | fact_of cluster)" >"$place/restored/record"
-
-if [ "$way" != snapshot ]; then
-    mv -fT "$place/snapshot.db" "$run_dir/.snapshot.new"
+    --bump-revision $((raised - newest_key)) --mark-compacted >/dev/null || fail "etcdutl restored nothing: $(last_error)"
+database=$place/restored/member/snap/db
+[ "$(database_facts "$database" | fact_of revision 0)" -ge "$raised" ] || fail 'etcdutl has not raised the revision'
+if [ "$way" = snapshot ]; then rm "$snapshot"
+else
+    mv -fT "$snapshot" "$run_dir/.snapshot.new"
     sync "$run_dir/.snapshot.new"
-    mv -T --backup=numbered "$run_dir/.snapshot.new" "$run_dir/snapshot.db"
 fi
+
+# Alarms are stored in the database and survive a restore. Without writes, the operator could never add the other members.
+field_of() { sed -n "s/^\"$1\" : //p" "$work/answer" | awk 'NR == 1'; }
+quota=$(jq -r '.spec.containers[] | select(.name == "etcd") | .env[] | select(.name == "ETCD_QUOTA_BACKEND_BYTES") | .value' "$(any_manifest)" || :)
+fills_quota() { [ -n "$quota" ] && [ "$1" -ge $((quota * $2 / 100)) ]; } # BYTES PERCENT
+free_space() {
+    local used free
+    ask_isolated 600 compaction "$(field_of Revision)" --physical
+    # bbolt counts freed pages only after its next commit.
+    ask_isolated 10 put /cpr-restore-probe "$CPR_RUN"
+    sleep 1
+    ask_isolated 10 endpoint status -w json
+    used=$(jq -ner 'input[0].Status.dbSizeInUse' "$work/answer") free=$(free_bytes "$data")
+    [ "$free" -gt $((used + used / 5)) ] || fail "the restored data must be defragmented, which needs $((used + used / 5)) bytes; /var/lib/etcd has $free free"
+    ask_isolated 840 defrag
+    ask_isolated 10 endpoint status -w fields
+    ! fills_quota "$(field_of DBSize)" 95 ||
+        fail "objects alone take $(field_of DBSize) bytes of the $quota byte quota. Raise ETCD_QUOTA_BACKEND_BYTES in ${manifest#"$root"} on every master, then retry"
+}
+start_isolated 'the restored data' restored --name "$node"
+[ -z "$alarms" ] || ask_isolated 10 alarm disarm
+ask_isolated 30 put /cpr-restore-probe "$CPR_RUN" -w fields
+if [[ $alarms == *NOSPACE* ]] || fills_quota "$(stat -c %s "$database")" 85; then free_space; fi
+ask_isolated 30 del /cpr-restore-probe
+for prefix in /kubernetes.io /registry; do
+    ask_isolated 30 get $prefix/operator.openshift.io/etcds/cluster --print-value-only
+    jq -r '.status.nodeStatuses[]? | "\(.nodeName) \(.currentRevision // 0) \(.targetRevision // 0)"' "$work/answer" >>"$work/pods"
+done
+stop_isolated
+
+remember pods "$(<"$work/pods")"
+printf '%s\n' "of $*" "revision $revision" "disarmed $alarms" "cluster $(log_facts "$place/restored/member" | fact_of cluster)" >"$place/restored/record"
+[ "$way" = snapshot ] || mv -T --backup=numbered "$run_dir/.snapshot.new" "$run_dir/snapshot.db"
 sync -f "$data"
 mv -T "$place/restored" "$prepared"
 sync "$aside" "$run_dir"

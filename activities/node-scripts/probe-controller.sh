@@ -1,4 +1,5 @@
 # probe-controller.sh NODE: makes an empty ConfigMap whose owner does not exist. Only a garbage collector that hears of changes deletes it.
+# uses: own-api
 node=$1
 expect_node "$node"
 open_api

@@ -1,5 +1,6 @@
 # quarantine-etcd.sh NODE: stops etcd on this master and sets its data aside, in a directory of this run. Each part looks first
 # whether it is done, so that one that was killed anywhere is taken up again.
+# uses: container etcd-gateway etcd-member etcd-stop
 node=$1
 expect_node "$node"
 lock
@@ -15,13 +16,12 @@ if [ -e "$aside/done" ]; then
     put_manifest_back
     report no
 fi
-mkdir -p -m 700 "$aside"
-sync "$data"
+mkdir -p "$aside"
+sync "${aside%/*}"
 # Data that was moved is not looked for again: what lies there now was written since.
 if [ ! -e "$aside/member" ]; then
     take_manifest_out
-    await_stopped "$node"
-    [ ! -e "$manifest" ] || end_with unknown "${manifest#"$root"} was put there meanwhile: nothing was moved"
+    stop_etcd
     if [ -e "$member" ]; then
         mv -nT "$member" "$aside/member"
         [ ! -e "$member" ] || fail "${member#"$root"} was not moved"

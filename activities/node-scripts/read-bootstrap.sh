@@ -1,5 +1,6 @@
 # read-bootstrap.sh NODE [SOURCE]: what a new bootstrap file is made from, and whether one of this run is already there.
 # Server and CA are the node's own, from the kubelet's kubeconfig or, where that is gone or has to go, from SOURCE; the API is asked on the node with exactly these two. Changes nothing, takes no lock.
+# uses: credentials bootstrap-origin
 node=$1 source=$root${2:-/var/lib/kubelet/kubeconfig}
 expect_node "$node"
 case $source in
@@ -31,7 +32,7 @@ timeout 8 "$kubectl" --kubeconfig="$work/kubeconfig" --request-timeout=6s get --
 # Who refuses has proved itself first: with --anonymous-auth=false it says no more than that to nobody.
 if [ "$proved" = no ] && grep -qE '\((Unauthorized|Forbidden)\)' "$work/readyz"; then proved=yes; fi
 say proved "$proved"
-say proofDetail "$(tail -n1 "$work/readyz" | cut -c1-300)"
+say proofDetail "$(last_error "$work/readyz")"
 
 # When the API gets a new authority, the machine-config operator writes it here as well. One of those from before stays among them.
 authorities() { awk '/BEGIN CERTIFICATE/ { text = "" } { text = text $0 } /END CERTIFICATE/ { print text }' "$1"; }

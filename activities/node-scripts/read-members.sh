@@ -1,5 +1,6 @@
 # read-members.sh NODE [revision]: the members as this master's own lists them, and with `revision` how far it has come itself. Changes
 # nothing, takes no lock.
+# uses: container etcd-member
 node=$1 also=${2:-}
 expect_node "$node"
 find_member "$node"
@@ -12,6 +13,6 @@ fi
 list_members
 say members "$(cat "$work/members")"
 [ "$also" = revision ] || end ok
-wait "$telling" || end_with unknown "its member does not tell its status: $(tail -n1 "$work/status-error" | cut -c1-300)"
+wait "$telling" || end_with unknown "its member does not tell its status: $(last_error "$work/status-error")"
 say revision "$(sed -n 's/^"Revision" : \([0-9]*\)$/\1/p' "$work/status" | head -n1)"
 end ok

@@ -1,6 +1,7 @@
 # relink-certificate.sh NODE FILE HASH: links the kubelet's client certificate to FILE, a valid one that still lies in its directory
 # and has this hash, and which the API server takes for this node's when it is asked with it. Where FILE is the certificate's own
 # place, a regular file, it becomes a link to a copy of itself.
+# uses: credentials ask-api
 node=$1 file=$2 expected=$3
 expect_node "$node"
 lock

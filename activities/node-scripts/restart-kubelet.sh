@@ -2,6 +2,7 @@
 # hash of a client certificate that can be read and must not be started with (of another node, or of an unknown authority), or `none`.
 # MEANS is what it is to go on with, proved with the API server directly before: `certificate`, `bootstrap`, or `none`.
 # The InvocationID from before is written down first: another one means that it was restarted since.
+# uses: credentials ask-api
 node=$1 attempt=$2 unusable=$3 means=$4
 expect_node "$node"
 lock
@@ -51,7 +52,7 @@ fi
 usable() { [ -e "$current" ] && [ "$(hash_of "$current")" != "$unusable" ] && holds_pair "$current"; }
 if { [ -e "$current" ] || [ -L "$current" ]; } && ! usable; then
     aside=$run_dir/quarantine/restart-$attempt
-    mkdir -p -m 700 "$aside"
+    mkdir -p "$aside"
     target=$(readlink -f "$current" || :)
     # Cluster-admin is not kept anywhere.
     if [ -f "$target" ] && holds_admin "$target" && [ "$found" = 'a credential of system:masters' ]; then rm -f "$target"; fi

@@ -1,5 +1,6 @@
 # restart-runtime.sh NODE ATTEMPT OTHERS: restarts the container runtime if it hangs, or starts it, once per attempt however often this is run.
 # OTHERS is `well`, or why this node must be left alone just now. Its containers go on, or nothing is done.
+# uses: container credentials ask-api kubelet-stalled
 node=$1 attempt=$2 others=$3
 expect_node "$node"
 lock
@@ -12,18 +13,21 @@ find_runtime
 say unit "$runtime_unit"
 since() { look_at_unit "$runtime_unit"; [ "${is[ActiveState]}" = "$1" ] && [ "${is[InvocationID]}" != "$(<"$mark")" ]; }
 await_start() { # CHANGED
-    local pause
-    for pause in $(printf '0.5 %.0s' {1..100}); do
+    local tries until=$((SECONDS + 45))
+    for ((tries = 0; tries < 90 && SECONDS < until; tries++)); do
         if since active && [ "$(ask_runtime)" = answers ]; then
             say changed "$1"
             end ok
         fi
-        sleep "$pause"
+        sleep 0.5
     done
-    end_with unknown "$runtime_unit did not answer 50 s after its restart: it is ${is[ActiveState]}, ${is[SubState]}"
+    [ "${is[ActiveState]}" != deactivating ] ||
+        end_with unknown "$runtime_unit is still stopping; systemd kills it after ${is[TimeoutStopUSec]:-its stop timeout}"
+    end_with unknown "$runtime_unit did not answer 45 s after its restart: it is ${is[ActiveState]}, ${is[SubState]}"
 }
 if [ -e "$mark" ]; then
-    if since active || since activating; then await_start no; fi
+    # CRI-O closes its socket at once, then waits for open calls until systemd kills it.
+    if since active || since activating || [ "${is[ActiveState]}" = deactivating ]; then await_start no; fi
 fi
 look_at_unit "$runtime_unit"
 [ "${is[LoadState]}" != masked ] || precondition "$runtime_unit.service is masked: somebody does not want it to run"

@@ -1,6 +1,7 @@
 # restart-stalled-kubelet.sh NODE ATTEMPT OTHERS: starts a kubelet that is stopped, or restarts one that hangs, once per attempt however often
 # this is run. OTHERS is `well`, or why this node must be left alone just now. The InvocationID from before is written down first:
 # another one means that it was started since.
+# uses: container credentials ask-api kubelet-stalled
 node=$1 attempt=$2 others=$3
 expect_node "$node"
 lock

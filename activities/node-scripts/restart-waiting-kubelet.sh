@@ -1,5 +1,6 @@
 # restart-waiting-kubelet.sh NODE ATTEMPT SEEN: restarts a kubelet that waits for its client certificate, so that it makes one new request, which can
 # be told from all others. Only the process with the InvocationID SEEN is ended, and once for each attempt, however often this is run. Containers run on.
+# uses: credentials ask-api
 node=$1 attempt=$2 seen=$3
 expect_node "$node"
 lock

@@ -1,5 +1,6 @@
 # restore-etcd.sh NODE all|manifest: puts back the data and the manifest that this run has set aside, or the manifest alone. Whoever
 # calls it has asked the other members first: data of a member that was removed must never come back.
+# uses: container etcd-gateway etcd-member etcd-stop
 node=$1 what=$2
 [ "$what" = all ] || [ "$what" = manifest ] || fail "'$what' is nothing to put back"
 expect_node "$node"
@@ -22,8 +23,7 @@ if [ -e "$aside/member" ]; then
     must_move_whole
     [ ! -e "$member" ] || precondition "there is new data in ${member#"$root"}: the old one stays in ${aside#"$root"}"
     take_manifest_out
-    await_stopped "$node"
-    [ ! -e "$manifest" ] || end_with unknown "${manifest#"$root"} was put there meanwhile: nothing was moved"
+    stop_etcd
     if [ -e "$member" ]; then
         put_manifest_back
         precondition "etcd has written new data to ${member#"$root"} meanwhile: the old one stays in ${aside#"$root"}"
@@ -39,5 +39,5 @@ put_manifest_back
 [ -e "$manifest" ] || fail "there is no ${manifest#"$root"}, and none to put back"
 rm -f "$aside/done" "$kept" "$kept".* "$aside"/.manifest.*
 rmdir "$aside"
-sync "$data"
+sync "${aside%/*}"
 report "$changed" 'its data and its manifest are as they were'

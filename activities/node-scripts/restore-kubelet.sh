@@ -1,5 +1,6 @@
 # restore-kubelet.sh NODE: puts back the bootstrap file from the backup of this run. Only as long as the kubelet was not restarted:
 # afterwards it runs with what we gave it, and the old file is the broken one.
+# uses: credentials bootstrap-origin
 node=$1
 expect_node "$node"
 lock

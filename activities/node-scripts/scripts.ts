@@ -57,74 +57,15 @@ export interface ScriptCall {
   input: string;
 }
 
-const quorumParts = ['etcd-member.sh', 'etcd-manifest.sh', 'etcd-quorum.sh'];
-
-/** What some scripts have in common, between the prelude and their own text. */
-const parts: Partial<Record<NodeScriptName, string[]>> = {
-  'observe-kubelet.sh': [
-    'credentials.sh',
-    'ask-api.sh',
-    'ask-together.sh',
-    'ask-member.sh',
-    'kubelet-certificates.sh',
-    'kubelet-credentials.sh',
-    'kubelet-leftovers.sh',
-    'kubelet-log.sh',
-  ],
-  'back-up-kubelet.sh': ['credentials.sh'],
-  'read-bootstrap.sh': ['credentials.sh', 'bootstrap-origin.sh'],
-  'install-bootstrap.sh': ['credentials.sh', 'bootstrap-origin.sh'],
-  'install-admin.sh': ['credentials.sh', 'bootstrap-origin.sh'],
-  'restore-kubelet.sh': ['credentials.sh', 'bootstrap-origin.sh'],
-  'conclude-run.sh': ['credentials.sh', 'bootstrap-origin.sh'],
-  'restart-kubelet.sh': ['credentials.sh', 'ask-api.sh'],
-  'examine-kubelet.sh': [
-    'credentials.sh',
-    'ask-api.sh',
-    'kubelet-certificates.sh',
-    'kubelet-credentials.sh',
-    'kubelet-stalled.sh',
-  ],
-  'restart-stalled-kubelet.sh': ['credentials.sh', 'ask-api.sh', 'kubelet-stalled.sh'],
-  'restart-runtime.sh': ['kubelet-stalled.sh'],
-  'relink-certificate.sh': ['credentials.sh', 'ask-api.sh'],
-  'install-certificate.sh': ['credentials.sh', 'ask-api.sh'],
-  'await-certificate.sh': ['credentials.sh', 'ask-api.sh'],
-  'restart-waiting-kubelet.sh': ['credentials.sh', 'ask-api.sh'],
-  'withdraw-admin.sh': ['credentials.sh', 'ask-api.sh', 'bootstrap-origin.sh'],
-  'read-members.sh': ['etcd-member.sh'],
-  'snapshot-etcd.sh': ['etcd-member.sh'],
-  'stream-snapshot.sh': ['etcd-member.sh'],
-  'change-member.sh': ['etcd-member.sh'],
-  'quarantine-etcd.sh': ['etcd-member.sh', 'etcd-manifest.sh'],
-  'restore-etcd.sh': ['etcd-member.sh', 'etcd-manifest.sh'],
-  'measure-etcd.sh': ['etcd-member.sh', 'etcd-space.sh', 'weigh-objects.sh'],
-  'compact-etcd.sh': ['etcd-member.sh', 'etcd-space.sh'],
-  'defragment-etcd.sh': ['etcd-member.sh', 'etcd-space.sh'],
-  'disarm-etcd.sh': ['etcd-member.sh', 'etcd-space.sh'],
-  'survey-etcd.sh': [...quorumParts, 'etcd-files.sh'],
-  'prepare-restore.sh': [...quorumParts, 'etcd-files.sh'],
-  'note-loss.sh': ['etcd-member.sh'],
-  'fence-etcd.sh': [...quorumParts, 'etcd-files.sh'],
-  'unfence-etcd.sh': quorumParts,
-  'start-etcd.sh': quorumParts,
-  'release-etcd.sh': quorumParts,
-  'promote-learner.sh': quorumParts,
-  'compare-api.sh': [...quorumParts, 'own-api.sh'],
-  'probe-controller.sh': ['own-api.sh'],
-};
-
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));
 
-/** What a script is assembled from, in this order. */
+/** What a script is assembled from, in this order: the prelude, the libraries in its `# uses:` line, and itself. */
 export function filesOf(name: NodeScriptName): string[] {
-  return ['prelude.sh', ...(parts[name] ?? []), name];
+  const libraries = /^# uses: (.+)$/m.exec(readScript(name))?.[1]?.split(' ') ?? [];
+  return [...['prelude', ...libraries].map((library) => `lib/${library}.sh`), name];
 }
 
-/**
- * SHA-256 of what is sent, by script: a vote covers this code. To check one by hand:
- * `cat prelude.sh hash-etcd.sh | sha256sum`; `docs/node-access.md` says which have parts between the two.
- */
+/** SHA-256 of what is sent, by script: an approval covers this code. `docs/node-access.md` shows how to check one. */
 export function scriptHashes(): Record<NodeScriptName, string> {
   const hashes = nodeScripts.map((name) => [name, sha256(codeOf(name))]);
   return Object.fromEntries(hashes) as Record<NodeScriptName, string>;

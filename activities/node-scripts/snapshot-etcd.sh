@@ -1,6 +1,7 @@
 # snapshot-etcd.sh NODE CLUSTER OWN REVISION: a snapshot through the member OWN of this master, verified, in the directory of this run.
 # REVISION is the highest that a healthy member had before. One of this run that is there already is checked against its record; one
 # that is older than an hour is kept beside, for what came after it would be lost with it.
+# uses: container etcd-member etcd-files etcd-snapshot
 node=$1 cluster=$2 own=$3 floor=$4
 expect_node "$node"
 lock
@@ -35,59 +36,43 @@ find_member "$node"
 list_members
 expect_member "$cluster" "$own"
 gently
-# Written where the container sees it: beside the data, below a name that no other attempt has.
 rm -rf "$data/.cpr-snapshot-$CPR_RUN".*
 rm -f "$run_dir"/.snapshot.*
-place=$data/.cpr-snapshot-$CPR_RUN.$CPR_NONCE
-unfinished=$place
 size=$(stat -c %s "$data/member/snap/db")
 needed=$((size + size / 10 + 67108864))
-room() { # DIRECTORY
+room() { # DIRECTORY BYTES
     local free
-    free=$(df -PB1 "$1" | awk 'NR == 2 { print $4 }')
-    [ "$free" -gt "$needed" ] || fail "only $free bytes are free in ${1#"$root"}; a snapshot needs $needed"
+    free=$(free_bytes "$1")
+    [ "$free" -gt "$2" ] || fail "only $free bytes are free in ${1#"$root"}; a snapshot needs $2"
 }
-room "$data"
-mkdir -m 700 "$place"
-copies=no
-[ "$(stat -c %d "$place")" = "$(stat -c %d "$run_dir")" ] || { copies=yes; room "$run_dir"; }
+# The container must see the file. If etcd has a small disk of its own, the container's /tmp is on the node's main disk.
+scratch=$data inside=/var/lib/etcd copies=no
+if [ "$(stat -Lc %d "$data")" != "$(stat -Lc %d "$run_dir")" ]; then
+    copies=yes
+    room "$run_dir" "$needed"
+    if [ "$(free_bytes "$data")" -le "$needed" ]; then
+        pid=$(cri 8 inspect "$shell" | jq -ner 'input.info.pid | numbers') || runtime_failed
+        scratch=$root/proc/$pid/root/tmp inside=/tmp
+        rm -rf "$scratch"/.cpr-snapshot-*
+        room "$run_dir" $((2 * needed))
+    fi
+fi
+room "$scratch" "$needed"
+place=$scratch/.cpr-snapshot-$CPR_RUN.$CPR_NONCE
+unfinished=$place taken=$place/snapshot.db inside+=/${place##*/}/snapshot.db
+mkdir "$place"
 
-inside=/var/lib/etcd/${place##*/}/snapshot.db
-in_member_gently 540 etcdctl snapshot save "$inside" >"$work/save" 2>&1 ||
-    end_with unknown "etcdctl took no snapshot: $(tail -n1 "$work/save" | cut -c1-300)"
-taken=$place/snapshot.db
+in_member 540 etcdctl snapshot save "$inside" >/dev/null || end_with unknown "etcdctl took no snapshot: $(last_error)"
 chmod 600 "$taken"
 bytes=$(stat -c %s "$taken")
-
-# The trailer is the SHA-256 of all that stands before it. Nothing else looks at it before the day it is restored.
-check_trailer() {
-    local said is
-    [ "$bytes" -gt 32 ] || return 1
-    said=$(tail -c 32 "$taken" | od -An -v -tx1 | tr -d ' \n')
-    is=$(head -c $((bytes - 32)) "$taken" | sha256sum | cut -d' ' -f1)
-    [ "$said" = "$is" ]
-}
-# etcd 3.6 has it in etcdutl alone, older images in etcdctl alone.
-check_pages() {
-    local tool
-    for tool in etcdutl etcdctl; do
-        if in_member_gently 300 "$tool" snapshot status "$inside" -w json >"$work/facts" 2>"$work/facts-error"; then return 0; fi
-    done
-    return 1
-}
-# Each of them reads all of it, beside one another. What fails in any way is not so.
-trailer=no pages=no
-check_trailer 3>&- 4>&- & checking=$!
-check_pages 3>&- 4>&- & reading=$!
-sync "$taken"
-sum=$(hash_of "$taken")
-if wait "$checking"; then trailer=yes; fi
-if wait "$reading"; then pages=yes; fi
-fact() { { grep -oE "\"$1\":[0-9]+" "$work/facts" || echo :0; } | head -n1 | cut -d: -f2; }
-revision=$(fact revision)
+{ sync "$taken" && hash_of "$taken"; } >"$work/sum" 3>&- 4>&- & summing=$!
+verify_snapshot "$taken" "$inside"
+wait "$summing"
+sum=$(<"$work/sum")
+[ "$pages" = yes ] || say pagesError "$(last_error "$work/pages-error")"
 printf '%s\n' "sha256=$sum" "bytes=$bytes" "trailer=$trailer" "pages=$pages" "revision=$revision" \
-    "keys=$(fact totalKey)" "floor=$floor" >"$work/record"
-if [ $trailer = no ] || [ $pages = no ] || [ "$revision" -lt "$floor" ]; then record=$work/record; report yes no; fi
+    "keys=$keys" "floor=$floor" >"$work/record"
+if [ "$trailer" = no ] || [ "$pages" = no ] || [ "$revision" -lt "$floor" ]; then record=$work/record; report yes no; fi
 
 if [ $copies = yes ]; then
     moved=$run_dir/.snapshot.$CPR_NONCE

@@ -1,5 +1,6 @@
 # start-etcd.sh NODE restored|DIRECTORY: starts etcd on this master with the data that this run has prepared, or with an old directory as
 # it is. One that was set aside stays where it is: a copy of it is started.
+# uses: container etcd-gateway etcd-member etcd-stop etcd-quorum
 node=$1 with=$2
 expect_node "$node"
 lock
@@ -14,15 +15,15 @@ if ! has_started; then
         rm -rf "$prepared"
         mkdir -p "$prepared"
         cp -aLT --reflink=auto "$root$with" "$prepared/member"
-        if command -v restorecon >/dev/null; then restorecon -R "$prepared" || :; fi
         sync -f "$data"
     else rm -rf "$prepared"; fi
     remember started "$with"
 fi
 if [ -e "$prepared/member" ]; then
-    [ ! -e "$manifest" ] && [ ! -e "$member" ] || stop_etcd
+    if [ -e "$manifest" ] || [ -e "$member" ]; then stop_etcd; fi
     set_data_aside
     mv -T "$prepared/member" "$member"
+    if [ "$with" != restored ] && command -v restorecon >/dev/null; then restorecon -R "$member" || :; fi
     sync -f "$data"
     note "put the data to start with into ${member#"$root"}"
     changed=yes
@@ -30,8 +31,23 @@ fi
 if [ ! -e "$manifest" ]; then
     [ -e "$kept" ] || kept=$(installed_manifest)
     [ -n "$kept" ] || fail 'there is no manifest of etcd to start it with'
+    if [ "$with" = restored ] && [ -e "$restores/$CPR_RUN.pods" ]; then
+        read -r at target < <(awk -v node="$node" '$1 == node { print $2, $3 } END { print 0, 0 }' "$restores/$CPR_RUN.pods")
+        lower_pod_revision "$at" "$target"
+    fi
     put_manifest_back
     changed=yes
+fi
+# With another label it is a new pod, which the kubelet starts only after it has ended the old one. A kubelet that was started without
+# the API never does that.
+pod_appears() {
+    local tries
+    for ((tries = 0; tries < 30; tries++)); do [ -z "$(etcd_containers "$node" || :)" ] || return 0; sleep 1; done
+    return 1
+}
+if grep -qE "$lowered_label" "$manifest" && ! pod_appears; then
+    systemctl restart --no-block kubelet
+    note 'restarted the kubelet, which did not start the etcd pod'
 fi
 say changed $changed
 end ok

@@ -1,4 +1,5 @@
 # stream-snapshot.sh NODE SHA256: the snapshot of this run as it is, between the marker lines. Changes nothing, takes no lock.
+# uses: container etcd-member
 node=$1 expected=$2
 expect_node "$node"
 file=$run_dir/snapshot.db

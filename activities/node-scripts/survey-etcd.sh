@@ -1,11 +1,12 @@
 # survey-etcd.sh NODE member|data|all MASTERS [SNAPSHOT]: what is left of etcd on this master. `member`: its own data directory; `data`:
 # also those that were set aside; `all`: also its newest snapshot, or SNAPSHOT, and the last write in the audit log. Changes nothing.
+# uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-files etcd-snapshot etcd-compatibility
 node=$1 scope=$2 masters=$3 named=${4:-}
 expect_node "$node"
 is() { if "$@"; then echo yes; else echo no; fi; }
 for program in awk basenc dd jq ss tac; do command -v $program >/dev/null || fail "there is no $program"; done
 
-{ ask_etcd localhost maintenance/status '{}' >"$work/status" || :; } &
+{ ask_etcd localhost 4 v3/maintenance/status '{}' >"$work/status" || :; } &
 # Whether anything answers for the other masters: one that refuses a connection is not off.
 knock() { # NAME HOST
     local said state=silent
@@ -31,16 +32,33 @@ directories() {
     [ ! -e "$member" ] || echo "$member"
     [ "$scope" != member ] || return 0
     # Where cpr, the etcd pod, the platform's scripts and people put them.
-    { ls -td "$root"/var/lib/{etcd/*,etcd/*/member*,etcd?*/member,etcd?*/etcd/member,quarantine/*}/wal \
-        "$root"/{,var/}tmp/{etcd*/,}member/wal 2>/dev/null || :; } |
+    newest_first "$root"/var/lib/{etcd/*,etcd/*/member*,etcd?*/member*,etcd?*/etcd/member,quarantine/*}/wal \
+        "$root"/{,var/}tmp/{etcd*/,}member/wal |
         sed 's,/wal$,,' | awk -v own="$member" '$0 != own && !seen[$0]++ && ++n <= 8'
 }
-number=0
+# A file that is too large to read within an observation is checked by the first step of the plan, which checks every file again.
+is_small() { [ "$(stat -Lc %s "$1")" -le 2147483648 ]; }
+compatibility_facts() { # DATABASE
+    is_small "$1" || return 0
+    if required_keys "$1"; then echo 'keys checked'; fi
+    echo "release $(release_of "$1")"
+}
+database_details() { # DIRECTORY
+    local database=$1/snap/db
+    [ "$scope" = all ] && [ -f "$database" ] || return 0
+    echo "databaseBytes $(stat -Lc %s "$database")"
+    database_heartbeat "$database" "$masters" | sed 's/^heartbeat/databaseHeartbeat/' || :
+    # There is time for one directory that was set aside: the newest.
+    if [ "$1" = "$newest_aside" ]; then compatibility_facts "$database"; fi
+}
+number=0 newest_aside=''
 while read -r directory; do
+    [ "$directory" = "$member" ] || newest_aside=${newest_aside:-$directory}
     {
         echo "path ${directory#"$root"}"
         echo "bytes $(du -sbL "$directory" | cut -f1)"
         database_facts "$directory/snap/db"
+        database_details "$directory"
         log_facts "$directory" "$masters"
         echo 'end yes'
     } >"$work/directory.$number" &
@@ -51,37 +69,54 @@ done < <(directories)
 snapshots() {
     local file files=("$root"/home/core/{assets/,}backup/{,*/}snapshot*.db "$root"/var/lib/etcd-{recovery,auto-backup}/*/snapshot*.db)
     [ -z "$named" ] || files=("$root$named")
-    { ls -td "${files[@]}" 2>/dev/null || :; } | awk 'NR <= 30' | while read -r file; do
+    newest_first "${files[@]}" | awk 'NR <= 30' | while read -r file; do
         echo "$(database_facts "$file" | fact_of revision 0) $file"
     done | sort -rn | awk 'NR <= 4'
 }
-# One that is too large to be read whole within a look is verified by the first step of the plan, as every one is again.
 snapshot_facts() { # FILE
-    local bytes
+    local bytes comparing
     bytes=$(stat -Lc %s "$1")
     printf '%s\n' "path ${1#"$root"}" "bytes $bytes" "trailer $(trailer_of "$1")"
     database_facts "$1"
     if [ $((bytes % 512)) != 32 ]; then echo 'whole no'
-    elif [ "$bytes" -gt 2147483648 ]; then echo 'whole unchecked'; head -c 1073741824 "$1" | heartbeat_in "$masters"
-    else echo "whole $(is is_whole "$1")"; heartbeat_in "$masters" <"$1"; fi
+    else
+        compatibility_facts "$1" >"$work/compatibility" & comparing=$!
+        if is_small "$1"; then echo "whole $(is trailer_matches "$1")"; else echo 'whole unchecked'; fi
+        database_heartbeat "$1" "$masters" || tail -c 2147483648 "$1" | heartbeat_in "$masters"
+        wait "$comparing"
+        cat "$work/compatibility"
+    fi
     echo 'end yes'
 }
 last_write() {
-    ls -t "$root"/var/log/kube-apiserver/audit*.log | awk 'NR <= 2' | xargs -r tac | grep -aE '"verb":"(update|patch|delete)"' |
+    newest_first "$root"/var/log/kube-apiserver/audit*.log | awk 'NR <= 2' | xargs -r tac | grep -aE '"verb":"(update|patch|delete)"' |
         grep -aFm1 '"code":200' | jq -r .stageTimestamp
 }
+has_client_certificate() { openssl x509 -in "$current" -noout -checkend 0 >/dev/null 2>&1; }
+# A restore needs both to start etcd. One that is only busy answers within these limits.
+find_stalled() {
+    local code=0
+    curl -q -s --noproxy '*' -m 15 -o /dev/null http://127.0.0.1:10248/healthz || code=$?
+    if ! cri 15 ps -q >/dev/null; then echo runtime; elif [ "$code" = 28 ]; then echo kubelet; fi
+}
 if [ "$scope" = all ]; then
+    find_stalled >"$work/stalled" &
     while read -r _ file; do
         facts=$(snapshot_facts "$file")
         number=$((number + 1))
         say "snapshot.$number" "$facts"
         [[ $facts == *$'\nwhole no'* ]] || break
     done < <(snapshots)
+    say arbiter "$(is grep -q 'node-labels=[^ ]*node-role.kubernetes.io/arbiter' < <(systemctl show kubelet -p ExecStart))"
+    say clientCertificate "$(is has_client_certificate)"
+    say encryptionKeys "$(configured_keys)"
+    say images "$(static_pod_images | sha256sum | cut -c1-12)"
     say lastWrite "$(last_write 2>/dev/null || :)"
 fi
 
 wait
 for file in "$work"/directory.*; do [ ! -e "$file" ] || say "${file##*/}" "$(cat "$file")"; done
+[ ! -s "$work/stalled" ] || say stalled "$(<"$work/stalled")"
 say status "$(cat "$work/status")"
 say peers "$(sort "$work/peers")"
 end ok

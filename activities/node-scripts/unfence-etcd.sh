@@ -1,5 +1,6 @@
 # unfence-etcd.sh NODE: puts back the data and the manifest that this run has set aside, and removes what it has prepared. Whoever calls
 # it begins with the master that was to be restored: once that one is marked, it is never started, and the old members may come back.
+# uses: container etcd-gateway etcd-member etcd-stop etcd-quorum
 node=$1
 expect_node "$node"
 lock
@@ -17,7 +18,7 @@ if [ -e "$aside/member" ]; then
     note "put ${member#"$root"} back"
 fi
 put_manifest_back
-rm -rf "$prepared" "$kept" "$kept".* "$aside/revision.json" "$restores/$CPR_RUN.revision" "$data/.cpr-snapshot-$CPR_RUN".*
+rm -rf "$prepared" "$run_dir/.snapshot.new" "$kept" "$kept".* "$aside/revision.json" "$restores/$CPR_RUN".{revision,pods} "$data/.cpr-snapshot-$CPR_RUN".*
 [ ! -d "$aside" ] || rmdir --ignore-fail-on-non-empty "$aside"
 say changed $changed
 end ok

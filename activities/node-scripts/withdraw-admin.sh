@@ -2,6 +2,7 @@
 # the bootstrap file at its next start, its client certificates, and what a run that was killed had half-written there. Not quarantined:
 # whoever finds a copy is cluster-admin, and the original lies where the platform keeps it. The bootstrap file is replaced by another
 # step, never removed. MEANS is what the kubelet goes on with, `certificate` or `bootstrap`: proved with the API server directly before.
+# uses: credentials ask-api bootstrap-origin
 node=$1 means=$2
 expect_node "$node"
 lock

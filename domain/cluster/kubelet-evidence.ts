@@ -204,6 +204,8 @@ export interface KeptOfEtcd {
   changedAt: string;
   /** With `quarantine`: it contains etcd's manifest, and no other has taken its place. */
   manifestOut?: true;
+  /** It holds no database. */
+  empty?: true;
 }
 
 /** `/var/lib/kubelet-recovery/<runId>`, or only what a killed script was writing for that run. */

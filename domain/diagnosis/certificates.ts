@@ -135,10 +135,12 @@ const shownAtMost = 20;
 /** The platform approves within seconds. A kubelet that still waits asks again every 15 minutes, so an old request is a remnant. */
 const waitsForMs = { atLeast: 120_000, atMost: hourMs };
 
-/** Each node's newest request of each kind. A master without a client certificate is a finding of its own. */
+/** Each node's newest request of each kind. A master whose kubelet is stopped or has no client certificate is a finding of its own. */
 function newestOfEach({ observation, masters }: Looks): WaitingRequest[] {
   const { waitingRequests, at } = observation;
-  const lost = masters.filter(({ kubelet }) => kubelet.standing === 'lost').map(({ master }) => master.name);
+  const lost = masters
+    .filter(({ kubelet }) => kubelet.standing === 'lost' || kubelet.standing === 'stopped')
+    .map(({ master }) => master.name);
   const without = masters.filter(lacksServing).map(({ master }) => master.name);
   const newest = new Map<string, WaitingRequest>();
   for (const request of (waitingRequests && valueOf(waitingRequests)) ?? []) {

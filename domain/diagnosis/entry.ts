@@ -41,6 +41,8 @@ export interface Found {
    * do.
    */
   remedy?: { runbook: string; target: string };
+  /** No other runbook can work until this is repaired. */
+  repairFirst?: true;
 }
 
 /** All that was seen, each part classified once. */

@@ -102,7 +102,8 @@ export const etcdClusterFindings = {
     headline: 'most members of etcd cannot read their data',
     find: ({ members, observation }) => {
       const broken = members.filter(dataFaultOf);
-      if (!isTooFew(members, broken)) return [];
+      // During a restore, masters that have yet to join have no data, and are no voters either.
+      if (!isTooFew(members, broken) || members.some(canRead)) return [];
       const names = listOf(broken.map(({ name }) => name));
       return [
         {
@@ -110,6 +111,7 @@ export const etcdClusterFindings = {
           sentence: `the data of etcd on ${names} is gone or cannot be read, and ${quorumOf(members.length)} of ${members.length} members are needed`,
           evidence: factsOfData(broken),
           remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+          repairFirst: true,
           working: workingBeside(observation, 'etcd'),
         },
       ];
@@ -134,6 +136,7 @@ export const etcdClusterFindings = {
             ...factsOfData(down),
           ],
           remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
+          repairFirst: true,
           working: workingBeside(observation, 'etcd'),
         },
       ];

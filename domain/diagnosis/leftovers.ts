@@ -1,4 +1,5 @@
 import { factOfKept } from '../cluster/etcd/kept.ts';
+import { vendorRestoreWarning } from '../cluster/etcd/quarantine.ts';
 import { runFacts } from '../cluster/kubelet/leftovers.ts';
 import { bootstrapPath } from '../cluster/kubelet/names.ts';
 import { evidenceFrom, valueOf } from '../cluster/reading.ts';
@@ -103,14 +104,20 @@ export const leftoverFindings = {
         if (!kubelet.known || !left || left.etcd.length === 0) return undefined;
         const { nodeTime } = kubelet.value;
         const isStopped = left.etcd.some(({ manifestOut }) => manifestOut);
+        const withData = left.etcd.filter(({ empty }) => !empty);
+        const warning = withData.map(({ path }) => vendorRestoreWarning(path)).find(Boolean) ?? '';
+        const kept =
+          withData.length > 0
+            ? `Data kept by recoveries of etcd is still on ${name}: it contains every Secret of the cluster.${warning}`
+            : `A quarantine without data is still on ${name}, and can be deleted`;
         return {
           severity: isStopped ? 'warning' : 'info',
           sentence: isStopped
             ? `A run that is over has left etcd on ${name} stopped: its manifest is in quarantine, and no other has taken its place`
-            : `Data kept by recoveries of etcd is still on ${name}: it contains every Secret of the cluster`,
+            : kept,
           evidence: evidenceFrom(
             kubelet.source,
-            left.etcd.map((kept) => factOfKept(kept, nodeTime)),
+            left.etcd.map((one) => factOfKept(one, nodeTime)),
           ),
         };
       }),

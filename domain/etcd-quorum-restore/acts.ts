@@ -14,6 +14,8 @@ export interface Admission {
   waiting: string[];
   /** Of the master whose turn it was: it has `joined`, has `no-manifest`, is `not-added` by the operator, or is a `learner`. */
   turn?: { node: string; state: 'joined' | 'no-manifest' | 'not-added' | 'learner' };
+  /** The operator has not renewed its leader lease since the restore. */
+  operatorInactive?: true;
 }
 
 /** What EtcdQuorumRestore does. Each act looks first, so that repeating it is safe. */
@@ -36,6 +38,8 @@ export interface QuorumActs {
   proveQuorumServes(input: Waiting): Promise<{ proofs: string[] }>;
   /** The same with the proof of EtcdRecovery. */
   proveEtcdWhole(input: Waiting): Promise<{ proofs: string[] }>;
+  /** Throws `NotYetHealthy` unless the operators settle. `notReady`: workers, which are left to other runbooks. */
+  provePlatformRestored(input: Waiting): Promise<{ proofs: string[]; notReady: string[] }>;
   /**
    * Waits, for `forMs` at most, until the restored cluster was started and one of `nodes` answers. `over`: why there is nothing to
    * guard any more.

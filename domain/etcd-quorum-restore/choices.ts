@@ -1,7 +1,7 @@
 import { fieldsOf } from '../people/input.ts';
 
 /** In the order of what they lose. */
-export const ways = ['as-they-are', 'survivor', 'copy', 'snapshot'] as const;
+export const ways = ['as-they-are', 'survivor', 'copy', 'database', 'snapshot'] as const;
 export type Way = (typeof ways)[number];
 
 /** What only a person can know or choose. It is written into the plan, so the votes cover it. */

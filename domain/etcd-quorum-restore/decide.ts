@@ -1,3 +1,4 @@
+import { canQuarantineBeside } from '../cluster/etcd/quarantine.ts';
 import type { EtcdPolicy } from '../etcd-recovery/policy.ts';
 import { ageObjection } from '../run/guards/look.ts';
 import { scriptsObjection } from '../run/guards/scripts.ts';
@@ -12,7 +13,7 @@ import type { QuorumPins, QuorumPlan } from './plan/pins.ts';
 import { planQuorumRestore } from './plan/plan.ts';
 import { type Against, refuse } from './refusals.ts';
 import { quorumSteps } from './steps/index.ts';
-import { highestRevision, lastWriteIn, reachedIn, silentIn, type Survey } from './survey.ts';
+import { highestRevision, lastWriteIn, type Reached, reachedIn, silentIn, type Survey } from './survey.ts';
 
 export interface QuorumDecision extends Question<Survey> {
   etcdPolicy: EtcdPolicy;
@@ -30,7 +31,8 @@ export interface QuorumDecision extends Question<Survey> {
  * 3. There are three masters with an operator (`TopologyNotSupported`), nothing but its data keeps etcd from running on any
  *    (`MasterUnfit`), and that data is of one cluster (`TwoPasts`).
  * 4. The old members can be started (`NothingNeedsLosing`, `DataMayBeSetBack`), or else there is something to restore
- *    (`SnapshotEncrypted`, `NothingToRestore`).
+ *    (`SnapshotEncrypted`, `NothingToRestore`) that the masters can use (`ReleaseMismatch`, `EncryptionKeyMissing`,
+ *    `SourceMayBeCorrupt`).
  * 5. The quorum has been away for longer than a restart takes, and was missed twice: waited for.
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
@@ -85,11 +87,18 @@ function pinsFor(
   const peers = reachedIn(survey).find(({ name }) => name === chosen.first)?.peers ?? [];
   const silent = silentIn(survey);
   const until = lastWriteIn(survey);
+  const namesOf = (is: (master: Reached) => boolean | undefined) =>
+    reachedIn(survey)
+      .filter(is)
+      .map(({ name }) => name);
   return {
     ...chosen,
     runId,
     scripts: Object.fromEntries(scriptsOf(quorumSteps).map((name) => [name, scripts[name] ?? ''])),
     hosts: Object.fromEntries(peers.map(({ node, host }) => [node, host])),
+    quarantineBeside: namesOf(({ host }) => canQuarantineBeside(host)),
+    unauthenticated: namesOf(({ unauthenticated }) => unauthenticated),
+    arbiters: namesOf(({ isArbiter }) => isArbiter),
     silent,
     off: silent.filter((node) => request.restore?.off?.includes(node)),
     lastSeen: { revision: highestRevision(survey), ...(until && { until }) },

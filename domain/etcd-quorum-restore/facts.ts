@@ -1,8 +1,16 @@
 import { type Evidence, evidenceFrom } from '../cluster/reading.ts';
+import { listOf } from '../text.ts';
 import type { RestoreChoices } from './choices.ts';
-import { type Past, rankedPasts, readablePasts, whyLost } from './pasts.ts';
+import { hasUsableDatabase, type Past, rankedPasts, readablePasts, whyLost } from './pasts.ts';
 import { snapshotFault } from './sources.ts';
-import { ownDirectory, type Progress, type Remains, type Survey } from './survey.ts';
+import {
+  type Directory,
+  ownDirectory,
+  type Progress,
+  type Reached,
+  type Remains,
+  type Survey,
+} from './survey.ts';
 
 /** What each master has, a line for its member and for each directory and snapshot. */
 export function surveyFacts(survey: Survey, choices: RestoreChoices): Evidence[] {
@@ -10,8 +18,13 @@ export function surveyFacts(survey: Survey, choices: RestoreChoices): Evidence[]
     if (!seen.known) return [{ fact: seen.why, source: seen.source }];
     const { directories, snapshots, answer } = seen.value;
     const files = [
-      ...directories.map(({ path }) => `${path}: ${directoryFact(name, path, survey, choices)}`),
-      ...snapshots.map((file) => `${file.path}: ${snapshotFault(file, survey) ?? progressText(file)}`),
+      ...directories.map(
+        (directory) =>
+          `${directory.path}: ${directoryFact({ name, ...seen.value }, directory, survey, choices)}${alarmText(directory)}`,
+      ),
+      ...snapshots.map(
+        (file) => `${file.path}: ${snapshotFault(file, survey) ?? progressText(file)}${alarmText(file)}`,
+      ),
     ];
     const facts = [memberFact(seen.value), ...(answer?.hasLeader ? [] : files)];
     return evidenceFrom(
@@ -31,10 +44,27 @@ function memberFact(remains: Remains): string {
   return `etcd does not run${lacks.length > 0 ? `; it has ${lacks.join(' and ')}` : ''}`;
 }
 
-function directoryFact(node: string, path: string, survey: Survey, choices: RestoreChoices): string {
-  const isIt = (past: Past) => past.master.name === node && past.path === path;
+function alarmText({ contents }: Pick<Directory, 'contents'>): string {
+  return contents?.alarms?.length ? `; alarm ${listOf(contents.alarms)}` : '';
+}
+
+function damageFact(master: Reached, directory: Directory): string {
+  if (!directory.database) return 'it cannot be read';
+  const progress = progressText(directory.database);
+  return hasUsableDatabase(master, directory)
+    ? `its WAL is damaged; its database has ${progress}`
+    : `etcd reports that its database is damaged, so ${progress} is not used`;
+}
+
+function directoryFact(
+  master: Reached,
+  directory: Directory,
+  survey: Survey,
+  choices: RestoreChoices,
+): string {
+  const isIt = (past: Past) => past.master.name === master.name && past.path === directory.path;
   const past = readablePasts(survey).find(isIt);
-  if (!past) return 'it cannot be read';
+  if (!past) return damageFact(master, directory);
   const lost = rankedPasts(survey).some(isIt)
     ? whyLost(past, survey, choices)
     : 'it is of a removed member or an earlier cluster';

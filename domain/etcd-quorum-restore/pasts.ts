@@ -11,7 +11,8 @@ import {
 } from './survey.ts';
 
 /** A data directory that can be read, and how far it has come. */
-export interface Past extends Progress, Required<Omit<Directory, 'until'>> {
+export interface Past
+  extends Progress, Required<Omit<Directory, 'until' | 'contents'>>, Pick<Directory, 'contents'> {
   master: Reached;
 }
 
@@ -28,6 +29,11 @@ export function readablePasts(survey: Survey): Past[] {
 /** etcd itself checks every byte, and says so when it gives up. */
 function isCorrupt({ host, answer }: Reached): boolean {
   return !answer && host !== undefined && host.log.dataCorrupt + host.data.faults.length > 0;
+}
+
+/** Whether the database can be restored without its WAL. Its pages are checked before anything is stopped. */
+export function hasUsableDatabase({ host, answer }: Reached, { path, database }: Directory): boolean {
+  return database !== undefined && !(path === dataDirectory && !answer && host?.databaseDamaged);
 }
 
 /** Those of the newest cluster whose members were not removed, the best first. */

@@ -1,6 +1,8 @@
-import type { Reading } from '../cluster/reading.ts';
+import type { Observation } from '../cluster/observation.ts';
+import { type Reading, valueOf } from '../cluster/reading.ts';
 import type { DataHash } from '../etcd-recovery/proof.ts';
 import { type Claim, faultOf, prove, type Proved } from '../run/proof/claims.ts';
+import { provePlatform, workersNotReady } from '../run/proof/platform.ts';
 import { listOf } from '../text.ts';
 
 /** What one API server lists from its memory, beside what etcd holds. */
@@ -25,8 +27,13 @@ export interface Serving {
 }
 
 /** A cluster that was restored wrongly passes every health check. It does not pass this. */
-export function proveServing({ apiServers, collected, members }: Serving, raisedTo = 0): Proved {
+export function proveServing(
+  { apiServers, collected, members }: Serving,
+  raisedTo = 0,
+  unauthenticated: string[] = [],
+): Proved {
   const unrenewed = apiServers
+    .filter(({ node }) => !unauthenticated.includes(node))
     .filter(
       ({ comparison, leaseBefore = Infinity }) => !comparison.known || comparison.value.lease <= leaseBefore,
     )
@@ -41,7 +48,7 @@ export function proveServing({ apiServers, collected, members }: Serving, raised
       is ? undefined : 'the garbage collector has not deleted an object without an owner',
     ),
     {
-      claim: 'the kubelets renew their leases',
+      claim: `the kubelets renew their leases${unauthenticated.length > 0 ? `, except on ${listOf(unauthenticated)}` : ''}`,
       fault: apiServers.length > 0 ? faultOf(unrenewed) : 'none was asked',
     },
     claimOn(members, 'the members are one cluster, by its id and by the hash of their data', (all) => {
@@ -53,6 +60,35 @@ export function proveServing({ apiServers, collected, members }: Serving, raised
         : listOf(all.map(({ node }, at) => `${node} is of ${said[at]}`));
     }),
   ]);
+}
+
+/** After older data was restored, operators can stay stuck although etcd and the API work. */
+export function proveSettled(observation: Observation): Proved & { notReady: string[] } {
+  const { masters, workers } = observation;
+  const each = masters
+    .filter(({ node }) => !valueOf(node)?.isArbiter)
+    .map(({ name }) => provePlatform(observation, name));
+  const notReady = workersNotReady(observation);
+  const nodes = workers?.known && notReady.length === 0 ? 'every Node is Ready' : 'every master is Ready';
+  const { proofs, missing } = prove([
+    {
+      claim: nodes,
+      fault: faultOf(
+        masters.filter(({ node }) => valueOf(node)?.ready !== 'True').map(({ name }) => `${name} is not`),
+      ),
+    },
+    {
+      claim: 'every etcd member is healthy',
+      fault: faultOf(
+        masters.filter(({ etcd }) => !valueOf(etcd)?.healthy).map(({ name }) => `not that on ${name}`),
+      ),
+    },
+  ]);
+  return {
+    proofs: [...proofs, `the ${notReady.length > 0 ? 'control plane ' : ''}operators have settled`],
+    missing: [...new Set([...missing, ...each.flatMap((one) => one.missing)])],
+    notReady,
+  };
 }
 
 function claimOn<T>(reading: Reading<T>, claim: string, faultIn: (value: T) => string | undefined): Claim {

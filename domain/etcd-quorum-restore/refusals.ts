@@ -44,6 +44,18 @@ export const quorumRefusals = {
     handOver:
       'The worker has no key for it. Run `cpr snapshots decrypt`, copy the file to a master, and start again with `--snapshot <path>`. `--way` chooses something older.',
   },
+  EncryptionKeyMissing: {
+    handOver:
+      'The API servers could not read its Secrets. Choose a newer backup with `--snapshot <path>`, or use OpenShift’s cluster-restore.sh with this backup’s static_kuberesources archive, which contains the keys.',
+  },
+  ReleaseMismatch: {
+    handOver:
+      'OpenShift requires a backup of the same z-stream release. Choose one with `--snapshot <path>`. If there is none, contact your vendor’s support.',
+  },
+  SourceMayBeCorrupt: {
+    handOver:
+      'Search etcd’s logs for "hash" to find the member whose data differed. Then name a source that you trust, with `--way` and `--node`, or with `--snapshot`.',
+  },
   NothingToRestore: {
     handOver:
       'Choose among what the evidence lists, or copy a snapshot from your backups to a master and start again with `--snapshot <path>`.',

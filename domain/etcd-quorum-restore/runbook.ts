@@ -28,7 +28,8 @@ export const etcdQuorumRestore = {
     etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
     recoveryRefuses: etcd !== undefined && quorumLostObjection(etcd) !== undefined,
   }),
-  explains: ({ findings }) => mayHaveLostQuorum(findings),
+  explains: ({ findings }) =>
+    findings.some(({ code }) => code === 'MastersMoved') || mayHaveLostQuorum(findings),
   summary: summaryOfQuorumPlan,
   achieved: achievedBy,
   // It concerns the whole cluster.

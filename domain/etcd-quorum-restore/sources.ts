@@ -1,6 +1,7 @@
-import { isRunning, newestFirst, type Past, rankedPasts } from './pasts.ts';
+import { hasUsableDatabase, isRunning, newestFirst, type Past, rankedPasts, readablePasts } from './pasts.ts';
 import type { Source } from './plan/pins.ts';
 import {
+  type Contents,
   dataDirectory,
   masterAt,
   ownDirectory,
@@ -10,7 +11,7 @@ import {
   type Survey,
 } from './survey.ts';
 
-export type Sized = Source & { bytes: number };
+export type Sized = Source & { bytes: number; contents?: Contents | undefined };
 
 /** Everything that a cluster could be restored from, what loses least first. */
 export function sourcesIn(survey: Survey): Sized[] {
@@ -20,8 +21,11 @@ export function sourcesIn(survey: Survey): Sized[] {
   const withoutFiles = masters.filter(
     ({ name }) => !pasts.some((past) => isRunning(past) && past.master.name === name),
   );
+  const databases = masters.flatMap((master) => databasesOn(master, survey));
+  const withDamagedLog = databases.filter((one) => !readablePasts(survey).some((past) => isOf(past, one)));
   const withoutLog = [
     ...withoutFiles.flatMap(survivorOn),
+    ...withDamagedLog,
     ...masters.flatMap(({ name, snapshots }) =>
       snapshots
         .filter((file) => snapshotFault(file, survey) === undefined)
@@ -32,7 +36,34 @@ export function sourcesIn(survey: Survey): Sized[] {
     (isRunning(past) ? survivorOn(past.master) : []).concat(copyOf(past)),
   );
   const newer = withoutLog.filter((one) => withLog.every((other) => newestFirst(one, other) < 0));
-  return [...newer, ...withLog, ...withoutLog.filter((one) => !newer.includes(one))];
+  // Only etcd checks a WAL's checksums. If it rejects a copy, a person can still choose that database.
+  const lastResort = databases.filter((one) => pasts.some((past) => isOf(past, one)));
+  return [...newer, ...withLog, ...withoutLog.filter((one) => !newer.includes(one)), ...lastResort];
+}
+
+function isOf({ master, path }: Past, source: Source): boolean {
+  return master.name === source.node && path === source.path;
+}
+
+function databasesOn(master: Reached, survey: Survey): Sized[] {
+  return master.directories.flatMap((directory) => {
+    const { path, database, contents } = directory;
+    const listed = database?.members.find(({ host }) => masterAt(survey, host));
+    if (!database || !listed || !hasUsableDatabase(master, directory)) return [];
+    const { revision, until, bytes = directory.bytes } = database;
+    return [
+      {
+        way: 'database',
+        node: master.name,
+        path,
+        identity: listed.id,
+        revision,
+        bytes,
+        contents,
+        ...(until && { until }),
+      },
+    ];
+  });
 }
 
 export function snapshotFault(
@@ -47,7 +78,7 @@ export function snapshotFault(
 
 function survivorOn(master: Reached): Sized[] {
   if (!master.answer) return [];
-  const { clusterId, revision, bytes } = master.answer;
+  const { clusterId, revision, bytes, alarms = [] } = master.answer;
   const { until } = ownDirectory(master) ?? {};
   return [
     {
@@ -57,12 +88,13 @@ function survivorOn(master: Reached): Sized[] {
       identity: clusterId,
       revision,
       bytes,
+      contents: { alarms },
       ...(until && { until }),
     },
   ];
 }
 
-function copyOf({ master, path, log, revision, until, bytes }: Past): Sized {
+function copyOf({ master, path, log, revision, until, bytes, contents }: Past): Sized {
   return {
     way: 'copy',
     node: master.name,
@@ -70,10 +102,20 @@ function copyOf({ master, path, log, revision, until, bytes }: Past): Sized {
     identity: log.clusterId,
     revision,
     bytes,
+    contents,
     ...(until && { until }),
   };
 }
 
-function snapshotOn(node: string, { path, trailer, revision, until, bytes }: SnapshotFile): Sized {
-  return { way: 'snapshot', node, path, identity: trailer, revision, bytes, ...(until && { until }) };
+function snapshotOn(node: string, { path, trailer, revision, until, bytes, contents }: SnapshotFile): Sized {
+  return {
+    way: 'snapshot',
+    node,
+    path,
+    identity: trailer,
+    revision,
+    bytes,
+    contents,
+    ...(until && { until }),
+  };
 }

@@ -31,15 +31,35 @@ export interface Remains {
   /** The highest revision at which an earlier restore has begun its cluster, or was about to; 0: none. */
   restoredAt: number;
   /** Absent: its member does not run, or was started without a quorum. */
-  answer?: { clusterId: string; hasLeader: boolean; revision: number; bytes: number };
+  answer?: { clusterId: string; hasLeader: boolean; revision: number; bytes: number; alarms?: Alarm[] };
   /** Each master's host as the manifest has it, and what its peer port does. */
   peers: { node: string; host: string; port: 'open' | 'refused' | 'silent' }[];
   directories: Directory[];
   snapshots: SnapshotFile[];
   /** The last write that its API server has acknowledged, by its audit log. */
   lastWriteAt?: string;
-  /** Only in the look before a plan, like `snapshots`. */
+  /** Only in the look before a plan, like `snapshots` and the fields below. */
   host?: EtcdHost;
+  /** An arbiter has an etcd member and no API server. */
+  isArbiter?: true;
+  stalled?: 'kubelet' | 'runtime';
+  /** The kubelet's client certificate is missing or expired. */
+  unauthenticated?: true;
+  /** Those of its API server, as `provider:name`. */
+  encryptionKeys?: string[];
+  /** Equal on masters whose static pods have the same images. */
+  images?: string;
+}
+
+export type Alarm = 'NOSPACE' | 'CORRUPT';
+
+/** What a database brings into a restored cluster. */
+export interface Contents {
+  alarms?: Alarm[];
+  /** The encryption keys that its objects need. Absent: not checked. */
+  requiredKeys?: string[];
+  /** Compared with the static pods of the master that holds it. Absent: unknown. */
+  release?: 'same' | 'other';
 }
 
 /** How far some data has come. */
@@ -55,11 +75,13 @@ export interface Directory {
   /** Absent, as each of the two: it cannot be read. */
   log?: { clusterId: string; memberId: string; term: number; index: number; commit: number };
   /** etcd 3.5 keeps neither the names of members nor their promotions there, so a learner counts as a voter. */
-  database?: { revision: number; members: { id: string; host: string }[]; removed: string[] };
+  database?: Progress & { bytes?: number; members: { id: string; host: string }[]; removed: string[] };
   until?: string;
+  contents?: Contents;
 }
 
 export interface SnapshotFile extends Progress {
+  contents?: Contents;
   path: string;
   bytes: number;
   /** Its last 32 bytes: the SHA-256 of all others, if it is whole. */

@@ -22,6 +22,7 @@ import { clusterObjection } from './guards/guards.ts';
 import {
   causeObjection,
   certificatesObjection,
+  learnerRoomObjection,
   machineObjection,
   nodeObjection,
   roomObjection,
@@ -138,8 +139,17 @@ function targetVerdict(
     sightingWait(assessment, fault, policy) ??
     machineWait(assessment, standing, { strategy, policy }) ??
     graceWait(assessment, fault, policy);
-  if (waiting) return waiting;
-  const room = roomObjection(assessment) ?? scriptsObjection(scriptsNeeded(fault, standing), decision);
+  return waiting ?? preflightRefusal({ standing, fault, assessment }, decision);
+}
+
+function preflightRefusal(
+  { standing, fault, assessment }: Omit<Target, 'kind'>,
+  decision: EtcdDecision,
+): Refuse | undefined {
+  const room =
+    roomObjection(assessment) ??
+    learnerRoomObjection(standing, assessment, strategyFor(fault, decision.policy)) ??
+    scriptsObjection(scriptsNeeded(fault, standing), decision);
   return room && refuseFor(room);
 }
 

@@ -8,6 +8,7 @@ import type { Question } from '../run/runbook.ts';
 import { type Verdict, wait } from '../run/verdict.ts';
 import { alarmObjection, membersObjection } from './guards/members.ts';
 import {
+  afterCompaction,
   isDefragmenting,
   measureObjection,
   roomObjection,
@@ -92,7 +93,9 @@ function pinsFor(
   }));
   const [first] = observation.masters;
   const clusterId = (first?.member && valueOf(first.member.self)?.clusterId) ?? '';
-  const roomy = closer.members.filter(takesSnapshot).map(({ node }) => node);
+  const roomy = afterCompaction(closer)
+    .filter(takesSnapshot)
+    .map(({ node }) => node);
   const executor = members.find(({ node }) => roomy.includes(node));
   if (!executor || ![clusterId, ...members.map(({ memberId }) => memberId)].every(isMemberId))
     return notPinned(observation);

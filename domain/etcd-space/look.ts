@@ -17,6 +17,8 @@ export interface MemberSpace {
   quotaBytes: number;
   /** On the disk with its data. */
   freeBytes: number;
+  /** Under /var/lib, where snapshots are kept. Absent: that is the same file system. */
+  snapshotFreeBytes?: number;
   /** Somebody defragments it just now: etcd's operator may. */
   isDefragmenting: boolean;
 }

@@ -15,6 +15,11 @@ export function roomForCopy({ inUseBytes }: Pick<MemberSpace, 'inUseBytes'>): nu
   return Math.ceil(1.2 * inUseBytes) + 2 * logFile;
 }
 
+/** A learner receives the leader's whole file, and starts a WAL. */
+export function roomForMember(fileBytes: number): number {
+  return fileBytes + 2 * logFile;
+}
+
 /** A snapshot is a copy of the whole file. It still lies there when that member is defragmented. */
 export function roomForSnapshot({ fileBytes }: Pick<MemberSpace, 'fileBytes'>): number {
   return Math.ceil(1.1 * fileBytes) + logFile;

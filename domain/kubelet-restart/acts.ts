@@ -1,4 +1,5 @@
 import type { ActResult, RunRef } from '../run/acts.ts';
+import type { PriorFaults } from '../run/proof/kubelet.ts';
 
 /**
  * What KubeletRestart changes, on masters and workers. Each act looks first, so that repeating it is safe. `attempt`: the time at which the step
@@ -17,6 +18,6 @@ export interface KubeletRestartActs {
   restartStalledKubelet(input: RunRef & { attempt: number }): Promise<ActResult & { startedAt: string }>;
   /** Waits until the kubelet has answered, renewed its lease and been Ready for `soakMs`; notes on the node that the run is over. */
   proveKubeletServes(
-    input: RunRef & { soakMs: number; timeoutMs: number },
+    input: RunRef & PriorFaults & { soakMs: number; timeoutMs: number },
   ): Promise<ActResult & { proofs: string[] }>;
 }

@@ -5,6 +5,7 @@ import { ageObjection, apiObjection } from '../run/guards/look.ts';
 import { othersObjection, remediatorsObjection, type Situation } from '../run/guards/masters.ts';
 import { scriptsObjection } from '../run/guards/scripts.ts';
 import type { Plan } from '../run/plan.ts';
+import { priorFaultsOf } from '../run/proof/kubelet.ts';
 import { firstObjection } from '../run/refusals.ts';
 import type { Question } from '../run/runbook.ts';
 import { scriptsOf } from '../run/step.ts';
@@ -84,7 +85,13 @@ function judgeNode(
   const unnamed = scriptsObjection(scriptsOf(kubeletRestartSteps), { scripts, runId });
   if (unnamed) return refuseFor(unnamed);
   const because = `${sentenceCase(sentenceOf(name, stall))}.`;
-  const pins = { runId, scripts, isMaster, stall };
+  const pins = {
+    runId,
+    scripts,
+    isMaster,
+    stall,
+    ...priorFaultsOf(observation.masters.find((master) => master.name === name)),
+  };
   const plan = planRestart({ cluster: observation.cluster, node: name, because, pins });
   const evidence = [...evidenceOf(node), ...evidenceFrom(kubelet.source, seen.traces)];
   return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };

@@ -1,21 +1,24 @@
 import type { MasterObservation } from '../cluster/observation.ts';
-import { valueOf } from '../cluster/reading.ts';
+import { factOf, valueOf } from '../cluster/reading.ts';
 import { manifestObjection } from '../run/guards/masters.ts';
 import { objection } from '../run/refusals.ts';
 import type { Stalled } from './guards.ts';
 import type { KubeletRestartObjection } from './refusals.ts';
 
 /**
- * Why static pods would be stopped or replaced as soon as the kubelet works again. While only the runtime hangs, nobody can say what runs; but
- * the kubelet goes on reading its manifests, and the API still has a mirror pod for each that was there before.
+ * Why static pods would be stopped or replaced as soon as the kubelet works again. A runtime that hangs or is stopped cannot
+ * say what runs, and stopping CRI-O stops the kubelet too. The API still has a mirror pod for each manifest that was there before.
  */
 export function podsObjection(
   { node, stall }: Stalled,
   target: MasterObservation,
 ): KubeletRestartObjection | undefined {
   const kubelet = valueOf(target.kubelet);
-  if (stall.kubelet !== undefined || stall.runtime === undefined || !kubelet)
-    return manifestObjection({ target });
+  if (!kubelet)
+    return objection('EvidenceIncomplete', `the manifests on ${node.name} could not be read`, [
+      factOf(target.kubelet, node.name, () => ''),
+    ]);
+  if (stall.runtime === undefined) return manifestObjection({ target });
   const pods = valueOf(target.mirrorPods);
   if (!pods)
     return objection('EvidenceIncomplete', `the static pods of ${node.name} could not be read`, [

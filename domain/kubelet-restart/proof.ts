@@ -1,14 +1,14 @@
 import { prove, type Proved } from '../run/proof/claims.ts';
-import { carryingClaims, type ProofSeen, runningClaims } from '../run/proof/kubelet.ts';
+import { carryingClaims, type PriorFaults, type ProofSeen, runningClaims } from '../run/proof/kubelet.ts';
 
 /** Whether the kubelet that runs now serves. What it wrote before its start proves nothing. */
 export function proveServes(
   seen: ProofSeen,
-  { isMaster, apiAheadMs }: { isMaster: boolean; apiAheadMs: number },
+  { isMaster, ...known }: PriorFaults & { isMaster: boolean; apiAheadMs: number },
 ): Proved {
   const { unit, healthz, runtime, manifests } = seen.kubelet;
   // One that has never started renews no lease either.
-  const restarted = { since: unit.startedAt ?? seen.kubelet.nodeTime, apiAheadMs };
+  const restarted = { since: unit.startedAt ?? seen.kubelet.nodeTime, ...known };
   const [mirrorPods, ...controlPlane] = carryingClaims(seen, restarted);
   return prove([
     ...runningClaims(seen, restarted),

@@ -1,5 +1,6 @@
 import type { KubeletActs } from '../kubelet-auth-recovery/acts.ts';
 import type { Plan, RunPins } from '../run/plan.ts';
+import type { PriorFaults } from '../run/proof/kubelet.ts';
 import type { Stage } from '../run/stage.ts';
 import type { Step } from '../run/step.ts';
 import type { KubeletRestartActs } from './acts.ts';
@@ -13,7 +14,7 @@ export interface KubeletRestartCase {
   pins: KubeletRestartPins;
 }
 
-export interface KubeletRestartPins extends RunPins {
+export interface KubeletRestartPins extends RunPins, PriorFaults {
   isMaster: boolean;
   stall: Stall;
 }

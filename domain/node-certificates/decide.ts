@@ -1,3 +1,4 @@
+import { classify } from '../cluster/kubelet/classification/classify.ts';
 import { type Evidence, factOf, valueOf } from '../cluster/reading.ts';
 import { ageObjection, apiObjection } from '../run/guards/look.ts';
 import { signerObjection } from '../run/guards/masters.ts';
@@ -6,7 +7,7 @@ import type { Plan } from '../run/plan.ts';
 import { objection, type Objection } from '../run/refusals.ts';
 import type { Question } from '../run/runbook.ts';
 import { scriptsOf } from '../run/step.ts';
-import type { Refuse, Verdict } from '../run/verdict.ts';
+import { type Refuse, type Verdict, wait } from '../run/verdict.ts';
 import { listOf } from '../text.ts';
 import type { AwaitedCertificates, AwaitingNode } from './look.ts';
 import { planCertificates } from './plan.ts';
@@ -45,7 +46,7 @@ export function decideNodeCertificates(
   if (request.node !== undefined && nodes.length === 0)
     return refuse('UnknownNode', `${cluster} has no Node ${request.node}`, []);
   const evidence = evidenceOf(closer, nodes);
-  const late = nothingRefusal(question, nodes, evidence) ?? guard(question, all);
+  const late = notWaitingVerdict(question, nodes, evidence) ?? guard(question, all);
   if (late) return late;
   const unnamed = scriptsObjection(scriptsOf(certificateSteps), { scripts, runId });
   if (unnamed) return refuseFor(unnamed);
@@ -54,18 +55,40 @@ export function decideNodeCertificates(
   const plan = planCertificates({
     cluster,
     ...(request.node === undefined ? {} : { node: request.node }),
-    pins: { runId, scripts, masters: namesOf(true), workers: namesOf(false) },
+    pins: { runId, scripts, masters: namesOf(true), ...workerPins(namesOf(false), closer) },
   });
   return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
 }
 
-function nothingRefusal(
-  { observation: { cluster }, request }: CertificateQuestion,
+function workerPins(workers: string[], closer: AwaitedCertificates) {
+  const withoutHostKey = workers.filter((name) => closer.withoutHostKey?.includes(name));
+  return { workers, ...(withoutHostKey.length > 0 && { withoutHostKey }) };
+}
+
+function notWaitingVerdict(
+  question: CertificateQuestion,
   nodes: AwaitingNode[],
   evidence: Evidence[],
-): Refuse | undefined {
+): Verdict | undefined {
+  const { observation, request } = question;
   if (nodes.some(isWaiting)) return undefined;
-  const because = `no kubelet ${request.node === undefined ? `of ${cluster}` : `on ${request.node}`} waits for a certificate`;
+  // A bootstrap CSR is trusted only for a Node whose kubelet is silent, and the Node's status lags by a minute or more.
+  const lagging = observation.masters
+    .filter(({ name, node }) => (request.node ?? name) === name && valueOf(node)?.ready !== 'Unknown')
+    .map((master) => classify(master, observation))
+    .filter((kubelet) => kubelet.standing === 'lost' && kubelet.class === 'C1')
+    .map(({ node }) => node);
+  // Without a controller manager the status never changes.
+  if (lagging.length > 0)
+    return (
+      guard(question, nodes) ??
+      wait(
+        'NodeStatusStale',
+        `the kubelet on ${listOf(lagging)} has no valid certificate, but its CSR is trusted only once the Node's status is Unknown, which takes about a minute`,
+        evidence,
+      )
+    );
+  const because = `no kubelet ${request.node === undefined ? `of ${observation.cluster}` : `on ${request.node}`} waits for a certificate`;
   return refuse('NothingAwaited', because, evidence);
 }
 

@@ -9,6 +9,8 @@ export interface AwaitedCertificates {
   nodes: Reading<AwaitingNode[]>;
   /** Requests that no node of the cluster can have made, and that nobody approves here. */
   strangers: StrangeRequests[];
+  /** Workers that ssh would refuse. Absent: none. */
+  withoutHostKey?: string[];
   /** What our own credential may do. */
   powers: Reading<{ approveClient: boolean; approveServing: boolean }>;
 }

@@ -9,4 +9,6 @@ export type NodeCertificatePlan = Plan<'NodeCertificates', NodeCertificatePins>;
 export interface NodeCertificatePins extends RunPins {
   masters: string[];
   workers: string[];
+  /** Workers that cannot be helped, because ssh has no host key for them. Absent: none. */
+  withoutHostKey?: string[];
 }

@@ -1,6 +1,7 @@
 import type { Achieved, Runbook } from '../run/runbook.ts';
 import { decideNodeCertificates } from './decide.ts';
 import type { NodeCertificatePlan } from './pins.ts';
+import { hostKeyWarning } from './plan.ts';
 import { certificateRefusals } from './refusals.ts';
 import { newMemory } from './stage.ts';
 import { certificateSteps } from './steps/index.ts';
@@ -21,7 +22,7 @@ export const nodeCertificates = {
   steps: certificateSteps,
   newMemory,
   alsoWorkers: true,
-  summary: ({ cluster, target, because }: NodeCertificatePlan) => ({
+  summary: ({ cluster, target, because, pins }: NodeCertificatePlan) => ({
     title:
       target === cluster
         ? 'kubelets waited for certificates'
@@ -32,7 +33,10 @@ export const nodeCertificates = {
         ? 'Approve for each node the one request that its own kubelet waits for: masters first, then workers.'
         : `Approve the one request that the kubelet on ${target} waits for.`,
     done: 'The certificate requests that kubelets waited for were approved, and no others.',
-    impact: 'A kubelet with several open requests restarts once. Running containers are not touched.',
+    impact: [
+      'A kubelet with several open requests restarts once. Running containers are not touched.',
+      ...hostKeyWarning({ cluster, pins }),
+    ].join(' '),
     success: `Healed when ${target === cluster ? 'the nodes are' : `${target} is`} Ready, and \`oc logs\` and \`oc exec\` work there.`,
     afterwards: 'If the cluster was not off, find out why nobody approved these requests.',
   }),

@@ -48,6 +48,8 @@ function headline(state: RunState): string {
     `## ${safe(headingOf(state), 240)}: ${statusOf(state)}`,
     briefOf(state) || 'No decision yet.',
     outcome && outcomeText(outcome),
+    state.steps.some((step) => step.state === 'running') &&
+      'The **Pending Activities** tab shows what the running step is waiting for, under Heartbeat Details.',
     `Asked for by ${safe(state.requester, 80)} at ${clock(state.startedAt)} UTC. Approvals: ${modes[state.approvals]}.`,
   );
 }

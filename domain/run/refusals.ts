@@ -61,7 +61,7 @@ export const commonRefusals = {
   },
   ApiUnreachable: {
     handOver:
-      'Bring the API back, or the way to it, first: etcd, kube-apiserver, load balancer, in this order.',
+      'Bring the API back, or the way to it, first: etcd, kube-apiserver, load balancer, in this order. If etcd has lost its quorum, run `cpr recover` with `--runbook EtcdQuorumRestore`.',
     lookAgain: 'was-seen',
   },
   UnknownNode: { handOver: 'Spell the name as `oc get nodes` does, or add the node to clusters.yaml.' },
@@ -70,7 +70,8 @@ export const commonRefusals = {
     lookAgain: 'was-seen',
   },
   OtherMasterUnhealthy: {
-    handOver: 'Fix the other master first: touching this one now would risk the control plane.',
+    handOver:
+      'Fix the other master first: touching this one now would risk the control plane. If one master has a broken kubelet and another a failed etcd member, no runbook repairs either: repair the kubelet manually, then run `cpr recover` for the member.',
     lookAgain: 'was-shown',
   },
   OtherMasterUnknown: {

@@ -18,7 +18,7 @@ export const PACKAGES = [
     'iproute2',
   ],
   ['etcd-server', 'etcd-client', 'haproxy', 'busybox-static'],
-  ['openssl', 'jq', 'curl', 'iputils-ping'],
+  ['openssl', 'jq', 'gawk', 'curl', 'iputils-ping'],
 ].flat();
 
 /** Documentation takes half of the disk space, and nobody reads it on a node. */

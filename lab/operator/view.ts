@@ -43,7 +43,7 @@ export interface NodeObject {
 interface MachineObject {
   metadata: { name: string; resourceVersion: string; deletionTimestamp?: string };
   spec?: { lifecycleHooks?: { preDrain?: { name: string; owner: string }[] } };
-  status?: { addresses?: { type: string; address: string }[] };
+  status?: { phase?: string; addresses?: { type: string; address: string }[] };
 }
 
 /** Fails when anything cannot be read: nothing is decided by an incomplete view. */
@@ -62,7 +62,9 @@ export async function readView(api: Api): Promise<View> {
   return {
     etcd,
     masters,
-    machines: machines && machines.items.length > 0 ? machines.items.map(machineOf) : undefined,
+    machines: machines?.items.some(({ status }) => status?.phase === 'Running')
+      ? machines.items.map(machineOf)
+      : undefined,
     pods: pods.items,
     operands: pods.items.map(operandOf).filter((operand) => operand !== undefined),
     object: (kind, name) => objects[kind].get(name),

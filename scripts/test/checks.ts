@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { run } from '../../lab/host/run.ts';
 
 interface Check {
@@ -16,6 +16,7 @@ const root = join(import.meta.dirname, '../..');
 export const CHECKS: readonly Check[] = [
   { name: 'Format (remedy: npx oxfmt .)', argv: ['oxfmt', '--check', '.'] },
   { name: 'Lint', argv: ['oxlint', '--deny-warnings', '.'] },
+  { name: 'ShellCheck', argv: [process.execPath, 'scripts/shellcheck.ts'] },
   { name: 'Types', argv: ['tsc', '-p', '.'] },
   { name: 'Unused files, exports and dependencies', argv: ['knip', '--no-progress'] },
 ];
@@ -30,7 +31,7 @@ export async function checkAll(signal?: AbortSignal): Promise<{ failures: CheckF
 
 async function outcome({ name, argv }: Check, signal?: AbortSignal): Promise<CheckFailure | undefined> {
   const [tool = '', ...args] = argv;
-  const path = join(root, 'node_modules', '.bin', tool);
+  const path = resolve(root, 'node_modules', '.bin', tool);
   const { code, stdout, stderr } = await run([path, ...args], { cwd: root, signal });
   if (code === 0) return undefined;
   return { name, output: `${stdout}\n${stderr}`.trim() };

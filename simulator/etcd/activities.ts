@@ -1,7 +1,8 @@
 import type { AwaitEtcdInput, EtcdObserveActivities } from '../../activities/etcd/contract.ts';
 import { failure } from '../../activities/failure.ts';
 import { isRecoveryOver } from '../../activities/temporal/run-over.ts';
-import { quarantineDirectory, snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
+import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
+import { quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
 import type { EtcdActInput, EtcdActs } from '../../domain/etcd-recovery/acts.ts';
 import type { EtcdPins } from '../../domain/etcd-recovery/plan/pins.ts';
 import { proveEtcdRecovered } from '../../domain/etcd-recovery/proof.ts';
@@ -111,7 +112,7 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
     quarantineEtcd: async (input) => {
       const cluster = load();
       const { master, node } = targetOf(cluster, input);
-      const directory = quarantineDirectory(input.pins.runId);
+      const directory = quarantineDirectory(input.pins, input.pins.target.node);
       if (master.quarantine[input.pins.runId])
         return { ...unchanged(`${directory} exists already.`), directory };
       master.quarantine[input.pins.runId] = master.data === 'aside' ? 'lost' : master.data;

@@ -21,6 +21,7 @@ import {
   podOf,
   replaceCondition,
 } from '../looks/etcd.ts';
+import { kubeletReports } from '../state.ts';
 import { spaceOn } from './database.ts';
 import { hasQuorum, isGateOpen, isMoving, overridesOf, runs, serving } from './operator.ts';
 import type { EtcdModel, SimulatedMaster } from './state.ts';
@@ -47,7 +48,10 @@ function describeMaster(seen: EtcdObservation, cluster: EtcdModel, name: string)
   const master = etcdMaster(seen, name);
   const has = cluster.model.masters[name]!;
   const { kubelet, ready, ssh, address, secrets, inAllCerts } = has;
-  Object.assign(inside(master.node), { internalIps: [address], ready: ready ? 'True' : 'Unknown' });
+  Object.assign(inside(master.node), {
+    internalIps: [address],
+    ready: ready && kubeletReports(cluster, name) ? 'True' : 'Unknown',
+  });
   const machine = inside(master.machine);
   if (machine.state === 'present') machine.addresses = [has.machine];
   describePod(seen, cluster, name, has);
@@ -60,6 +64,7 @@ function describeMaster(seen: EtcdObservation, cluster: EtcdModel, name: string)
     'GET secrets in openshift-etcd',
   );
   describeHost(master, has);
+  if (cluster.model.revisions[has.revision]?.[name] !== address) inside(master.host).log.addressRefused = 4;
   if (!ssh) master.host = unknown('ssh: connect: Connection refused', master.host.source);
   master.view = viewOf(cluster, name);
 }

@@ -1,5 +1,6 @@
 import { quorumOf } from '../../domain/cluster/etcd/assessment/quorum.ts';
 import { leaseTargets } from '../../domain/lease/lease.ts';
+import { kubeletReports } from '../state.ts';
 import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
 
 /** Whether etcd runs on this master: its pod starts only with the master's own address. */
@@ -121,7 +122,7 @@ function install(cluster: EtcdModel): void {
   const behind = Object.keys(model.masters).filter((name) => model.masters[name]?.revision !== model.latest);
   const next = behind.find((name) => !serving(cluster, name)) ?? behind[0];
   const master = next === undefined ? undefined : model.masters[next];
-  if (next === undefined || !master?.ready) return;
+  if (next === undefined || !master?.ready || !kubeletReports(cluster, next)) return;
   if (!isDue(cluster, `installer ${next}`, model.lag.installer)) return;
   forget(cluster, `installer ${next}`);
   Object.assign(master, { revision: model.latest, files: 'usable', manifest: 'present' });
@@ -159,7 +160,12 @@ function join(cluster: EtcdModel): void {
 
 /** The pod waits to be added. It archives old data itself, unless it cannot read them. */
 function mayJoin(cluster: EtcdModel, name: string, master: SimulatedMaster): boolean {
-  return runs(cluster, name) && master.machine === master.address && master.data !== 'corrupt';
+  return (
+    runs(cluster, name) &&
+    kubeletReports(cluster, name) &&
+    master.machine === master.address &&
+    master.data !== 'corrupt'
+  );
 }
 
 function promote(cluster: EtcdModel, learner: SimulatedMember): void {

@@ -3,8 +3,11 @@ import { heartbeating, pause } from '../../activities/heartbeat.ts';
 import type { Admission, QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
 import { objectionToFence, objectionToStart } from '../../domain/etcd-quorum-restore/guards/before-act.ts';
 import { membersAtEnd, type QuorumPins } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import { proveSettled } from '../../domain/etcd-quorum-restore/proof.ts';
 import type { ActResult } from '../../domain/run/acts.ts';
 import { change, unchanged } from '../acts.ts';
+import { observationOf } from '../observe.ts';
+import { kubeletReports } from '../state.ts';
 import { hasQuorum, serving, tick } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
 import { surveyOf } from './survey.ts';
@@ -49,9 +52,19 @@ export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): Q
       Object.assign(load(), { apiReachable: true, signerAlive: true });
       return { changed: true, sentence: 'The API answers.' };
     },
-    admitNext: async ({ nodes }) => admit(load(), nodes),
+    admitNext: async ({ nodes }) => {
+      // OldMemberGuard asks again at once, for as long as a kubelet is broken.
+      if (!nodes.every((node) => kubeletReports(load(), node)))
+        await heartbeating((signal) => pause(1000, signal));
+      return admit(load(), nodes);
+    },
     proveQuorumServes: async ({ pins }) => proveVoters(load(), membersAtEnd(pins)),
     proveEtcdWhole: async ({ pins }) => proveVoters(load(), Object.keys(pins.hosts)),
+    provePlatformRestored: async () => {
+      const { missing, ...settled } = proveSettled(observationOf(load(), clock()));
+      if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
+      return settled;
+    },
     awaitOldMembers: async ({ pins, nodes }) => {
       await heartbeating((signal) => pause(1000, signal));
       const state = restores()[pins.runId];
@@ -85,6 +98,8 @@ function start(cluster: EtcdModel, pins: QuorumPins): ActResult {
     Object.assign(etcdMasterIn(cluster, node), { data: 'sound', stopped: false, behind: 0 });
   if (restore) {
     const { address, memberId: id } = Object.assign(etcdMasterIn(cluster, first), { memberId: `b${runId}` });
+    cluster.model.alarms = undefined;
+    delete cluster.model.database;
     cluster.model.clusterId = `c${runId}`;
     cluster.model.members = [{ id, name: first, address, learner: false, started: true }];
   }

@@ -1,6 +1,7 @@
-import { quarantineDirectory } from '../../domain/cluster/etcd/names.ts';
+import { canQuarantineBeside, quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import {
+  type Contents,
   dataDirectory,
   type Directory,
   type Remains,
@@ -34,12 +35,17 @@ function remainsOn(cluster: EtcdModel, name: string, at: Date): Remains {
   const { clusterId, masters } = cluster.model;
   const master = etcdMasterIn(cluster, name);
   const listening = serving(cluster, name) !== undefined;
+  const kubelet = cluster.nodes[name];
+  const host = inside(etcdMaster(etcdObservationOf(cluster, at), name).host);
+  const quarantineBeside = canQuarantineBeside(host) ? [name] : [];
   const aside = Object.entries(master.quarantine).map(
-    ([run, data]) => [`${quarantineDirectory(run)}/member`, data] as const,
+    ([runId, data]) => [`${quarantineDirectory({ runId, quarantineBeside }, name)}/member`, data] as const,
   );
   return {
     bootedAt: lastWrite,
-    kubeletRuns: true,
+    kubeletRuns: kubelet?.kubeletActive !== false,
+    ...(kubelet?.hangs && { stalled: kubelet.hangs }),
+    ...(kubelet?.certificate === 'missing' && { unauthenticated: true }),
     unmounted: false,
     listening,
     hasApiServer: true,
@@ -48,7 +54,13 @@ function remainsOn(cluster: EtcdModel, name: string, at: Date): Remains {
     run: 'open',
     restoredAt: 0,
     ...(listening && {
-      answer: { clusterId, hasLeader: hasQuorum(cluster), revision: revision - master.behind, bytes },
+      answer: {
+        clusterId,
+        hasLeader: hasQuorum(cluster),
+        revision: revision - master.behind,
+        bytes,
+        ...alarmsOf(cluster.model),
+      },
     }),
     peers: Object.entries(masters).map(([node, { address }]) => ({
       node,
@@ -59,8 +71,12 @@ function remainsOn(cluster: EtcdModel, name: string, at: Date): Remains {
       directoryOf(cluster, { ...master, data }, path),
     ),
     snapshots: [],
-    host: inside(etcdMaster(etcdObservationOf(cluster, at), name).host),
+    host,
   };
+}
+
+function alarmsOf({ alarms }: EtcdModel['model']): Contents {
+  return alarms ? { alarms: [alarms] } : {};
 }
 
 function directoryOf(
@@ -73,6 +89,13 @@ function directoryOf(
   const members = model.members.map(({ id, address }) => ({ id, host: address }));
   const log = { clusterId: model.clusterId, memberId, term: 7, index, commit: index };
   return [
-    { path, bytes, log, database: { revision: revision - behind, members, removed: [] }, until: lastWrite },
+    {
+      path,
+      bytes,
+      log,
+      database: { revision: revision - behind, members, removed: [] },
+      until: lastWrite,
+      contents: alarmsOf(model),
+    },
   ];
 }

@@ -25,7 +25,7 @@ describe('the package, installed outside any checkout', () => {
       'bin/cpr',
       'dist/client/main.js',
       'dist/worker/workflows.js',
-      'dist/activities/node-scripts/prelude.sh',
+      'dist/activities/node-scripts/lib/prelude.sh',
       'dist/deploy/rbac/00-identity.yaml',
       'dist/lab/binaries/kubernetes/go.mod',
       'docs/refusals.md',

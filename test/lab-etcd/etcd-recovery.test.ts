@@ -7,6 +7,7 @@ import { openEtcdStage, recoverEtcd } from '../lab-long/support/etcd-recoveries.
 import { keptOn, surroundings } from '../lab-long/support/left-behind.ts';
 import { ownLab } from '../lab-long/support/own-lab.ts';
 import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
+import { testPrepareRestore } from '../lab/support/prepare-restore.ts';
 import { requestsByCpr, writesByCpr } from '../lab/support/proof/audit.ts';
 import { ended } from '../lab/support/stage.ts';
 
@@ -51,3 +52,6 @@ test('after the recovery the same request is refused, and nothing is written', a
 });
 
 test('a roll-out and a cordoned worker are no alarm', (t) => assertCalm(t, stage, 30_000));
+
+// test/lab runs the same with etcd 3.5.
+testPrepareRestore(lab);

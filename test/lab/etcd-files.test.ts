@@ -6,12 +6,13 @@ import { laneTo } from '../../activities/index.ts';
 import { on } from '../../lab/faults/shared/node-health.ts';
 import { openLab } from '../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
+import { testPrepareRestore } from './support/prepare-restore.ts';
 
+const lab = (await openLab()) ?? assert.fail('no lab is running');
 const node = 'master-0';
 const snapshot = '/var/lib/surveyed.db';
 
 test('what a survey reads in the files of a real etcd is what etcd itself says', async (t) => {
-  const lab = (await openLab()) ?? assert.fail('no lab is running');
   const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
   const ask = async () => parseStatus(await lab.etcdctl(node, ['endpoint', 'status', '-w', 'json']));
   t.after(() => on(lab, node, 'rm', '-f', snapshot));
@@ -32,6 +33,8 @@ test('what a survey reads in the files of a real etcd is what etcd itself says',
   assert.deepEqual({ clusterId: log.clusterId, memberId: log.memberId }, before.self);
   assert.ok(before.status.raftIndex <= log.index && log.index <= after.status.raftIndex, JSON.stringify(log));
   assert.ok(until && snapshots[0]?.until, 'both have a heartbeat');
+  assert.ok(directories[0]?.database?.until, 'the newest leaves of the database have one too');
+  assert.deepEqual(snapshots[0].contents, { requiredKeys: [], release: 'same' });
   const { revision } = JSON.parse(
     await on(lab, node, 'etcdutl', 'snapshot', 'status', snapshot, '-w', 'json'),
   );
@@ -40,3 +43,5 @@ test('what a survey reads in the files of a real etcd is what etcd itself says',
     [revision, 'yes', 3],
   );
 });
+
+testPrepareRestore(lab);

@@ -1,5 +1,9 @@
 import { type ActivityOptions, ApplicationFailure, sleep } from '@temporalio/workflow';
-import { guardWorkflowId, type QuorumPlan } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import {
+  guardWorkflowId,
+  joiningLater,
+  type QuorumPlan,
+} from '../../domain/etcd-quorum-restore/plan/pins.ts';
 import type { QuorumStage } from '../../domain/etcd-quorum-restore/stage.ts';
 import type { ActResult } from '../../domain/run/acts.ts';
 import { type Plan, planOf } from '../../domain/run/plan.ts';
@@ -27,7 +31,7 @@ export function quorumStages(
 
 async function postGuard({ cluster, pins }: QuorumPlan): Promise<ActResult> {
   const id = guardWorkflowId(cluster, pins.runId);
-  const silent = listOf(pins.silent);
+  const silent = listOf(joiningLater(pins));
   const started = await startBeside('OldMemberGuard', id, { cluster, pins }, [
     `OldMemberGuard ${cluster}: ${silent}`,
     'When a master comes back that was silent during the restore, this moves its old data into quarantine and lets it join.',

@@ -40,10 +40,21 @@ export function kubeletStages(run: Run, whole: Plan): (label: ActivityOptions) =
       // The soak time is over by then, and the running kubelet does not read the bootstrap file that was changed since.
       const soakMs = stage === 'graduated' ? 0 : run.policy.soakMs;
       const timeoutMs = recoveryTimeMs + soakMs;
-      const { runId, server, bootstrapOwed } = pins;
+      const { runId, server, bootstrapOwed, etcdWasUnhealthy } = pins;
       const since = memory.since ?? run.state.startedAt;
       const owed = bootstrapOwed && stage === 'graduated' ? { bootstrapOwed } : {};
-      const input: VerifyInput = { cluster, node, runId, server, ...owed, stage, since, soakMs, timeoutMs };
+      const input: VerifyInput = {
+        cluster,
+        node,
+        runId,
+        server,
+        ...owed,
+        etcdWasUnhealthy,
+        stage,
+        since,
+        soakMs,
+        timeoutMs,
+      };
       const takes = {
         startToCloseTimeout: timeoutMs + 30_000,
         scheduleToCloseTimeout: timeoutMs + workerAwayMs,

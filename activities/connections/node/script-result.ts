@@ -1,4 +1,4 @@
-/** The result of a node script, from the marker lines that node-scripts/prelude.sh writes. */
+/** The result of a node script, from the marker lines that node-scripts/lib/prelude.sh writes. */
 export type ScriptResult =
   /** The script never reached a root shell. */
   | { state: 'not-begun' }

@@ -8,7 +8,7 @@ import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
 import type { ActResult } from '../../../domain/run/acts.ts';
 import type { NodeLane } from '../../connections/node/lane.ts';
 import { failure, isFailure, messageOf } from '../../failure.ts';
-import { pause } from '../../heartbeat.ts';
+import { pause, reportWaiting } from '../../heartbeat.ts';
 import { readAllMembers } from '../observe/read-members.ts';
 
 /** A follower may be a moment behind. */
@@ -98,6 +98,7 @@ async function readBack(
     const seen = await readAllMembers(lane, pins, signal);
     const membership = membershipOf(seen, pins);
     if (membership === wanted || tries === MAX_READS) return { membership, seen };
+    reportWaiting([`not every healthy member reports the member as ${wanted} yet`]);
     await pause(PAUSE_MS, signal);
   }
 }

@@ -4,6 +4,7 @@ import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
 import type { ActResult } from '../../../domain/run/acts.ts';
 import type { NodeLane } from '../../connections/node/lane.ts';
 import { failure } from '../../failure.ts';
+import { reportWaiting } from '../../heartbeat.ts';
 import { readAllMembers } from '../observe/read-members.ts';
 
 /** The kubelet may take half a minute to notice and etcd half a minute to end; a busy node takes longer. */
@@ -16,6 +17,7 @@ export async function quarantineEtcd(
   signal: AbortSignal,
 ): ReturnType<EtcdActs['quarantineEtcd']> {
   const script = 'quarantine-etcd.sh';
+  reportWaiting([`the etcd pod on ${node} is stopping`]);
   const said = await lane.run({ node, script, runId, args: [node], timeoutMs: QUARANTINE_MS, signal });
   const directory = said['directory'] ?? '';
   const changed = said['changed'] === 'yes';

@@ -4,6 +4,7 @@ import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
 import { snapshotFault } from '../../../domain/etcd-recovery/snapshots/snapshot-fault.ts';
 import type { NodeLane } from '../../connections/node/lane.ts';
 import { failure } from '../../failure.ts';
+import { reportWaiting } from '../../heartbeat.ts';
 import { highestRevision, readAllMembers } from '../observe/read-members.ts';
 
 /** Enough for eight gigabytes, etcd's recommended maximum, on a slow disk. */
@@ -29,6 +30,7 @@ export async function takeSnapshot(
   const before = highestRevision(await readAllMembers(lane, pins, signal, ['revision']));
   const args = [node, decimalId(clusterId), decimalId(executor.memberId), String(before)];
   const script = 'snapshot-etcd.sh';
+  reportWaiting([`${node} is saving and verifying the snapshot`]);
   const said = await lane.run({ node, script, runId, args, timeoutMs: SNAPSHOT_MS, signal });
   const { path = '', sha256 = '' } = said;
   const bytes = numberOf(said['bytes']);
@@ -44,7 +46,9 @@ export async function takeSnapshot(
   // `floor` is the cluster's revision when the attempt that took the snapshot began.
   const fault = snapshotFault(facts, numberOf(said['floor']));
   if (fault !== undefined || said['placed'] !== 'yes') {
-    const because = fault ?? 'the script did not put it in place';
+    const because = [fault ?? 'the script did not put it in place', said['pagesError']]
+      .filter(Boolean)
+      .join(': ');
     throw failure('SnapshotNotVerified', `the snapshot on ${node} cannot be relied on: ${because}`);
   }
   const changed = said['changed'] === 'yes';

@@ -18,7 +18,7 @@ import * as platform from '../../connections/objects/platform-reads.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { pause } from '../../heartbeat.ts';
 import { parseEtcdOperator } from '../../platform/parse-platform.ts';
-import { missingIn } from '../../until-held.ts';
+import { missingIn, reportUnmet } from '../../until-held.ts';
 import type { AwaitEtcdInput } from '../contract.ts';
 import { parseEtcdPod } from '../parse/master.ts';
 import { askMember } from './look-at-member.ts';
@@ -80,6 +80,7 @@ export async function awaitEtcd(
       if (seenAt - heldSince >= soakMs) return { proofs: look.proofs };
     }
     if (now >= deadline) throw notYet(input, look);
+    reportUnmet(look, soakMs);
     if (look.only === 'api') waitsSince = now;
     const usual = pauseBefore(goal, now - waitsSince, heldSince !== undefined);
     const pauseMs = look.only === 'api' ? API_POLL_MS : usual;

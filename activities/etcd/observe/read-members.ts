@@ -6,6 +6,7 @@ import type { MembersSeen } from '../../../domain/etcd-recovery/before-change.ts
 import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
 import type { NodeLane } from '../../connections/node/lane.ts';
 import { failure, failureTypeOf, messageOf } from '../../failure.ts';
+import { withoutLogLines } from '../parse/lossless.ts';
 
 const READ_MS = 30_000;
 
@@ -60,8 +61,11 @@ function parseMembers(text: string): {
 } {
   const head: Record<string, string> = {};
   const members: EtcdMember[] = [];
-  for (const line of text.split('\n').filter((one) => one.trim() !== '')) {
+  for (const line of withoutLogLines(text)
+    .split('\n')
+    .filter((one) => one.trim() !== '')) {
     const [, key = '', value = ''] = /^"(\w+)" : (.+)$/.exec(line.trim()) ?? [];
+    if (key === '') throw new Error(`unexpected output from etcdctl member list: '${line.slice(0, 200)}'`);
     if (key === 'ID') members.push(newMember(value));
     else if (members.length === 0) head[key] = value;
     else addTo(members.at(-1), key, value);

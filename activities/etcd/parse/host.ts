@@ -11,13 +11,23 @@ export function parseHost(values: Values): EtcdHost {
     manifest: parseManifest(values),
     certificates: parseCertificateFiles(need(values, 'certificates')),
     log: parseLog(need(values, 'log')),
+    ...(isDatabaseDamaged(values) && { databaseDamaged: true }),
   };
 }
 
-/** A snapshot is written beside the data and then moved, perhaps to another file system: both need room. */
+/** Under /var/lib. If etcd's own disk is too small, `snapshot-etcd.sh` does not use it. */
 export function parseRoom(values: Values): { freeBytes: number } {
-  const rooms = ['room', 'data.free'].map((key) => count(need(values, key), key));
-  return { freeBytes: Math.min(...rooms) };
+  return { freeBytes: count(need(values, 'room'), 'room') };
+}
+
+/** Any sign of corruption that is not about the WAL. */
+function isDatabaseDamaged(values: Values): boolean {
+  const log = need(values, 'log');
+  const ofWal = Number(/^walCorrupt=(\d+)$/m.exec(log)?.[1] ?? 0);
+  return (
+    values['data.state'] === 'present' &&
+    (parseLog(log).dataCorrupt > ofWal || databaseFault(need(values, 'data.database')) !== undefined)
+  );
 }
 
 function parseData(values: Values): DataDirectory {

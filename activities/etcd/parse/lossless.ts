@@ -11,7 +11,7 @@ const keepDigits: Reviver = (_, value, context) =>
  * not JSON.
  */
 export function parseLossless(text: string): Lossless {
-  return JSON.parse(text, keepDigits) as Lossless;
+  return JSON.parse(withoutLogLines(text), keepDigits) as Lossless;
 }
 
 export function fieldsIn(value: Lossless | undefined): { [key: string]: Lossless } | undefined {
@@ -24,4 +24,9 @@ export function listIn(value: Lossless | undefined): Lossless[] | undefined {
 
 export function textIn(value: Lossless | undefined): string {
   return typeof value === 'string' ? value : '';
+}
+
+/** Released scripts, which open runs still use, pass on etcdctl's log mixed into its output. */
+export function withoutLogLines(text: string): string {
+  return text.replaceAll(/^\{"level":"\w+",.*$/gm, '');
 }

@@ -10,7 +10,7 @@ import type { Condition, CsrObject } from '../../connections/objects/objects.ts'
 import { readCsr } from '../../connections/objects/reads.ts';
 import { putApproval } from '../../connections/objects/writes.ts';
 import { failure, isFailure } from '../../failure.ts';
-import { pause } from '../../heartbeat.ts';
+import { pause, reportWaiting } from '../../heartbeat.ts';
 import { lookAtNode } from '../observe-kubelet.ts';
 import { listRequests } from './read-requests.ts';
 
@@ -97,6 +97,7 @@ async function findRequest(
     if (Date.now() >= deadline) {
       throw failure('CsrNotYetThere', `no new request of ${input.commonName} since the restart`);
     }
+    reportWaiting([`${input.commonName} has not created a CSR since the restart`]);
     await pause(POLL_MS, signal);
   }
 }
@@ -179,6 +180,7 @@ export async function waitUntilIssued(
         `request ${name} is approved but not signed: check that the controller manager is running`,
       );
     }
+    reportWaiting([`CSR ${name} is approved, but the controller manager has not signed it`]);
     await pause(POLL_MS, signal);
   }
 }

@@ -3,6 +3,15 @@ import type { KubeletEvidence, StaticPodManifest } from '../../../domain/cluster
 import type { Values } from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
 
+/** Only their operators write these manifests. The machine-config operator rewrites its own at every update, changed or not. */
+const controlPlanePods = new Set([
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'openshift-kube-scheduler',
+]);
+
 interface Sandbox {
   namespace?: string;
   name?: string;
@@ -34,7 +43,9 @@ export function parseManifests(
       sha256: verbatim(values[`manifest.${number}.sha256`] ?? '', 64),
       ...pod,
       ...(running?.hash === undefined ? {} : { runningHash: verbatim(running.hash, 100) }),
-      ...(running && isNewer(values[`manifest.${number}.changed`], running) ? { writtenSince: true } : {}),
+      ...(running && isNewer(pod.podName, values[`manifest.${number}.changed`], running)
+        ? { writtenSince: true }
+        : {}),
     });
   }
   return { manifests, orphanPods: orphansOf(sandboxes, manifests, node), runtime };
@@ -42,17 +53,20 @@ export function parseManifests(
 
 /** 124 is what `timeout` ends with. Any other error may be crictl's own, and says nothing about the runtime. */
 function isSilent({ pods, podsFailed = '' }: Values): boolean {
-  return pods === undefined && /^exit code 124:|deadline ?exceeded|connection refused/i.test(podsFailed);
+  return (
+    pods === undefined &&
+    /^exit code 124:|deadline ?exceeded|connection refused|connect: no such file/i.test(podsFailed)
+  );
 }
 
 /**
- * Whether the manifest was written after its sandbox was created. `changed` is in seconds, `createdAt` in nanoseconds.
+ * Whether a control plane manifest was written after its sandbox was created. `changed` is in seconds, `createdAt` in nanoseconds.
  * A static pod normally starts in the very second in which its manifest is written.
  */
-function isNewer(changed: string | undefined, { createdAt }: Sandbox): boolean {
+function isNewer(podName: string, changed: string | undefined, { createdAt }: Sandbox): boolean {
   if (changed === undefined || !/^\d{1,12}$/.test(changed))
     throw new Error('manifest: the time of its last change is missing');
-  return Number(changed) > Math.floor(Number(createdAt ?? 0) / 1e9);
+  return controlPlanePods.has(podName) && Number(changed) > Math.floor(Number(createdAt ?? 0) / 1e9);
 }
 
 function orphansOf(

@@ -27,7 +27,15 @@ export function parseTraces(values: Values): Traces {
   };
 }
 
-function parseKept([kind, name = '', path = '', bytes = '', changed = '', manifest]: string[]): KeptOfEtcd {
+function parseKept([
+  kind,
+  name = '',
+  path = '',
+  bytes = '',
+  changed = '',
+  manifest,
+  content,
+]: string[]): KeptOfEtcd {
   if (!isKindOfKept(kind)) throw new Error(`etcdKept: '${redact(kind ?? '', 40)}' is not a known kind`);
   if (!/^\d{1,15}$/.test(bytes) || !/^\d{1,12}$/.test(changed))
     throw new Error(`etcdKept: expected numbers, got '${redact(`${bytes} ${changed}`, 60)}'`);
@@ -38,6 +46,7 @@ function parseKept([kind, name = '', path = '', bytes = '', changed = '', manife
     bytes: Number(bytes),
     changedAt: new Date(Number(changed) * 1000).toISOString(),
     ...(manifest === 'out' ? { manifestOut: true } : {}),
+    ...(content === 'empty' && { empty: true }),
   };
 }
 

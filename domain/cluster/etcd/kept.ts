@@ -9,11 +9,11 @@ const words: Record<KeptOfEtcd['kind'], string> = {
 
 /** In one line, for people: what it is, how large, how old, and the command that removes it. */
 export function factOfKept(
-  { kind, runId, path, bytes, changedAt, manifestOut }: KeptOfEtcd,
+  { kind, runId, path, bytes, changedAt, manifestOut, empty }: KeptOfEtcd,
   now: string,
 ): string {
   const run = runId === undefined ? '' : `, of run ${runId}`;
-  const what = `${path}: ${words[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
+  const what = `${path}: ${empty ? 'a quarantine without data' : words[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
   return manifestOut
     ? `${what}; etcd's manifest is in it: it has to go back to /etc/kubernetes/manifests before anything is removed`
     : `${what}; when it is not needed any more: ${removal(path)}`;

@@ -29,10 +29,6 @@ export function signerTrigger(node: string): string {
   return `etcd-serving-${node}.key`;
 }
 
-export function quarantineDirectory(runId: string): string {
-  return `/var/lib/etcd/quarantine-${runId}`;
-}
-
 /** Where the etcd pod sets aside what a removed member leaves. A report would escape an asterisk, and nobody could copy it. */
 export const archiveDirectories = '/var/lib/etcd/member-removed-archive-20??-??-??-??????';
 

@@ -111,6 +111,8 @@ export interface EtcdHost {
   certificates: { state: 'usable' | 'missing' | 'expired' | 'key-mismatch' | 'unparsable'; detail: string };
   /** How often these messages are in the logs of the last etcd containers. */
   log: Record<EtcdLogSign, number>;
+  /** The corruption is in the database, and not only in the WAL. */
+  databaseDamaged?: true;
 }
 
 export interface DataDirectory {

@@ -1,28 +1,37 @@
+import { roomForMember } from '../../etcd-space/room.ts';
 import { listOf, sizeOf } from '../../text.ts';
 import { readablePasts } from '../pasts.ts';
 import type { Against } from '../refusals.ts';
 import type { Sized } from '../sources.ts';
 import { dataDirectory, type Reached, reachedIn, type Survey } from '../survey.ts';
 
-/** etcd makes two files of its log in advance. */
-const logBytes = 128 * 1024 ** 2;
-
 /** What keeps etcd from running on a master, with old data as with restored data. */
 const obstacles: [is: (master: Reached) => boolean, what: string][] = [
+  [
+    ({ stalled }) => stalled === 'runtime',
+    'the container runtime does not answer (`sudo systemctl restart crio kubelet`)',
+  ],
+  [({ stalled }) => stalled === 'kubelet', 'the kubelet hangs (`sudo systemctl restart kubelet`)'],
   [({ kubeletRuns }) => !kubeletRuns, 'the kubelet does not run (`sudo systemctl start kubelet`)'],
   [({ unmounted }) => unmounted, 'the disk of /var/lib/etcd is not mounted'],
   [({ host }) => host?.data.writable === false, '/var/lib/etcd is missing or read-only'],
-  [({ host }) => (host?.data.freeBytes ?? 0) < logBytes, 'the disk of /var/lib/etcd is full'],
+  [({ host }) => (host?.data.freeBytes ?? 0) < roomForMember(0), 'the disk of /var/lib/etcd is full'],
   [
     ({ host }) => host?.certificates.state !== 'usable',
     'the certificates of etcd are missing, damaged or expired',
   ],
-  [({ host }) => host?.log.addressRefused !== 0, 'etcd is set up for another address than the machine has'],
+  [
+    ({ host }) => host?.log.addressRefused !== 0,
+    'etcd is set up for another address than the machine has (give it its old address back)',
+  ],
   [
     ({ host }) => host?.manifest.state === 'differs' || host?.manifest.state === 'unparsable',
     'the manifest of etcd is not as the operator wrote it (it has a copy in /etc/kubernetes/static-pod-resources)',
   ],
-  [({ hasApiServer }) => !hasApiServer, 'kube-apiserver-pod.yaml is not in /etc/kubernetes/manifests'],
+  [
+    ({ hasApiServer, isArbiter }) => !hasApiServer && !isArbiter,
+    'kube-apiserver-pod.yaml is not in /etc/kubernetes/manifests',
+  ],
 ];
 
 export function mastersObjection(survey: Survey): Against | undefined {
@@ -37,6 +46,8 @@ export function mastersObjection(survey: Survey): Against | undefined {
       'TopologyNotSupported',
       'no etcd operator has installed these masters, so nobody would add members again',
     ];
+  if (masters.every(({ isArbiter }) => isArbiter))
+    return ['MastersSilent', 'only the arbiter answers, and it has no API server'];
   const found = masters.flatMap((master) => {
     const [, what] = obstacles.find(([is]) => is(master)) ?? [];
     return what === undefined ? [] : [`on ${master.name} ${what}`];
@@ -56,16 +67,17 @@ export function namesObjection({ masters, cluster }: Survey, named: string[]): A
   return strange === undefined ? undefined : ['UnknownNode', `${cluster} has no master ${strange}`];
 }
 
-/** The snapshot and what is restored from it lie beside the old data. */
+/** The snapshot and what is restored from it lie beside the old data, and so does the database of each master that joins. */
 export function roomObjection(
   survey: Survey,
   { node, bytes }: Pick<Sized, 'node' | 'bytes'>,
 ): Against | undefined {
-  const free = reachedIn(survey).find(({ name }) => name === node)?.host?.data.freeBytes ?? 0;
-  const needed = 2 * (bytes + logBytes);
-  if (free >= needed) return undefined;
-  return [
-    'MasterUnfit',
-    `on ${node} /var/lib/etcd has ${sizeOf(free)} free, and a restore needs ${sizeOf(needed)}`,
-  ];
+  const short = reachedIn(survey).flatMap(({ name, host }) => {
+    const free = host?.data.freeBytes ?? 0;
+    const needed = (name === node ? 2 : 1) * roomForMember(bytes);
+    return free >= needed
+      ? []
+      : [`on ${name} /var/lib/etcd has ${sizeOf(free)} free, and a restore needs ${sizeOf(needed)}`];
+  });
+  return short.length > 0 ? ['MasterUnfit', short.join('; ')] : undefined;
 }

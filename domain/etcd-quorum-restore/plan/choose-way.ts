@@ -3,6 +3,7 @@ import { listOf } from '../../text.ts';
 import type { RestoreChoices } from '../choices.ts';
 import { progressText } from '../facts.ts';
 import { roomObjection } from '../guards/masters.ts';
+import { sourceObjection, uncheckedOf } from '../guards/source.ts';
 import { isRunning, newestFirst, type Past, quorumAmong, readablePasts, restoredAt } from '../pasts.ts';
 import type { Against } from '../refusals.ts';
 import { type Sized, sourcesIn } from '../sources.ts';
@@ -10,7 +11,10 @@ import { dataDirectory, highestRevision, reachedIn, type Survey } from '../surve
 import type { QuorumPins } from './pins.ts';
 import { sourceText, whyThisSource } from './words.ts';
 
-export interface Chosen extends Pick<QuorumPins, 'first' | 'asTheyAre' | 'restore' | 'fenced' | 'intact'> {
+export interface Chosen extends Pick<
+  QuorumPins,
+  'first' | 'asTheyAre' | 'restore' | 'fenced' | 'intact' | 'alarms'
+> {
   because: string;
 }
 
@@ -18,10 +22,8 @@ export interface Chosen extends Pick<QuorumPins, 'first' | 'asTheyAre' | 'restor
 const raiseBy = 1_000_000_000;
 
 /** The way that loses least, or the one that a person has chosen. Nothing is restored while the old members can be a quorum. */
-export function chooseWay(
-  survey: Survey,
-  { restore: choices = {}, node }: RecoveryRequest,
-): Chosen | Against {
+export function chooseWay(survey: Survey, request: RecoveryRequest): Chosen | Against {
+  const { restore: choices = {}, node } = request;
   const quorum = quorumAmong(survey, choices);
   const way = choices.snapshot === undefined ? choices.way : 'snapshot';
   if (quorum.length > 0) return asTheyAre(survey, quorum, { ...choices, ...(way && { way }) });
@@ -31,7 +33,11 @@ export function chooseWay(
   const encrypted = way === undefined ? encryptedObjection(survey, source) : undefined;
   if (encrypted) return encrypted;
   if (!source) return ['NothingToRestore', nothingLike(all[0])];
-  return roomObjection(survey, source) ?? restoreFrom(survey, source, all);
+  return (
+    sourceObjection(survey, source, request) ??
+    roomObjection(survey, source) ??
+    restoreFrom(survey, source, all)
+  );
 }
 
 function asTheyAre(
@@ -60,6 +66,7 @@ function asTheyAre(
       .filter(({ master, path }) => path === dataDirectory && !nodes.includes(master.name))
       .map(({ master }) => master.name),
     intact: stopped,
+    alarms: quorum[0]?.contents?.alarms ?? [],
   };
 }
 
@@ -89,7 +96,8 @@ function restoreFrom(survey: Survey, chosen: Sized, all: Sized[]): Chosen {
     because: whyThisSource(chosen, all),
     first: source.node,
     asTheyAre: [],
-    restore: { source, raisedTo: Math.max(...known) + raiseBy },
+    restore: { source, raisedTo: Math.max(...known) + raiseBy, unchecked: uncheckedOf(survey, chosen) },
+    alarms: chosen.contents?.alarms ?? [],
     // A survivor that is stopped answers nobody afterwards, so it comes last.
     fenced: [...others, source.node],
     intact: [],

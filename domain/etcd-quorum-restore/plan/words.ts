@@ -1,24 +1,26 @@
 import { listOf } from '../../text.ts';
 import { progressText, timeText } from '../facts.ts';
-import type { QuorumPins, Source } from './pins.ts';
+import { type QuorumPins, remainingAlarms, type Source } from './pins.ts';
 
 export function sourceText({ way, node, path }: Source): string {
   if (way === 'survivor') return `the member that still runs on ${node}`;
-  return `${way === 'copy' ? 'a copy of' : 'the snapshot'} ${path} on ${node}`;
+  return `${{ copy: 'a copy of', database: 'the database in', snapshot: 'the snapshot' }[way]} ${path} on ${node}`;
 }
 
 const reasons: Record<Source['way'], string> = {
   survivor: 'The newest data is in',
   copy: 'The member with the longest log does not answer, so the newest data is in',
-  snapshot: 'No data directory has newer data than',
+  database: 'A WAL is damaged, so the newest usable data is',
+  snapshot: 'No usable data directory has newer data than',
 };
 
 /** `all`: what loses least first. */
 export function whyThisSource(source: Source, all: Source[]): string {
-  const other = all.find((one) => one.node !== source.node || one.path !== source.path);
-  const why = source === all[0] ? reasons[source.way] : 'Instead of what loses least, a person has chosen';
+  const isBest = source === all[0];
+  const other = isBest ? all.find((one) => one.node !== source.node || one.path !== source.path) : all[0];
+  const why = isBest ? reasons[source.way] : 'Instead of what loses least, a person has chosen';
   const besides = other
-    ? ` Another way: --way ${other.way} --node ${other.node}, with ${progressText(other)}.`
+    ? ` ${isBest ? 'Another way' : 'What loses least'}: --way ${other.way} --node ${other.node}, with ${progressText(other)}.`
     : '';
   return `Too few members are left with their data. ${why} ${sourceText(source)}.${besides}`;
 }
@@ -38,19 +40,63 @@ export function lossText({ restore, lastSeen }: QuorumPins): string {
       : []),
   ];
   const end = signs.length > 0 ? `writes up to ${listOf(signs)}` : 'no later one';
-  return `Kept: everything up to ${progressText(source)}${log}. Lost: ${rest}any later write. The masters that answer tell of ${end}.`;
+  const precision =
+    source.until === undefined
+      ? ''
+      : ' The kept data may be up to ten seconds newer than the time given for it.';
+  return `Kept: everything up to ${progressText(source)}${log}. Lost: ${rest}any later write. The masters that answer tell of ${end}.${precision}`;
 }
 
 /** What nobody but people can know, and what they say by approving. */
-export function confirmations({ silent, off, intact }: QuorumPins): string[] {
+export function confirmations({ silent, off, intact, restore, alarms }: QuorumPins): string[] {
   const unseen = silent.filter((node) => !off.includes(node));
   return [
     ...unseen.map((node) => `${node} does not answer, and may have newer data.`),
     ...(off.length > 0
       ? [`By approving you confirm that these machines are off, and stay off: ${listOf(off)}.`]
       : []),
+    ...(restore && alarms?.includes('CORRUPT')
+      ? ['By approving you accept data that has the CORRUPT alarm. The alarm is disarmed.']
+      : []),
     ...(intact.length > 0
       ? [`By approving you confirm that the data on ${listOf(intact)} was not set back.`]
       : []),
   ];
 }
+
+/** Other faults and unknowns that approvers must know of. */
+export function warnings(pins: QuorumPins): string[] {
+  const { restore, alarms = [], unauthenticated = [], arbiters = [] } = pins;
+  const cases: [subjects: string[], sentence: (list: string) => string][] = [
+    [
+      alarms.filter((alarm) => restore && alarm === 'NOSPACE'),
+      () =>
+        'The data has the NOSPACE alarm: it is compacted, defragmented and disarmed before it is started.',
+    ],
+    [
+      remainingAlarms(pins),
+      (list) => `The data has the ${list} alarm, so etcd will still refuse writes after this run.`,
+    ],
+    [
+      restore?.unchecked ?? [],
+      (list) =>
+        `Not known: whether this data has the same ${list} as the masters. The first step stops if it finds a difference.`,
+    ],
+    [
+      unauthenticated,
+      (list) =>
+        `The kubelet on ${list} has no valid client certificate, and needs another runbook after this one.`,
+    ],
+    [
+      arbiters,
+      (list) =>
+        `${list} is an arbiter. A restore has not been tested with the etcd operator in that topology.`,
+    ],
+  ];
+  return cases
+    .filter(([subjects]) => subjects.length > 0)
+    .map(([subjects, sentence]) => sentence(listOf(subjects)));
+}
+
+export const afterRestoreAdvice =
+  'If operators or pod networking do not recover: restart the kubelets, force a rollout of etcd, kube-apiserver, kube-controller-manager and kube-scheduler, and rebuild the OVN databases. `cpr explain EtcdQuorumRestore` has the details.';

@@ -1,7 +1,7 @@
-import { quarantineDirectory } from '../../cluster/etcd/names.ts';
+import { quarantineDirectory, quarantinesOn, vendorRestoreWarning } from '../../cluster/etcd/quarantine.ts';
 import { removal } from '../../etcd-recovery/stage.ts';
 import { listOf } from '../../text.ts';
-import { guardWorkflowId } from '../plan/pins.ts';
+import { guardWorkflowId, joiningLater } from '../plan/pins.ts';
 import { approved, type QuorumStep, upTo } from '../stage.ts';
 import { dataDirectory } from '../survey.ts';
 
@@ -9,12 +9,12 @@ export const fence: QuorumStep = {
   id: 'fence',
   title: 'Stop the old members, and move their data into quarantine',
   needed: ({ pins }) => pins.fenced.length > 0,
-  text: ({ pins: { fenced, runId } }) => ({
+  text: ({ pins, pins: { fenced } }) => ({
     sentence: `Stop etcd on ${listOf(fenced)}, and move its data into quarantine`,
     changes: fenced.map((node) => ({
       what: `${dataDirectory} and the manifest of etcd on ${node}`,
       from: 'in place, as far as they exist',
-      to: `in ${quarantineDirectory(runId)}`,
+      to: `in ${quarantineDirectory(pins, node)}`,
     })),
     undo: 'put data and manifests back',
     proof: 'on each of these masters there is no data directory, and no etcd listens',
@@ -22,20 +22,18 @@ export const fence: QuorumStep = {
   script: 'fence-etcd.sh',
   alsoRuns: ['survey-etcd.sh', 'unfence-etcd.sh'],
   act: (stage) => {
-    const { fenced, runId } = stage.plan.pins;
-    const directory = quarantineDirectory(runId);
-    stage.keep(
-      'quarantine',
-      `${directory} on ${listOf(fenced)}: the old data, with every Secret. ${removal('each', directory)}`,
-    );
+    const { pins } = stage.plan;
+    for (const [directory, nodes] of quarantinesOn(pins, pins.fenced))
+      stage.keep(
+        directory,
+        `${directory} on ${nodes}: the old data, with every Secret.${vendorRestoreWarning(directory)} ${removal('each', directory)}`,
+      );
     return stage.do.fenceMasters(approved(stage), upTo(15));
   },
   undo: async (stage) => {
-    const result = await stage.do.unfenceMasters(
-      { ...approved(stage), nodes: stage.plan.pins.fenced },
-      upTo(15),
-    );
-    stage.keep('quarantine', undefined);
+    const { pins } = stage.plan;
+    const result = await stage.do.unfenceMasters({ ...approved(stage), nodes: pins.fenced }, upTo(15));
+    for (const [directory] of quarantinesOn(pins, pins.fenced)) stage.keep(directory, undefined);
     return result;
   },
   advice: () =>
@@ -44,12 +42,12 @@ export const fence: QuorumStep = {
 
 export const guard: QuorumStep = {
   id: 'guard',
-  title: ({ pins }) => `Post a guard for the return of ${listOf(pins.silent)}`,
-  needed: ({ pins }) => pins.restore !== undefined && pins.silent.length > 0,
-  text: ({ cluster, pins: { silent, runId } }) => ({
-    sentence: `Post a guard that fences ${listOf(silent)} as soon as ssh answers there, also after this run has ended`,
+  title: ({ pins }) => `Post a guard for the return of ${listOf(joiningLater(pins))}`,
+  needed: ({ pins }) => joiningLater(pins).length > 0,
+  text: ({ cluster, pins }) => ({
+    sentence: `Post a guard that fences ${listOf(joiningLater(pins))} as soon as ssh answers there, also after this run has ended`,
     changes: {
-      what: `workflow ${guardWorkflowId(cluster, runId)}`,
+      what: `workflow ${guardWorkflowId(cluster, pins.runId)}`,
       from: 'absent',
       to: 'without another vote it moves old data into quarantine, and lets that master join',
     },

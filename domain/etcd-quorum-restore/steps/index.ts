@@ -3,7 +3,7 @@ import { fence, guard } from './fence.ts';
 import { join } from './join.ts';
 import { noteLoss, prepare } from './prepare.ts';
 import { api, restore, startMembers } from './start.ts';
-import { verifyServing, verifyWhole } from './verify.ts';
+import { verifyPlatform, verifyServing, verifyWhole } from './verify.ts';
 
 /** EtcdQuorumRestore, from top to bottom. Nothing is stopped before the new data is ready, and nothing started before the old is fenced. */
 export const quorumSteps: readonly QuorumStep[] = [
@@ -17,4 +17,5 @@ export const quorumSteps: readonly QuorumStep[] = [
   join,
   verifyServing,
   verifyWhole,
+  verifyPlatform,
 ];

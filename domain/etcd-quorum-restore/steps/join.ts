@@ -1,4 +1,4 @@
-import { overrideKey, quarantineDirectory } from '../../cluster/etcd/names.ts';
+import { overrideKey } from '../../cluster/etcd/names.ts';
 import type { ActResult } from '../../run/acts.ts';
 import { listOf } from '../../text.ts';
 import type { Admission } from '../acts.ts';
@@ -6,9 +6,10 @@ import { joining } from '../plan/pins.ts';
 import { approved, patiently, type QuorumStage, type QuorumStep } from '../stage.ts';
 import { abortMeans } from './start.ts';
 
-/** Rounds of a minute. The operator's own pod may have to start first, and a learner of eight gigabytes takes minutes. */
-const roundsBeforeRevision = 8;
+/** Rounds of a minute. A learner of eight gigabytes takes minutes. */
 const roundsAtMost = 25;
+/** Counted from the operator's first sign of life. */
+const roundsBeforeRevision = 8;
 
 export const join: QuorumStep = {
   id: 'join',
@@ -31,28 +32,36 @@ export const join: QuorumStep = {
     proof: `${pins.first} lists each of them as a voter`,
   }),
   script: 'release-etcd.sh',
-  alsoRuns: ['promote-learner.sh'],
+  alsoRuns: ['promote-learner.sh', 'wake-control-plane.sh'],
   act: joinAll,
-  advice: ({ pins: { first, runId } }) =>
-    `etcd serves on ${first}. The operator adds a master whose kubelet reaches the API and whose Machine has its address: \`cpr diagnose\` says what is missing. Then retry. By hand: copy ${quarantineDirectory(runId)}/etcd-pod.yaml to /etc/kubernetes/manifests, on one master at a time.`,
+  advice: ({ pins: { first } }) =>
+    `etcd serves on ${first}. The operator adds a master whose kubelet reaches the API and whose Machine has its address: \`cpr diagnose\` says what is missing. Then retry. By hand: copy etcd-pod.yaml from the quarantine to /etc/kubernetes/manifests, on one master at a time.`,
 };
 
-const stuck = {
-  'no-manifest': 'the operator has installed no etcd on',
-  'not-added': 'the operator has added no learner for',
-  learner: 'the learner does not start or catch up on',
+export const stuck = {
+  'no-manifest': 'the operator has not installed etcd on',
+  'not-added': 'the operator has not added a learner for',
+  learner: 'the learner has not caught up on',
 };
 
 async function joinAll(stage: QuorumStage): Promise<ActResult> {
   const nodes = joining(stage.plan.pins);
   const admit = () => stage.do.admitNext({ ...approved(stage), nodes }, patiently(5));
+  let inactiveRounds = 0;
   for (let rounds = 1; ; rounds++) {
     // An abort counts between two rounds.
-    const { waiting, turn } = await stage.beyondReturn(admit, abortMeans);
+    const { waiting, turn, operatorInactive } = await stage.beyondReturn(admit, abortMeans);
     if (!turn || waiting.length === 0)
       return { changed: true, sentence: `etcd has a voter on ${listOf(nodes)} again.` };
     if (turn.state === 'joined') {
       stage.tell(`${turn.node} is a voter; next is ${listOf(waiting)}`);
+      rounds = 0;
+    } else if (operatorInactive) {
+      if (++inactiveRounds >= roundsAtMost)
+        throw stage.fail(
+          'the etcd operator has not taken its leader lease: check its pod in openshift-etcd-operator',
+          'NotYetHealthy',
+        );
       rounds = 0;
     } else if (rounds >= roundsAtMost) throw stage.fail(`${stuck[turn.state]} ${turn.node}`, 'NotYetHealthy');
     else if (!stage.memory.askedForRevision && needsRevision(turn, rounds)) {

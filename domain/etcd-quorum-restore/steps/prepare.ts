@@ -1,4 +1,5 @@
-import { quarantineDirectory, snapshotDirectory } from '../../cluster/etcd/names.ts';
+import { snapshotDirectory } from '../../cluster/etcd/names.ts';
+import { quarantineDirectory } from '../../cluster/etcd/quarantine.ts';
 import { removal } from '../../etcd-recovery/stage.ts';
 import { sourceText } from '../plan/words.ts';
 import { approved, patiently, type QuorumStep, upTo } from '../stage.ts';
@@ -6,6 +7,7 @@ import { approved, patiently, type QuorumStep, upTo } from '../stage.ts';
 const titles = {
   survivor: 'Take a snapshot of the survivor, and prepare the new data',
   copy: 'Take a snapshot of a copy, and prepare the new data',
+  database: 'Verify a copy of the database, and prepare the new data',
   snapshot: 'Verify the snapshot, and prepare the new data',
 };
 
@@ -13,16 +15,16 @@ export const prepare: QuorumStep = {
   id: 'prepare',
   title: ({ pins }) => titles[pins.restore!.source.way],
   needed: ({ pins }) => pins.restore !== undefined,
-  text: ({ pins: { restore, first, runId } }) => ({
+  text: ({ pins, pins: { restore, first } }) => ({
     sentence: `Make the data of a new cluster from ${sourceText(restore!.source)}, while nothing is stopped`,
     target: first,
     changes: {
-      what: `${quarantineDirectory(runId)}/restored on ${first}`,
+      what: `${quarantineDirectory(pins, first)}/restored on ${first}`,
       from: 'absent',
       to: `one member with a cluster token of its own, at revision ${restore!.raisedTo}; all before is marked as compacted`,
     },
     undo: 'remove the new data; a snapshot that was taken is kept',
-    proof: `the snapshot's integrity trailer and pages, its revision of at least ${restore!.source.revision}, and the raised revision`,
+    proof: `the snapshot's integrity trailer and pages, its revision of at least ${restore!.source.revision}, the raised revision, and a write to the restored data`,
   }),
   script: 'prepare-restore.sh',
   act: async (stage) => {
@@ -38,7 +40,7 @@ export const prepare: QuorumStep = {
   },
   undo: (stage) => stage.do.unfenceMasters({ ...approved(stage), nodes: [stage.plan.pins.first] }, upTo(10)),
   advice: () =>
-    'Nothing was stopped, and no old data touched. Restart no member that still runs. Mend what the error names and retry; or abort, and choose other data with --way, --node or --snapshot.',
+    'Nothing was stopped, and no old data touched. Restart no member that still runs. Mend what the error names and retry; or abort, and choose other data with --way, --node or --snapshot. If etcd rejects the WAL of a copy, --way database restores without it.',
 };
 
 export const noteLoss: QuorumStep = {

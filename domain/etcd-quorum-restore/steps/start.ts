@@ -1,5 +1,5 @@
 import { listOf } from '../../text.ts';
-import { membersAtEnd } from '../plan/pins.ts';
+import { membersAtEnd, remainingAlarms } from '../plan/pins.ts';
 import { confirmations, lossText } from '../plan/words.ts';
 import { approved, type QuorumStage, type QuorumStep, upTo } from '../stage.ts';
 
@@ -66,15 +66,18 @@ export const startMembers: QuorumStep = {
 export const api: QuorumStep = {
   id: 'api',
   title: 'Bring the API back',
-  text: () => ({
+  text: ({ pins }) => ({
     sentence: 'Wait until etcd has a leader and the API answers',
     changes: {
-      what: 'containers of kube-apiserver, kube-controller-manager and kube-scheduler that have failed',
+      what: 'containers of kube-apiserver, kube-controller-manager, kube-scheduler and the etcd operator that have failed',
       from: 'the kubelet waits for minutes before it starts others',
       to: 'removed, so that it does not wait',
     },
     undo: 'not needed: nothing that runs is touched',
-    proof: 'the API answers a read that needs a quorum',
+    proof:
+      remainingAlarms(pins).length > 0
+        ? 'etcd has a leader'
+        : 'the API answers a read that needs a quorum, and etcd commits writes without an alarm',
   }),
   script: 'wake-control-plane.sh',
   act: (stage) => stage.do.bringApiBack({ ...approved(stage), timeoutMs: 10 * 60_000 }, upTo(13)),

@@ -1,10 +1,13 @@
 import type { ActResult } from '../../run/acts.ts';
-import { withoutMember } from '../plan/pins.ts';
+import { shortListOf } from '../../text.ts';
+import { endsHealthy, remainingAlarms } from '../plan/pins.ts';
+import { afterRestoreAdvice } from '../plan/words.ts';
 import { approved, type QuorumStage, type QuorumStep, upTo } from '../stage.ts';
 
 export const verifyServing: QuorumStep = {
   id: 'verify-serving',
   title: 'Check that API servers and controllers see what etcd holds',
+  needed: ({ pins }) => remainingAlarms(pins).length === 0,
   text: () => ({
     sentence: 'Prove that API servers, controllers and members agree',
     undo: 'nothing to undo: its probe, an empty ConfigMap in kube-system, is deleted within seconds',
@@ -16,7 +19,7 @@ export const verifyServing: QuorumStep = {
   verifies: true,
   act: async (stage) => {
     // Where the next step follows, it has the soak time: the operator restarts the members meanwhile.
-    const soakMs = withoutMember(stage.plan.pins).length > 0 ? stage.soakMs : 0;
+    const soakMs = endsHealthy(stage.plan.pins) ? 0 : stage.soakMs;
     stage.memory.proofs = await held(stage, 'proveQuorumServes', 15, soakMs);
     return proved(stage.memory.proofs);
   },
@@ -27,7 +30,7 @@ export const verifyServing: QuorumStep = {
 export const verifyWhole: QuorumStep = {
   id: 'verify',
   title: 'Check that three members are healthy, and stay so',
-  needed: ({ pins }) => withoutMember(pins).length === 0,
+  needed: ({ pins }) => endsHealthy(pins),
   text: () => ({
     sentence: 'Prove that there are three healthy voters, and that the operator has settled',
     proof: 'the proof of EtcdRecovery, held for the soak time',
@@ -36,11 +39,39 @@ export const verifyWhole: QuorumStep = {
   verifies: true,
   act: async (stage) => {
     const proofs = await held(stage, 'proveEtcdWhole', 30, stage.soakMs);
-    return { ...proved(proofs), proofs: [...(stage.memory.proofs ?? []), ...proofs] };
+    return withEarlier(stage, proofs);
   },
   advice: () =>
     'The cluster serves. The operator rolls out one or two revisions after a restore: see what it waits for, then retry.',
 };
+
+export const verifyPlatform: QuorumStep = {
+  id: 'verify-platform',
+  title: 'Check that the operators are healthy and the Nodes Ready',
+  needed: ({ pins }) => pins.restore !== undefined && endsHealthy(pins),
+  text: () => ({
+    sentence: 'Verify that the operators have settled on the restored data',
+    proof: 'static pods at their latest revision, ClusterOperators available and not degraded, Nodes Ready',
+    skipMeans: 'etcd and the API work, but operators, workers and pod networking are not verified.',
+  }),
+  alsoRuns: ['observe-kubelet.sh'],
+  verifies: true,
+  act: async (stage) => {
+    const { proofs, notReady } = await stage.do.provePlatformRestored(
+      { ...approved(stage), soakMs: 0, timeoutMs: 30 * 60_000 },
+      upTo(35),
+    );
+    const next = `Not Ready: ${shortListOf(notReady)}. Operators that run pods there were not verified.`;
+    return { ...withEarlier(stage, proofs), ...(notReady.length > 0 && { next }) };
+  },
+  advice: () =>
+    `etcd and the API work. ${afterRestoreAdvice} Then retry, or skip this step if an operator was already degraded.`,
+};
+
+function withEarlier({ memory }: QuorumStage, proofs: string[]): ActResult {
+  memory.proofs = [...(memory.proofs ?? []), ...proofs];
+  return { ...proved(proofs), proofs: memory.proofs };
+}
 
 async function held(
   stage: QuorumStage,
@@ -51,7 +82,7 @@ async function held(
   const timeoutMs = minutes * 60_000 + soakMs;
   const { proofs } = await stage.do[proof](
     { ...approved(stage), soakMs, timeoutMs },
-    upTo(Math.ceil(timeoutMs / 60_000) + 8),
+    upTo(Math.ceil(timeoutMs / 60_000) + 25),
   );
   return proofs;
 }

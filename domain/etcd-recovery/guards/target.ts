@@ -4,7 +4,9 @@ import type { Standing } from '../../cluster/etcd/assessment/standing.ts';
 import { unreadFacts } from '../../cluster/etcd/facts.ts';
 import { countsMachines } from '../../cluster/etcd/machines.ts';
 import { factOf, valueOf } from '../../cluster/reading.ts';
+import { roomForMember } from '../../etcd-space/room.ts';
 import { objection } from '../../run/refusals.ts';
+import { sizeOf } from '../../text.ts';
 import type { Strategy } from '../plan/strategy.ts';
 import type { EtcdObjection, EtcdRefusal } from '../refusals.ts';
 import { nodeFact } from './members.ts';
@@ -84,6 +86,22 @@ export function roomNeeded({ survey }: Assessment): number {
 
 export function roomForSnapshot(dbSizeBytes: number): number {
   return 2 * dbSizeBytes + 64 * mebibyte;
+}
+
+/** The old data stays on the disk, in quarantine or archived by the pod, while the new member receives a whole database. */
+export function learnerRoomObjection(
+  { master }: Standing,
+  { survey }: Assessment,
+  strategy: Strategy,
+): EtcdObjection | undefined {
+  const sizes = survey.survivors.map((survivor) => valueOf(survivor.master.view.status)?.dbSizeBytes ?? 0);
+  const needed = roomForMember(Math.max(0, ...sizes));
+  if (strategy !== 'replace' || !master.host.known || master.host.value.data.freeBytes >= needed)
+    return undefined;
+  const fact = `${sizeOf(master.host.value.data.freeBytes)} free in /var/lib/etcd, ${sizeOf(needed)} needed`;
+  return objection('NotAnEtcdFault', `${master.name} has no room for the database of a new member`, [
+    { fact, source: master.host.source },
+  ]);
 }
 
 export function roomObjection(assessment: Assessment): EtcdObjection | undefined {

@@ -9,6 +9,7 @@ import { etcdScripts } from '../../cluster/etcd/names.ts';
 import type { MasterNode } from '../../cluster/etcd/observation.ts';
 import type { OperatorKind } from '../../cluster/etcd/operator-kind.ts';
 import type { Json } from '../../cluster/etcd/operator.ts';
+import { canQuarantineBeside } from '../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { objection } from '../../run/refusals.ts';
 import { remediatorsToPause } from '../../run/remediators/pausing.ts';
@@ -62,6 +63,7 @@ export function pinsFor({
     strategy,
     operator: kind,
     target: targetPin(fault, node, strategy),
+    quarantineBeside: quarantineBeside(fault, standing),
     executor,
     survivors,
     certificates: certificateCure(standing, observation.at, { kind, rollOut }),
@@ -69,6 +71,12 @@ export function pinsFor({
     remediators: remediatorsToPause(valueOf(observation.remediators)),
     recipient: valueOf(observation.copies)?.recipient ?? '',
   };
+}
+
+function quarantineBeside(fault: Fault, standing: Standing): string[] {
+  return needsQuarantine(fault, standing) && canQuarantineBeside(valueOf(standing.master.host))
+    ? [fault.node]
+    : [];
 }
 
 function targetPin({ node, member, address }: Fault, { uid, internalIps }: MasterNode, strategy: Strategy) {

@@ -1,5 +1,6 @@
 import type { FaultKind } from '../../cluster/etcd/assessment/fault.ts';
 import type { OperatorKind } from '../../cluster/etcd/operator-kind.ts';
+import type { QuarantinePins } from '../../cluster/etcd/quarantine.ts';
 import type { RemediatorPin } from '../../cluster/platform-view.ts';
 import type { Plan, RunPins } from '../../run/plan.ts';
 import type { CertificateCure, Strategy } from './strategy.ts';
@@ -10,7 +11,7 @@ export type EtcdPlan = Plan<'EtcdRecovery', EtcdPins>;
  * The facts to which the steps of EtcdRecovery are pinned. Members are pinned by id and not by name: the healthy new member has
  * the same name as the one that was to be removed.
  */
-export interface EtcdPins extends RunPins {
+export interface EtcdPins extends RunPins, QuarantinePins {
   /** Hexadecimal, like every id here. */
   clusterId: string;
   cause: FaultKind;

@@ -1,7 +1,8 @@
 import type { Assessment } from '../../cluster/etcd/assessment/assess.ts';
 import { toleranceOf } from '../../cluster/etcd/assessment/quorum.ts';
-import { quarantineDirectory, snapshotDirectory } from '../../cluster/etcd/names.ts';
+import { snapshotDirectory } from '../../cluster/etcd/names.ts';
 import { isUnreadRelease } from '../../cluster/etcd/operator-kind.ts';
+import { quarantineDirectory, vendorRestoreWarning } from '../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { planSteps } from '../../run/step.ts';
 import type { EtcdObjection } from '../refusals.ts';
@@ -54,6 +55,7 @@ function proofFor({ target, survivors, certificates, strategy }: EtcdPins): stri
 
 function residualRisk(pins: EtcdPins, { survey, observation }: Assessment): string[] {
   const { target, executor, runId, cause, strategy } = pins;
+  const quarantine = quarantineDirectory(pins, target.node);
   const voters = observation.masters.length;
   const left = strategy === 'replace' ? voters - 1 : voters;
   const tolerance = toleranceOf(left, voters - 1);
@@ -64,7 +66,9 @@ function residualRisk(pins: EtcdPins, { survey, observation }: Assessment): stri
       : `Until ${target.node} is a healthy voter again, ${tolerance} more may fail.`,
     `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} holds every Secret of the cluster and stays there until a person deletes it; its encrypted copy stays as long as the inventory says.`,
     ...(cause === 'data-corrupt'
-      ? [`The old data stays in ${quarantineDirectory(runId)} on ${target.node} until a person deletes it.`]
+      ? [
+          `The old data stays in ${quarantine} on ${target.node} until a person deletes it.${vendorRestoreWarning(quarantine)}`,
+        ]
       : []),
     whyUnknown(pins),
     ...releaseRisks(valueOf(observation.version)?.version ?? ''),

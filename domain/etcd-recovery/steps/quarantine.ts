@@ -1,4 +1,5 @@
-import { etcdScripts, quarantineDirectory, snapshotDirectory } from '../../cluster/etcd/names.ts';
+import { etcdScripts, snapshotDirectory } from '../../cluster/etcd/names.ts';
+import { quarantineDirectory, vendorRestoreWarning } from '../../cluster/etcd/quarantine.ts';
 import type { Takes } from '../../run/stage.ts';
 import type { UndoReport } from '../../run/step.ts';
 import { needsQuarantine } from '../plan/strategy.ts';
@@ -14,13 +15,13 @@ export const quarantine: EtcdStep = {
   id: 'quarantine',
   title: ({ target }) => `Stop etcd on ${target} and set its data aside`,
   needed: ({ fault, standing }) => needsQuarantine(fault, standing),
-  text: ({ pins: { target, runId } }) => ({
+  text: ({ pins, pins: { target } }) => ({
     sentence: `Stop etcd on ${target.node} and set its data aside`,
     changes: [
       {
         what: `/var/lib/etcd/member on ${target.node}`,
         from: 'data that etcd cannot use',
-        to: `moved to ${quarantineDirectory(runId)}, on the same file system, after its containers have stopped`,
+        to: `moved to ${quarantineDirectory(pins, target.node)}, on the same file system, after its containers have stopped`,
       },
       {
         what: `/etc/kubernetes/manifests/etcd-pod.yaml on ${target.node}`,
@@ -37,7 +38,7 @@ export const quarantine: EtcdStep = {
     await stage.lookAgain('data');
     const { cluster, pins } = stage.plan;
     // Already before the act, because one that fails half-way leaves it too.
-    keepData(stage, quarantineDirectory(pins.runId));
+    keepData(stage, quarantineDirectory(pins, pins.target.node));
     const { changed, sentence, directory } = await stage.do.quarantineEtcd({ cluster, pins }, moveSoon);
     keepData(stage, directory);
     return { changed, sentence };
@@ -50,7 +51,7 @@ function keepData(stage: EtcdStage, directory: string): void {
   const { node } = stage.plan.pins.target;
   stage.keep(
     'quarantine',
-    `${directory} on ${node}: the data of the member that was bad, for whoever wants to know why. ${removal(node, directory)}`,
+    `${directory} on ${node}: the data of the member that was bad, for whoever wants to know why.${vendorRestoreWarning(directory)} ${removal(node, directory)}`,
   );
 }
 
@@ -70,7 +71,7 @@ async function restore(stage: EtcdStage): Promise<UndoReport> {
   } catch (error) {
     const { type, message } = stage.failureOf(error);
     if (type !== 'MemberRemoved') throw error;
-    const sentence = `The data stays in ${quarantineDirectory(runId)} on ${target.node}: ${message}.`;
+    const sentence = `The data stays in ${quarantineDirectory(pins, target.node)} on ${target.node}: ${message}.`;
     return { changed: false, kept: true, sentence };
   }
 }

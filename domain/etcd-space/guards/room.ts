@@ -1,4 +1,4 @@
-import { type Evidence, factOf, valueOf } from '../../cluster/reading.ts';
+import { type Evidence, factOf, known, valueOf } from '../../cluster/reading.ts';
 import { objection } from '../../run/refusals.ts';
 import { listOf, sizeOf } from '../../text.ts';
 import type { MemberSpace, SpaceMeasured } from '../look.ts';
@@ -26,7 +26,22 @@ export function measureObjection(
   );
 }
 
-export function roomObjection({ members }: SpaceMeasured): SpaceObjection | undefined {
+/**
+ * The members with the least that can be in use after the compaction: the objects that were weighed. The step `objects-fit`
+ * checks the real figure before any member is defragmented.
+ */
+export function afterCompaction({ members, kinds }: SpaceMeasured): Member[] {
+  const objects = (valueOf(kinds) ?? []).reduce((sum, { bytes }) => sum + bytes, 0);
+  return members.map(({ node, space }) => ({
+    node,
+    space: space.known
+      ? known({ ...space.value, inUseBytes: Math.min(objects, space.value.inUseBytes) }, space.source)
+      : space,
+  }));
+}
+
+export function roomObjection(measured: SpaceMeasured): SpaceObjection | undefined {
+  const members = afterCompaction(measured);
   const short = members.filter(({ space }) => !has(space, roomForCopy));
   if (short.length > 0) {
     const because = `${listOf(short.map(({ node }) => node))} has no room for the copy that a defragmentation makes`;
@@ -40,9 +55,22 @@ export function roomObjection({ members }: SpaceMeasured): SpaceObjection | unde
   );
 }
 
-/** The snapshot still lies there when the member is defragmented. */
 export function takesSnapshot({ space }: Member): boolean {
-  return has(space, (one) => roomForCopy(one) + roomForSnapshot(one));
+  const one = valueOf(space);
+  if (one?.snapshotFreeBytes !== undefined) return one.snapshotFreeBytes >= roomOnMainDisk(one);
+  // The snapshot is still on that disk when the member is defragmented.
+  return has(space, (shared) => roomForCopy(shared) + roomForSnapshot(shared));
+}
+
+/** If etcd's own disk is too small, the snapshot is written to the container's /tmp and copied from there. */
+function roomOnMainDisk(space: MemberSpace): number {
+  return (space.freeBytes > roomForSnapshot(space) ? 1 : 2) * roomForSnapshot(space);
+}
+
+function snapshotFact(space: MemberSpace): string {
+  return space.snapshotFreeBytes === undefined
+    ? `${sizeOf(roomForSnapshot(space))} more`
+    : `${sizeOf(roomOnMainDisk(space))} under /var/lib, which has ${sizeOf(space.snapshotFreeBytes)} free`;
 }
 
 function has(space: Member['space'], needs: (space: MemberSpace) => number): boolean {
@@ -54,7 +82,7 @@ function roomFact({ node, space }: Member): Evidence {
     space,
     `disk of etcd on ${node}`,
     (one) =>
-      `${sizeOf(one.freeBytes)} free; a defragmentation needs ${sizeOf(roomForCopy(one))}, a snapshot ${sizeOf(roomForSnapshot(one))} more`,
+      `${sizeOf(one.freeBytes)} free; a defragmentation needs ${sizeOf(roomForCopy(one))}, a snapshot ${snapshotFact(one)}`,
   );
 }
 

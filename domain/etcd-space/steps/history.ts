@@ -35,7 +35,8 @@ export const objectsFit: SpaceStep = {
   title: 'Check that the objects alone leave room',
   text: () => ({
     sentence: 'Prove that what is left without history leaves room below the quota',
-    proof: 'what the database uses is below 85 % of its quota; else the largest kinds of objects are named',
+    proof:
+      'what the database uses is below 85 % of its quota, and every disk has room to defragment it; else the largest kinds of objects are named',
   }),
   script: spaceScripts.measure,
   verifies: true,

@@ -26,7 +26,7 @@ export const defragment: SpaceStep = {
   script: spaceScripts.defragment,
   act: defragmentAll,
   advice: ({ pins: { members } }) =>
-    `Restart and defragment no other member yet. Check that etcd answers, and that /var/lib/etcd has room, on ${members.map(({ node }) => node).join(', ')}. If a defragmentation has failed, restart that member even if it looks healthy: etcd 3.5 may end at its next write. When all answer, retry. Members that are done are left alone.`,
+    `Restart and defragment no other member yet. Check that etcd answers, and that /var/lib/etcd has room, on ${members.map(({ node }) => node).join(', ')}. If a defragmentation has failed, restart that member even if it looks healthy: etcd 3.5 may end at its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. When all answer, retry. Members that are done are left alone.`,
 };
 
 async function defragmentAll(stage: SpaceStage): Promise<ActResult> {
@@ -77,7 +77,7 @@ export const verify: SpaceStep = {
   id: 'verify',
   title: 'Check that etcd takes writes, and that it stays so',
   text: () => ({
-    sentence: 'Prove that the API takes writes, and that the alarm stays away',
+    sentence: 'Verify that etcd commits writes, and that the alarm stays away',
     proof: 'all of what stands below under proof, held for the soak time',
   }),
   script: spaceScripts.measure,

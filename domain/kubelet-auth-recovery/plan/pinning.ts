@@ -5,6 +5,7 @@ import { bootstrapPath, csrPredicate, kubeconfigPath } from '../../cluster/kubel
 import { valueOf } from '../../cluster/reading.ts';
 import type { Endpoint } from '../../run/guards/endpoint.ts';
 import { secretObjection } from '../../run/guards/masters.ts';
+import { priorFaultsOf } from '../../run/proof/kubelet.ts';
 import { hasPlatform, unwellBeforeNode } from '../../run/proof/platform.ts';
 import { remediatorsToPause } from '../../run/remediators/pausing.ts';
 import { adminFor } from '../rungs/break-glass.ts';
@@ -33,12 +34,13 @@ export function pinsFor(
     rung,
     ...(source === kubeconfigPath ? {} : { source }),
     ...surroundings(found),
+    ...priorFaultsOf(target),
     ...(owed ? { bootstrapOwed: true as const } : {}),
   };
   return withMeans(found, rung, pins);
 }
 
-/** While other masters are not healthy, the operators complain whatever happens to this one. */
+/** While other masters or an etcd member are not healthy, the operators complain whatever happens to this one. */
 function surroundings({
   observation,
   classes,
@@ -47,7 +49,10 @@ function surroundings({
   const remediators = remediatorsToPause(valueOf(observation.platform.remediators));
   const before = unwellBeforeNode(observation, target);
   const unwell = before.length === 0 ? {} : { unwellBefore: before };
-  const alone = classes.every(({ node, standing }) => node === target.name || standing === 'healthy');
+  const alone =
+    !priorFaultsOf(target).etcdWasUnhealthy &&
+    observation.masters.every(({ name, node }) => name === target.name || valueOf(node)?.ready === 'True') &&
+    classes.every(({ node, standing }) => node === target.name || standing === 'healthy');
   return {
     ...(remediators.length === 0 ? {} : { remediators }),
     ...(alone && hasPlatform(observation) ? { platform: true as const, ...unwell } : {}),

@@ -1,12 +1,13 @@
 import type { CsrPredicate } from '../../cluster/kubelet/names.ts';
 import type { RemediatorPin } from '../../cluster/platform-view.ts';
 import type { Plan, RunPins } from '../../run/plan.ts';
+import type { PriorFaults } from '../../run/proof/kubelet.ts';
 import type { Rung } from '../rungs/rung.ts';
 
 export type KubeletPlan = Plan<'KubeletAuthRecovery', KubeletPins>;
 
 /** The facts to which the steps of KubeletAuthRecovery are pinned. */
-export interface KubeletPins extends RunPins {
+export interface KubeletPins extends RunPins, PriorFaults {
   /** Server and certificate authority of both bootstrap files: those of the node's own kubeconfig. */
   server: string;
   caSha256: string;

@@ -12,10 +12,9 @@ export const verify: KubeletStep = {
   id: 'verify',
   title: 'Check that the node is healthy and stays so',
   needed: becomesItself,
-  text: ({ node }) => ({
+  text: ({ node, pins }) => ({
     sentence: `Prove that ${node} is itself again, and that it stays so`,
-    proof:
-      'identity, kubeconfig, lease, Ready, every mirror pod, etcd and API server, held for the soak time',
+    proof: `identity, kubeconfig, lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, held for the soak time`,
   }),
   script: 'observe-kubelet.sh',
   verifies: true,

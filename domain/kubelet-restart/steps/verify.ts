@@ -27,7 +27,7 @@ export const verify: KubeletRestartStep = {
     const timeoutMs = recoveryTimeMs + soakMs;
     const minutes = Math.ceil(timeoutMs / 60_000);
     return stage.do.proveKubeletServes(
-      { ...runOn(stage), soakMs, timeoutMs },
+      { ...runOn(stage), etcdWasUnhealthy: stage.plan.pins.etcdWasUnhealthy, soakMs, timeoutMs },
       // A worker may be away for a while.
       { startToCloseTimeout: `${minutes + 1}m`, scheduleToCloseTimeout: `${minutes + 30}m` },
     );

@@ -154,7 +154,7 @@ export function manifestObjection({ target }: Pick<Situation, 'target'>): Common
   const { manifests, orphanPods, runtime } = kubelet.value;
   if (runtime === 'silent') {
     const fact = `the container runtime on ${name} does not answer`;
-    const because = `which static pods run on ${name} could not be learnt`;
+    const because = `the container runtime on ${name} does not answer, so its static pods are unknown; \`sudo systemctl restart crio\` restarts it`;
     return objection('EvidenceIncomplete', because, [{ fact, source: kubelet.source }]);
   }
   const facts = [

@@ -1,7 +1,7 @@
 import type { KubeletEvidence } from '../../cluster/kubelet-evidence.ts';
 import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
 import { mirrorGaps } from '../../cluster/kubelet/mirror-pods.ts';
-import type { Health, MirrorPod, NodeStatus } from '../../cluster/observation.ts';
+import type { Health, MasterObservation, MirrorPod, NodeStatus } from '../../cluster/observation.ts';
 import type { Claim } from './claims.ts';
 
 /** One look at a node whose kubelet was restarted. */
@@ -14,7 +14,16 @@ export interface ProofSeen {
   apiServer: Health;
 }
 
-export interface Restarted {
+export interface PriorFaults {
+  /** The node's etcd member had already failed. That is for EtcdRecovery, which needs a working kubelet first. */
+  etcdWasUnhealthy?: true | undefined;
+}
+
+export function priorFaultsOf(master: MasterObservation | undefined): PriorFaults {
+  return master?.etcd.known && !master.etcd.value.healthy ? { etcdWasUnhealthy: true } : {};
+}
+
+export interface Restarted extends PriorFaults {
   /** The kubelet's start by the node's clock, ISO 8601: anything older proves nothing about the restart. */
   since: string;
   /** API server's time minus the node's: the status of a pod has the one, the start and the lease have the other. */
@@ -50,15 +59,22 @@ export function runningClaims(
 /** Of a master: it carries its part of the control plane. */
 export function carryingClaims(
   { kubelet, node, mirrorPods, etcd, apiServer }: ProofSeen,
-  { since, apiAheadMs = 0 }: Restarted,
+  { since, apiAheadMs = 0, etcdWasUnhealthy }: Restarted,
 ): Claim[] {
-  const gaps = mirrorGaps(kubelet, mirrorPods, statusNewerThan(node, shifted(since, apiAheadMs)));
+  const manifests = kubelet.manifests.filter(({ file }) => !etcdWasUnhealthy || file !== 'etcd-pod.yaml');
+  const gaps = mirrorGaps(
+    { ...kubelet, manifests },
+    mirrorPods,
+    statusNewerThan(node, shifted(since, apiAheadMs)),
+  );
   return [
     {
-      claim: `each of its ${kubelet.manifests.length} manifests has its mirror pod, with a status newer than the restart`,
+      claim: `each of its ${manifests.length} ${etcdWasUnhealthy ? 'other ' : ''}manifests has its mirror pod, with a status newer than the restart`,
       fault: gaps.length === 0 ? undefined : gaps.join('; '),
     },
-    { claim: 'its etcd member is healthy', fault: etcd.healthy ? undefined : etcd.detail },
+    ...(etcdWasUnhealthy && !etcd.healthy
+      ? []
+      : [{ claim: 'its etcd member is healthy', fault: etcd.healthy ? undefined : etcd.detail }]),
     { claim: 'its API server is healthy', fault: apiServer.healthy ? undefined : apiServer.detail },
   ];
 }

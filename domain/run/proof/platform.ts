@@ -9,10 +9,12 @@ import { type Claim, faultOf, prove, type Proved } from './claims.ts';
  * not be read counts as a fault. ClusterOperators in `unwellBefore` have a reason of their own, and need not settle.
  */
 export function provePlatform(
-  { masters, platform }: Observation,
+  observation: Observation,
   node: string,
   unwellBefore: readonly string[] = [],
 ): Proved {
+  const { masters, platform } = observation;
+  const away = workersNotReady(observation);
   const master = masters.find(({ name }) => name === node);
   return prove([
     ...(master ? ofPods(master.operatorPods) : [unread('the node', `${node} was not looked at`)]),
@@ -21,13 +23,14 @@ export function provePlatform(
     ),
     ...applicable(platform.clusterOperators, 'the ClusterOperators', (operators) => {
       const unhealthy = operators.filter(
-        (operator) => isUnsettled(operator) && !unwellBefore.includes(operator.name),
+        (operator) =>
+          isUnsettled(operator) &&
+          !unwellBefore.includes(operator.name) &&
+          (away.length === 0 || controlPlaneOperators.includes(operator.name)),
       );
       const says = unhealthy.map(({ name, message }) => (message === '' ? name : `${name} (${message})`));
-      const which =
-        unwellBefore.length === 0
-          ? 'all ClusterOperators'
-          : `all ClusterOperators except ${listOf(unwellBefore)}`;
+      const all = away.length === 0 ? 'all ClusterOperators' : 'the control plane’s ClusterOperators';
+      const which = unwellBefore.length === 0 ? all : `${all} except ${listOf(unwellBefore)}`;
       return [claim(`${which} are available, settled and not degraded`, says)];
     }),
     ...applicable(platform.metal3, 'metal3', ({ available, desired, pods }) => {
@@ -38,6 +41,15 @@ export function provePlatform(
       return [claim('metal3 is available', [...short, ...stuck])];
     }),
   ]);
+}
+
+/** The others have pods on workers, and cannot settle while a worker waits for a runbook of its own. */
+const controlPlaneOperators = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
+
+export function workersNotReady({ workers }: Observation): string[] {
+  return ((workers && valueOf(workers)) ?? [])
+    .filter(({ ready }) => ready !== 'True')
+    .map(({ name }) => name);
 }
 
 /** ClusterOperators that were unwell before the node was: its recovery cannot settle them. */

@@ -9,7 +9,7 @@ import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 
 const QUOTA = 64 * 1024 ** 2;
 /** Goes into the script that starts etcd, below its first line. Of two such flags the last one counts, but etcd refuses flag and variable together. */
-const SMALL_QUOTA = `unset ETCD_QUOTA_BACKEND_BYTES; set -- "$@" --quota-backend-bytes=${QUOTA}`;
+const QUOTA_LINE = 'unset ETCD_QUOTA_BACKEND_BYTES; set -- "$@" --quota-backend-bytes=';
 const START = `${ETCD_SCRIPTS}/etcd-start.sh`;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const PREFIX = 'etcd-full';
@@ -59,7 +59,9 @@ function fullFault({ name, sentence, fill }: Full): Fault {
     async break(lab, node, { progress, signal }) {
       // History that is there already would fill it sooner, and with something else.
       await during(progress, 'etcd emptied', () => makeRoom(lab));
-      await during(progress, `${node}: etcd with a quota of 64 MiB`, () => lowerQuota(lab, node, signal));
+      await during(progress, `${node}: etcd with a quota of 64 MiB`, () =>
+        lowerQuota(lab, node, QUOTA, signal),
+      );
       const work = () => fillUp(lab, fill, signal);
       await during(progress, `${node}: etcd filled up to its quota`, work, { usually: '20 s' });
     },
@@ -73,20 +75,20 @@ function fullFault({ name, sentence, fill }: Full): Fault {
   };
 }
 
-async function lowerQuota(lab: Lab, node: string, signal: AbortSignal | undefined): Promise<void> {
+export async function lowerQuota(lab: Lab, node: string, bytes: number, signal?: AbortSignal): Promise<void> {
   if (await hasSmallQuota(lab, node)) return;
-  await on(lab, node, 'sed', '-i', `1a ${SMALL_QUOTA}`, START);
+  await on(lab, node, 'sed', '-i', `1a ${QUOTA_LINE}${bytes}`, START);
   await restartEtcd(lab, node, signal);
 }
 
-async function restoreQuota(lab: Lab, node: string, signal: AbortSignal | undefined): Promise<void> {
+export async function restoreQuota(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
   if (!(await hasSmallQuota(lab, node))) return;
-  await on(lab, node, 'sed', '-i', `/--quota-backend-bytes=${QUOTA}$/d`, START);
+  await on(lab, node, 'sed', '-i', `/^${QUOTA_LINE}/d`, START);
   await restartEtcd(lab, node, signal);
 }
 
 async function hasSmallQuota(lab: Lab, node: string): Promise<boolean> {
-  return (await on(lab, node, 'cat', START)).includes(SMALL_QUOTA);
+  return (await on(lab, node, 'cat', START)).includes(QUOTA_LINE);
 }
 
 /** The container alone, which the kubelet starts again at once. Under the alarm etcdctl calls no member healthy, but each answers reads. */

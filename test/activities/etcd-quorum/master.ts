@@ -6,7 +6,7 @@ import { clusterWith, fakeNode } from '../support/fakes/node.ts';
 
 export const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 export const member = 'var/lib/etcd/member';
-export const aside = 'var/lib/etcd/quarantine-run';
+export const aside = 'var/lib/etcd-quarantine-run';
 
 /** A master with old data of cluster `a1`, and with restored data that the run has prepared. */
 export function preparedMaster(t: TestContext) {

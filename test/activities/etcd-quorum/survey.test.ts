@@ -70,7 +70,7 @@ describe('the survey of a master', () => {
     const { directories, restoredAt } = await master.survey();
     assert.deepEqual(
       [directories.map(({ path }) => path), restoredAt],
-      [['/var/lib/etcd/quarantine-run/member'], 1000],
+      [['/var/lib/etcd-quarantine-run/member'], 1000],
     );
   });
 });

@@ -116,6 +116,25 @@ describe('defragmenting', { concurrency }, () => {
     assert.equal(masters.of('master-0').read('fake/space/file'), String(300 * mebibyte));
   });
 
+  it('is not retried after the kubelet has restarted the member', async (t) => {
+    const { masters, reach } = fullEtcd(t);
+    hasInUse(masters, 300);
+    masters.of('master-0').write('fake/space/killed', '');
+    await assert.rejects(
+      defragmentNext(reach, pins),
+      fails('NodeScriptFailed', /restarted during its defragmentation/),
+    );
+    masters.of('master-0').remove('fake/space/killed');
+    assert.equal((await defragmentNext(reach, pins)).changed, true, 'a person can still retry');
+  });
+
+  it('is checked for room on every disk once the history is gone', async (t) => {
+    const { masters, reach } = fullEtcd(t);
+    hasInUse(masters, 300);
+    masters.of('master-2').write('fake/full', '');
+    await assert.rejects(proveObjectsFit(reach, pins), fails('PreconditionFailed', /master-2 has .* free/));
+  });
+
   it('begins with none while another member does not answer', async (t) => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 300);

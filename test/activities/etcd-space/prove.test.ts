@@ -12,10 +12,10 @@ import { memberIds } from '../support/fakes/masters.ts';
 const pins = spacePins();
 const times = { soakMs: 0, timeoutMs: 0 };
 
-/** Members with room and without the alarm, and an API through which kubelets renew their leases, minus what a test takes away. */
+/** Members with room and without the alarm, which commit writes although no kubelet renews its lease. */
 async function roomyEtcd(
   t: TestContext,
-  { renews = true, hashOf = () => '77' }: { renews?: boolean; hashOf?: (node: string) => string } = {},
+  { writes = true, hashOf = () => '77' }: { writes?: boolean; hashOf?: (node: string) => string } = {},
 ) {
   const { masters, reach } = fullEtcd(t);
   for (const name of names) {
@@ -27,11 +27,10 @@ async function roomyEtcd(
   let asked = 0;
   const api = await fakeApi(t, ({ path }) => {
     if (path === '/version') return { body: { gitVersion: 'v1.34.4' } };
-    if (!path.includes('/leases/')) return refused(404, `there is no ${path}`);
-    asked += 1;
-    return { body: { spec: { renewTime: `2026-12-01T00:00:0${renews && asked > 3 ? 1 : 0}.000000Z` } } };
+    return refused(404, `there is no ${path}`);
   });
   const run = async (call: NodeScriptCall) => {
+    if (writes && ++asked === 4) masters.tell('revision', '4712');
     if (call.script !== 'hash-etcd.sh') return await masters.lane.run(call);
     const id = decimalId(memberIds[call.node] ?? '');
     return { hash: hashWords(id, call.args?.[1] ?? '', hashOf(call.node)) };
@@ -41,20 +40,20 @@ async function roomyEtcd(
 }
 
 describe('the proof that etcd has space', { concurrency: 2 }, () => {
-  it('is a write through the API, files below their quota, no alarm, and the same data everywhere', async (t) => {
+  it('is a committed write, files below their quota, no alarm, and the same data everywhere', async (t) => {
     const { reach } = await roomyEtcd(t);
     const { proofs, outlook } = await proveSpace(reach, pins, times);
     assert.equal(proofs.length, 4);
-    assert.match(proofs.join('\n'), /the kubelet of master-\d has renewed its lease/);
-    assert.match(proofs.join('\n'), /hash 77 at revision 4711/);
+    assert.match(proofs.join('\n'), /from 4711 to 4712/);
+    assert.match(proofs.join('\n'), /hash 77 at revision 4712/);
     assert.match(outlook, /300 MiB of 2.0 GiB/);
   });
 
   it('fails while nobody writes', async (t) => {
-    const { reach } = await roomyEtcd(t, { renews: false });
+    const { reach } = await roomyEtcd(t, { writes: false });
     await assert.rejects(
       proveSpace(reach, pins, times),
-      fails('NotYetHealthy', /no kubelet has renewed its lease/),
+      fails('NotYetHealthy', /no write since revision 4711/),
     );
   });
 
@@ -72,7 +71,7 @@ describe('the proof that etcd has space', { concurrency: 2 }, () => {
     const { reach } = await roomyEtcd(t, { hashOf: (node) => (node === 'master-2' ? '78' : '77') });
     await assert.rejects(
       proveSpace(reach, pins, times),
-      fails('NotYetHealthy', /data differs at revision 4711/),
+      fails('NotYetHealthy', /data differs at revision 4712/),
     );
   });
 });

@@ -100,7 +100,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     assert.equal((await examined(t, runtimeHung)).runtime.state, 'silent');
     const off = await examined(t, (on) => {
       on.set('crio', { ActiveState: 'inactive' });
-      on.write('fake/crictl-fails', '1\n');
+      on.write('fake/runtime', 'refused');
     });
     assert.deepEqual(off.runtime, { unit: 'crio', state: 'stopped' });
   });

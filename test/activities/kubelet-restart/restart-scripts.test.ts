@@ -156,8 +156,18 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
     assert.deepEqual(on.told(), ['systemctl restart --no-block crio']);
   });
 
-  it('leaves alone one that answers again', async (t) => {
+  it('keeps waiting while systemd stops a runtime that has closed its socket', async (t) => {
+    const on = await stalledNode(t, runtimeHung);
+    await restartRuntime(on);
+    on.set('crio', { ActiveState: 'deactivating', TimeoutStopUSec: '3min 20s' });
+    on.write('fake/runtime', 'refused');
+    await assert.rejects(restartRuntime(on), fails('OutcomeUnknown', /still stopping.* 3min 20s/));
+    assert.equal(on.told().length, 1);
+  });
+
+  it('leaves alone one that answers after crictl’s default timeout', async (t) => {
     const on = await stalledNode(t);
+    on.write('fake/runtime', '3');
     assert.equal((await restartRuntime(on))['changed'], 'no');
     assert.deepEqual(on.told(), []);
   });

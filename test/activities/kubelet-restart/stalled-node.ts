@@ -42,7 +42,7 @@ start | restart)
     set_to ActiveState active
     set_to SubState running
     set_to MainPID 78
-    if [ "$unit" = kubelet ]; then rm -f "$fake/hangs-10248"; echo ok >"$fake/http-10248"; else rm -f "$fake/crictl-fails"; fi ;;
+    if [ "$unit" = kubelet ]; then rm -f "$fake/hangs-10248"; echo ok >"$fake/http-10248"; else rm -f "$fake/runtime"; fi ;;
 esac
 `;
 
@@ -119,4 +119,4 @@ export const stopped = (on: StalledNode): void => {
 };
 
 /** As `timeout` ends with. */
-export const runtimeHung = (on: FakeNode): void => on.write('fake/crictl-fails', '124\n');
+export const runtimeHung = (on: FakeNode): void => on.write('fake/runtime', '3600');

@@ -75,7 +75,7 @@ describe('the short look directly before a restart', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     node.write('fake/http-6443', 'ok');
     node.write('fake/http-9980', 'ok');
-    node.write('fake/crictl-fails', '127\n');
+    node.write('fake/runtime', 'no-crictl');
     const { etcd, apiServer } = await lookAtHealth(node.lane, 'master-1', {});
     assert.deepEqual([etcd.healthy, apiServer.healthy], [true, true]);
   });

@@ -249,7 +249,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     assert.equal((await look(node)).kubelet.journal.incomplete, undefined);
     node.write('fake/journalctl-fails', '');
     assert.equal((await look(node)).kubelet.journal.incomplete, true);
-    node.write('fake/crictl-fails', '127\n');
+    node.write('fake/runtime', 'no-crictl');
     await assert.rejects(look(node), /crictl could not be asked/);
   });
 

@@ -14,8 +14,9 @@ describe('a look at a kubelet', { concurrency: 4 }, () => {
   it('is not kept from all else by a container runtime that hangs', async (t) => {
     const node = fakeNode(t);
     assert.equal((await look(node)).kubelet.runtime, 'answers');
-    // What `timeout` ends with.
-    node.write('fake/crictl-fails', '124\n');
+    node.write('fake/runtime', 'no-socket');
+    assert.equal((await look(node)).kubelet.runtime, 'silent');
+    node.write('fake/runtime', '3600');
     const { runtime, manifests, orphanPods } = (await look(node)).kubelet;
     assert.deepEqual([runtime, orphanPods], ['silent', []]);
     assert.deepEqual(

@@ -75,6 +75,14 @@ describe('the script that waits for a certificate', { concurrency: 2 }, () => {
     assert.equal((await run(node, 'await-certificate.sh', 'serving', 'none', '0'))['serves'], 'no');
     node.write('fake/http-10250', 'Unauthorized');
     assert.equal((await run(node, 'await-certificate.sh', 'serving', 'none', '0'))['serves'], 'yes');
+    for (const address of ['10.0.0.12', '[fd00::12]']) {
+      node.write('fake/address-10250', address);
+      assert.equal(
+        (await run(node, 'await-certificate.sh', 'serving', 'none', '0'))['serves'],
+        'yes',
+        address,
+      );
+    }
   });
 });
 

@@ -10,7 +10,7 @@ import type { FakeNode } from '../support/fakes/node.ts';
 const node = 'master-2';
 const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 const member = 'var/lib/etcd/member';
-const aside = `var/lib/etcd/quarantine-${runId}`;
+const aside = `var/lib/etcd-quarantine-${runId}`;
 const concurrency = 4;
 
 type Script = 'quarantine-etcd.sh' | 'restore-etcd.sh';
@@ -28,7 +28,7 @@ function master(t: TestContext): FakeNode {
 function treeOf(on: FakeNode): Record<string, string> {
   const files = readdirSync(on.root, { recursive: true, withFileTypes: true }).filter((one) => one.isFile());
   const paths = files.map(({ parentPath, name }) => join(parentPath, name).slice(on.root.length + 1));
-  const own = paths.filter((path) => path.startsWith('var/lib/etcd/') || path.startsWith('etc/'));
+  const own = paths.filter((path) => /^(var\/lib\/etcd(\/|-quarantine)|etc\/)/.test(path));
   return Object.fromEntries(own.sort().map((path) => [path, on.read(path)]));
 }
 
@@ -92,7 +92,7 @@ describe('quarantine-etcd.sh', { concurrency }, () => {
 
   it('moves nothing before the containers have really ended', async (t) => {
     const on = master(t);
-    on.write('fake/kubelet-deaf', '');
+    on.write('fake/pod-stuck', '');
     hurry(on);
     await assert.rejects(run(on, 'quarantine-etcd.sh'), (error) => {
       return isFailure(error, 'NodeScriptFailed') && /did not end/.test((error as Error).message);
@@ -145,7 +145,7 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
   it('restores the manifest even if an earlier attempt was killed and the retry fails', async (t) => {
     const on = master(t);
     const before = on.read(manifest);
-    on.write('fake/kubelet-deaf', '');
+    on.write('fake/pod-stuck', '');
     for (let n = 1; on.has(manifest); n++) {
       assert.ok(n < 60, 'it is taken out at some point');
       killBefore(on, n);
@@ -160,12 +160,29 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
   });
 
   it('does not assume that containers have ended when the runtime does not answer', async (t) => {
+    for (const [runtime, quoted] of [
+      ['refused', /connection refused/],
+      ['empty', /unexpected answer from crictl pods/],
+    ] as const) {
+      const on = master(t);
+      on.write('fake/runtime', runtime);
+      hurry(on);
+      await assert.rejects(run(on, 'quarantine-etcd.sh'), quoted);
+      assert.equal(on.has(member), true);
+      assert.equal(on.has(manifest), true);
+    }
+  });
+
+  it('keeps the quarantine inside /var/lib/etcd only if that is a separate file system', async (t) => {
+    const shared = await quarantined(t);
+    assert.deepEqual(readdirSync(join(shared.root, 'var/lib/etcd')), []);
     const on = master(t);
-    on.write('fake/crictl-fails', '');
-    hurry(on);
-    await assert.rejects(run(on, 'quarantine-etcd.sh'));
-    assert.equal(on.has(member), true);
-    assert.equal(on.has(manifest), true);
+    on.write('fake/die', 'mountpoint() { [[ $2 = */var/lib/etcd ]]; }');
+    assert.equal((await run(on, 'quarantine-etcd.sh'))['directory'], `/var/lib/etcd/quarantine-${runId}`);
+    // An existing quarantine is found whatever the layout is.
+    on.write('fake/die', '');
+    await run(on, 'restore-etcd.sh');
+    assert.equal(on.read(`${member}/snap/db`), 'pages of a database');
   });
 
   it('changes nothing the second time, whatever a new etcd has written since', async (t) => {
@@ -224,7 +241,7 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
 async function quarantined(t: TestContext): Promise<FakeNode> {
   const on = master(t);
   await run(on, 'quarantine-etcd.sh');
-  on.write('fake/seen-without-manifest', '');
+  on.remove('fake/pod-removed');
   return on;
 }
 

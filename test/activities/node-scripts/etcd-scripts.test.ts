@@ -63,7 +63,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.ok(parseRoom(said).freeBytes > 0);
     const view = parseView(said, 'etcdctl');
     assert.equal(view.read.known && view.read.value.healthy, true);
-    assert.match(on.calls()[0] ?? '', /^shell sh -c export ETCDCTL_ENDPOINTS=https:\/\/localhost:2379/);
+    assert.match(on.calls()[0] ?? '', /^shell https:\/\/localhost:2379/);
   });
 
   it('asks only the member when nothing else is needed', async (t) => {
@@ -87,10 +87,9 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.ok(!on.calls().some((call) => call.endsWith('endpoint health')));
   });
 
-  it('reports the smaller room of the two file systems that a snapshot needs', () => {
-    assert.equal(parseRoom({ room: '7000', 'data.free': '5000' }).freeBytes, 5_000);
-    assert.equal(parseRoom({ room: '3000', 'data.free': '5000' }).freeBytes, 3_000);
-    assert.throws(() => parseRoom({ room: '3000' }), /data\.free/);
+  it('reports the room under /var/lib for a snapshot, however small etcd’s own disk is', () => {
+    assert.equal(parseRoom({ room: '7000', 'data.free': '5000' }).freeBytes, 7_000);
+    assert.throws(() => parseRoom({ 'data.free': '3000' }), /room/);
   });
 
   it('changes nothing, and prints no private key', async (t) => {
@@ -174,7 +173,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
 
   it('reports neither logs nor a member when the container runtime does not answer', async (t) => {
     const on = await etcdNode(t);
-    on.write('fake/crictl-fails', '');
+    on.write('fake/runtime', 'refused');
     const said = await run(on, 'observe-etcd.sh');
     assert.match(said['runtimeError'] ?? '', /connection refused/);
     assert.equal(parseView(said, 'etcdctl').read.known, false);
@@ -205,9 +204,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     const said = await run(on, 'observe-etcd.sh');
     assert.deepEqual(
       on.calls().filter((call) => call.endsWith('endpoint health')),
-      [
-        `shell sh -c export ETCDCTL_ENDPOINTS='https://${open}'; exec etcdctl --command-timeout=4s --dial-timeout=2s -w json endpoint health`,
-      ],
+      [`shell https://${open} etcdctl --command-timeout=4s --dial-timeout=2s -w json endpoint health`],
     );
     const { reach } = parseView(said, 'etcdctl');
     assert.ok(reach.known);
@@ -219,6 +216,16 @@ describe('observe-etcd.sh', { concurrency }, () => {
         [false, 'connection refused'],
       ],
     );
+  });
+
+  it('keeps the answer of `endpoint health` when a silent member makes it exit with 1', async (t) => {
+    const { on, open } = await oneListening(t);
+    on.write(
+      'fake/reach',
+      `[{"endpoint":"https://${open}","health":false,"error":"context deadline exceeded"}]`,
+    );
+    const { reach } = parseView(await run(on, 'observe-etcd.sh'), 'etcdctl');
+    assert.equal(reach.known && reach.value[1]?.detail, 'context deadline exceeded');
   });
 
   it('reports nothing about reached members when etcdctl does not', async (t) => {
@@ -244,7 +251,7 @@ describe('hash-etcd.sh', { concurrency }, () => {
     on.write('fake/exec', answer);
     const { hash = '' } = await run(on, 'hash-etcd.sh', ['1000']);
     assert.equal(parseHash(hash, 1000).hash, '5');
-    assert.match(on.calls()[0] ?? '', /localhost:2379; exec etcdctl .* endpoint hashkv --rev=1000$/);
+    assert.match(on.calls()[0] ?? '', /localhost:2379 etcdctl .* endpoint hashkv --rev=1000$/);
   });
 
   it('accepts a revision and nothing else', async (t) => {

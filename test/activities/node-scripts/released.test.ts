@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { hash as digest } from 'node:crypto';
-import { appendFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, globSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it, test } from 'node:test';
 import { releasedCodes } from '../../../activities/node-scripts/released.ts';
@@ -42,7 +42,8 @@ describe('the next release', () => {
       assert.notEqual(next.scriptHashes()[name], hash);
       assert.equal(next.codeWithHash(name, hash), codeOf(name));
     }
-    for (const release of kept()) appendFileSync(join(folder, 'released', release, 'prelude.sh'), 'reboot\n');
+    for (const prelude of globSync(join(folder, 'released/**/prelude.sh')))
+      appendFileSync(prelude, 'reboot\n');
     for (const [name, hash] of hashes) assert.equal(next.codeWithHash(name, hash), undefined);
   });
 

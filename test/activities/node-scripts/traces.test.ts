@@ -226,6 +226,20 @@ describe('conclude-run.sh', { concurrency: 4 }, () => {
   });
 });
 
+it('quarantines are found in both locations, and one without data is marked', async (t) => {
+  const on = fakeNode(t);
+  on.write('var/lib/etcd-quarantine-new/etcd-pod.yaml', 'kind: Pod');
+  on.write('var/lib/etcd/quarantine-old/member/snap/db', 'data');
+  const { etcd = [] } = (await seen(on)).traces;
+  assert.deepEqual(
+    etcd.map((kept) => [kept.runId, kept.empty]),
+    [
+      ['new', true],
+      ['old', undefined],
+    ],
+  );
+});
+
 describe('a static pod', { concurrency: 4 }, () => {
   const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
   const created = 1_763_800_000;
@@ -251,6 +265,13 @@ describe('a static pod', { concurrency: 4 }, () => {
   it('that runs without a manifest is seen', async (t) => {
     const { orphanPods } = await seen(running(t, `kube-apiserver-${node}`));
     assert.deepEqual(orphanPods, [{ namespace: 'openshift-etcd', name: `kube-apiserver-${node}` }]);
+  });
+
+  it('outside the control plane may have its manifest rewritten by the machine-config operator', async (t) => {
+    const on = running(t, `kube-rbac-proxy-crio-${node}`);
+    on.write(manifest, 'metadata: { name: kube-rbac-proxy-crio, namespace: openshift-etcd }');
+    const [proxy] = (await seen(on)).manifests;
+    assert.deepEqual([proxy?.runningHash, proxy?.writtenSince], ['abc', undefined]);
   });
 
   it('whose manifest was written later is seen', async (t) => {

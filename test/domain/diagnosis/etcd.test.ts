@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { chooseRunbook } from '../../../domain/choose-runbook.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { mendableOf } from '../../../workflows/health-check/proposal.ts';
 import {
   addressChanged,
   certificateBroken,
@@ -161,7 +161,7 @@ test('a member with a cluster of its own is missing in that of the others, and n
       ['EtcdMemberNotRejoined', 'EtcdSplit'],
     ],
   );
-  assert.equal(mendableOf(found), undefined);
+  assert.equal(chooseRunbook(found), undefined);
 });
 
 test('two bad members are two findings of the first look, and no runbook mends them', () => {

@@ -29,6 +29,28 @@ interface Case {
 
 const cases: Record<string, Record<string, Case>> = {
   EtcdHasQuorum: { 'one member is bad': { fates: 'runs runs lost' } },
+  EncryptionKeyMissing: {
+    'one master lacks the key of the snapshot': {
+      fates: 'lost lost lost',
+      change: (seen) => {
+        on(seen, 0).snapshots = [snapshotFile({ contents: { requiredKeys: ['aescbc:4'] } })];
+        on(seen, 0).encryptionKeys = on(seen, 1).encryptionKeys = ['aescbc:4', 'aescbc:5'];
+        on(seen, 2).encryptionKeys = ['aescbc:5', 'aescbc:6'];
+      },
+    },
+  },
+  ReleaseMismatch: {
+    'the snapshot is from before an upgrade': {
+      fates: 'lost lost lost',
+      change: (seen) => (on(seen, 0).snapshots = [snapshotFile({ contents: { release: 'other' } })]),
+    },
+  },
+  SourceMayBeCorrupt: {
+    'the survivor has the alarm, and nobody has named it': {
+      change: (seen) => (on(seen, 0).answer!.alarms = ['CORRUPT']),
+      choices: { way: 'survivor' },
+    },
+  },
   QuorumElsewhere: {
     'the API reads, whatever people say': {
       fates: 'runs off off',
@@ -73,6 +95,10 @@ const cases: Record<string, Record<string, Case>> = {
     'there is no operator': { change: (seen) => [0, 1, 2].map((at) => (on(seen, at).installed = false)) },
   },
   MasterUnfit: {
+    'a master that would join has no room for the database': {
+      change: (seen) => (on(seen, 2).host!.data.freeBytes = 200_000_000),
+    },
+    'a kubelet hangs': { change: (seen) => (on(seen, 1).stalled = 'kubelet') },
     'a kubelet does not run': { change: (seen) => (on(seen, 1).kubeletRuns = false) },
     'a disk is full': { change: (seen) => (on(seen, 1).host!.data.freeBytes = 0) },
     'a disk is only not mounted': { change: (seen) => (on(seen, 1).unmounted = true) },

@@ -25,7 +25,7 @@ test('the survivor gives its snapshot before anything is stopped, and is the las
   const { steps, pins } = quorumPlan(surveyed('runs', 'lost', 'corrupt'));
   assert.equal(
     steps.map(({ id }) => id).join(' '),
-    'prepare note-loss fence restore api join verify-serving verify',
+    'prepare note-loss fence restore api join verify-serving verify verify-platform',
   );
   assert.deepEqual(
     [pins.restore?.source.way, pins.fenced],

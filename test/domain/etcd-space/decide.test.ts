@@ -10,6 +10,7 @@ import { inside, memberOf } from '../../support/etcd/observations.ts';
 import { apiUnreachable, laterLook, secondsAfter, unreachableBySsh } from '../../support/observations.ts';
 import { ownRefusals } from '../../support/refusals.ts';
 
+const objects = { inUseBytes: 9 * 1024 ** 2 };
 const each = ['master-0', 'master-1', 'master-2'];
 
 function planOf(full: FullCluster) {
@@ -71,10 +72,22 @@ test('another member on a master makes another plan', () => {
 test('the snapshot is taken through a master with room for it', () => {
   const full = fullCluster();
   const space = spaceOf(full, 'master-0');
-  space.freeBytes = roomForCopy(space) + roomForSnapshot(space) - 1;
+  space.freeBytes = roomForCopy(objects) + roomForSnapshot(space) - 1;
   assert.equal(planOf(full).plan.pins.executor.node, 'master-1');
   space.freeBytes += 1;
   assert.equal(planOf(full).plan.pins.executor.node, 'master-0');
+});
+
+test('8 GiB of history on a 10 GiB disk is repaired if the snapshot fits on the main disk', () => {
+  const [full, gibibyte] = [fullCluster(), 1024 ** 3];
+  for (const node of each)
+    Object.assign(spaceOf(full, node), {
+      fileBytes: 8 * gibibyte,
+      inUseBytes: 8 * gibibyte,
+      freeBytes: gibibyte,
+      snapshotFreeBytes: (node === 'master-2' ? 60 : 12) * gibibyte,
+    });
+  assert.equal(planOf(full).plan.pins.executor.node, 'master-2');
 });
 
 test('while somebody defragments a member it waits', () => {
@@ -172,7 +185,7 @@ const refused: [
   [
     'one disk has no room for the copy',
     'NoRoomToDefragment',
-    (full) => (spaceOf(full, 'master-1').freeBytes = roomForCopy(spaceOf(full, 'master-1')) - 1),
+    (full) => (spaceOf(full, 'master-1').freeBytes = roomForCopy(objects) - 1),
   ],
   [
     'no disk has room for a snapshot beside it',

@@ -70,9 +70,15 @@ const onMaster: [string, string, (asked: Asked) => unknown][] = [
       kubeletOf(observation, 'master-1').orphanPods.push({ namespace: 'openshift-etcd', name: 'etcd' }),
   ],
   [
-    'its runtime hangs too, so that nobody knows which pods run',
+    'its manifests could not be read',
     'EvidenceIncomplete',
+    ({ observation }) => (masterOf(observation, 'master-1').kubelet = unknown('no result', 'ssh')),
+  ],
+  [
+    'its runtime hangs too, and a mirror pod has no manifest',
+    'ManifestChanged',
     ({ observation, on }) => {
+      kubeletOf(observation, 'master-1').manifests.pop();
       kubeletOf(observation, 'master-1').runtime = 'silent';
       on('master-1').runtime.state = 'silent';
     },
@@ -124,6 +130,15 @@ for (const [fault, said] of Object.entries({
     assert.match(verdict.because, said);
   });
 }
+
+test('a master whose runtime and kubelet are both stopped gets both started', async () => {
+  const verdict = await judgeStalled({ 'master-1': { kubeletActive: false } }, ({ observation, on }) => {
+    kubeletOf(observation, 'master-1').runtime = 'silent';
+    on('master-1').runtime.state = 'stopped';
+  });
+  assert.ok(verdict.kind === 'proceed', verdict.because);
+  assert.match(verdict.plan.steps.map(({ id }) => id).join(), /restart-runtime,restart,/);
+});
 
 test('a node that nobody knows is refused by its name', async () => {
   const verdict = await judgeStalled({ 'master-1': { hangs: 'kubelet' } }, undefined, 'worker-7');

@@ -168,3 +168,16 @@ test('requests that no kubelet has made are shown, and start nothing', async () 
     /left alone: 1 request for no Node of this cluster \(csr-strange\)/,
   );
 });
+
+test('it waits while the Nodes of kubelets without a certificate still show Ready', async () => {
+  const verdict = await ask(({ observation }, nodes) => {
+    nobody(nodes);
+    for (const { node } of observation.masters) if (node.known) node.value.ready = 'True';
+  });
+  assert.equal(verdict.kind === 'wait' && verdict.reason, 'NodeStatusStale', verdict.because);
+});
+
+test('the plan counts the workers without a host key', async () => {
+  const verdict = await plan(({ closer }) => (closer.withoutHostKey = ['worker-1']));
+  assert.match(verdict.plan.residualRisk[0]!, /1 of 2 workers \(worker-1\)/);
+});

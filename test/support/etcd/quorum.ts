@@ -26,7 +26,6 @@ export function afterOutage(name: string, ...each: Fate[]) {
   const cluster = healthyEtcd(name);
   for (const [at, fate] of each.entries()) {
     Object.assign(etcdMasterIn(cluster, `master-${at}`), fates[fate]);
-    cluster.nodes[`master-${at}`]!.etcdHealthy = fate === 'runs';
   }
   return Object.assign(cluster, { scripts: scriptHashes(), apiReachable: false, signerAlive: false });
 }

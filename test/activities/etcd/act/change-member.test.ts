@@ -237,6 +237,6 @@ describe('data of a removed member', () => {
     );
     assert.equal(on.read(manifest), before);
     assert.equal(on.has('var/lib/etcd/member'), false);
-    assert.equal(on.has(`var/lib/etcd/quarantine-${runId}/member/snap/db`), true);
+    assert.equal(on.has(`var/lib/etcd-quarantine-${runId}/member/snap/db`), true);
   });
 });

@@ -1,3 +1,4 @@
+import 'reflect-metadata';
 import type { TestContext } from 'node:test';
 import { SubjectAlternativeNameExtension } from '@peculiar/x509';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';

@@ -1,9 +1,10 @@
-# Stands before the scripts that stop etcd on this master and move its data: its manifest goes out, its containers end, its manifest comes
-# back. Whatever is moved is moved inside the data directory, so also where that is a file system of its own, and never over anything.
+# Stops etcd on this master, and moves its manifest and data into the run's quarantine.
 manifests=$root/etc/kubernetes/manifests
-manifest=$manifests/etcd-pod.yaml
 member=$data/member
-aside=$data/quarantine-$CPR_RUN
+# OpenShift's cluster-restore.sh refuses or deletes anything else in /var/lib/etcd, so the quarantine goes beside it. Only a separate
+# file system keeps it inside, because data is renamed and never copied.
+aside=$data-quarantine-$CPR_RUN
+if [ ! -d "$aside" ] && { [ -d "$data/quarantine-$CPR_RUN" ] || data_is_own_mount; }; then aside=$data/quarantine-$CPR_RUN; fi
 kept=$aside/etcd-pod.yaml
 
 # Into the quarantine first, and only then out: at each moment there is one of the two.
@@ -54,21 +55,28 @@ before_failing() {
     if place_manifest; then afterword='; the manifest of etcd is back in place'
     else afterword="; THE MANIFEST OF ETCD IS OUT and cannot be put back: it lies in ${kept#"$root"}"; fi
 }
-still_there() { # NODE: how many containers of the pod have not ended; unknown is not none
-    etcd_containers "$1" >"$work/containers" 2>"$work/runtime" || { echo unknown; return 0; }
-    awk -F'\t' '$2 != "CONTAINER_EXITED" { n++ } END { print n + 0 }' "$work/containers"
-}
-# The kubelet gives them 30 s, and must notice first. None for five seconds, since a pod that is just made, or whose init
-# containers are backing off, has none for a moment; and etcd must not start beside the data that is being moved.
-await_stopped() { # NODE
-    local quiet=0 left=unknown until=$((SECONDS + 150))
+# If ss fails, etcd counts as listening.
+is_listening() { [ -n "$(ss -Hltn 'sport = :2380' || echo unknown)" ]; }
+
+# Call this once the manifest is gone. A kubelet that was started without the API stops no static pod, so the pod is removed here. It
+# must stay away for five seconds, because a kubelet that has not noticed yet creates it again.
+end_pod() { # NAME, without `etcd-`
+    local pods pod quiet=0 until=$((SECONDS + 150))
     while [ "$SECONDS" -lt "$until" ]; do
-        left=$(still_there "$1")
-        if [ "$left" = 0 ]; then quiet=$((quiet + 1)); else quiet=0; fi
+        if pods=$(cri_list 8 pods '.[] | select(.metadata.namespace == "openshift-etcd" and .metadata.name == $pod) | .id' --arg pod "etcd-$1") &&
+            [ -z "$pods" ]; then quiet=$((quiet + 1)); else quiet=0; fi
         [ "$quiet" -lt 10 ] || return 0
+        for pod in $pods; do if cri 45 stopp "$pod"; then cri 30 rmp "$pod" || :; fi; done >/dev/null
         sleep 0.5
-    done
-    fail "the containers of etcd did not end ($left are left), and nothing was moved"
+    done 2>"$work/stopping"
+    fail "the pod etcd-$1 did not end: $(last_error "$work/stopping")"
+}
+stop_etcd() {
+    mkdir -p "$aside"
+    [ ! -e "$manifest" ] || take_manifest_out
+    end_pod "$node"
+    [ ! -e "$manifest" ] || end_with unknown "${manifest#"$root"} was put there meanwhile: nothing was moved"
+    ! is_listening || precondition 'an etcd that is not of the pod listens on port 2380: stop it'
 }
 must_move_whole() {
     ! mountpoint -q "$member" || precondition "${member#"$root"} is a file system of its own and cannot be moved"

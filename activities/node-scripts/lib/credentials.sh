@@ -17,7 +17,7 @@ link_current() { # FILE STEP
     local aside=$run_dir/quarantine/$2
     if [ -L "$current" ] && [ "$(readlink -f "$current")" = "$(readlink -f "$1")" ]; then return 0; fi
     if [ -e "$current" ] || [ -L "$current" ]; then
-        mkdir -p -m 700 "$aside"
+        mkdir -p "$aside"
         if [ -L "$current" ]; then cp -P "$current" "$aside/"
         elif ! holds_admin "$current"; then cp -p "$current" "$aside/"; fi
     fi
@@ -69,8 +69,8 @@ plain_form() { # FILE; sets form, and client_key to the key that is embedded in 
         '') section=$path ;;
         *-*) [[ $indent =~ ^\ *-\ +$ ]] && [ -z "${at[$section.-]:-}" ] || return 1; at[$section.-]=one depth=${#indent} path=$section.$path ;;
         *)
-            if [ "$inner" = open ] && [ ${#indent} -gt $depth ]; then inner=${#indent}; fi
-            if [ ${#indent} = $depth ]; then path=$section.$path; elif [ ${#indent} = "$inner" ]; then path=$section.in.$path; else return 1; fi ;;
+            if [ "$inner" = open ] && [ ${#indent} -gt "$depth" ]; then inner=${#indent}; fi
+            if [ ${#indent} = "$depth" ]; then path=$section.$path; elif [ ${#indent} = "$inner" ]; then path=$section.in.$path; else return 1; fi ;;
         esac
         case $path:$value in *.in.*) ;; clusters.cluster: | users.user: | contexts.context:) inner=open ;; *) inner='' ;; esac
         case $path in
@@ -117,7 +117,7 @@ read_form() { # FILE; sets form, or unreadable to the reason and returns 1
         end_with unknown "kubectl has not said within $seconds s what is in ${1#"$root"}"
     fi
     if [ "$rc" != 0 ]; then
-        unreadable=$(tail -n1 "$work/why" | cut -c1-300)
+        unreadable=$(last_error "$work/why")
         return 1
     fi
     mapfile -t form <"$work/form"

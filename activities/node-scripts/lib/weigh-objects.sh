@@ -14,7 +14,7 @@ def bytes: (. // "" | utf8bytelength) * 3 / 4 | floor;
   "page \(.more // false) \((.count // 0 | tonumber) - ($found | length)) \([8000000 / ([($found[].value | bytes), 1] | max) | floor, 100] | min | [., 4] | max) \(($found[-1].key // "" | @base64d) + "\u0000" | @base64)"
 JQ
 weigh_objects() { # SECONDS: sets unweighed to how many there was no time for; the sums are in $work/kinds
-    local until=$((SECONDS + $1)) patience=30 from to what one two three four last='' key=AA== limit=10 more=true
+    local until=$((SECONDS + $1)) from to what one two three four last='' key=AA== limit=10 more=true
     : >"$work/weighed"
     # One jq for all pages: to start it costs more than to count one.
     coproc COUNT { exec jq --unbuffered -r "$count_page"; } 3>&- 4>&-
@@ -22,8 +22,8 @@ weigh_objects() { # SECONDS: sets unweighed to how many there was no time for; t
     while [ "$more" = true ] && [ "$key" != "$last" ] && [ "$SECONDS" -lt "$until" ]; do
         last=$key
         # Not linearizable: what this member itself has.
-        ask_here /dev/stdout v3/kv/range "{\"key\":\"$key\",\"range_end\":\"AA==\",\"limit\":$limit,\"serializable\":true}" >&"$to" ||
-            end_with unknown "its member does not list its objects: $(why_unanswered)"
+        ask_etcd localhost 30 v3/kv/range "{\"key\":\"$key\",\"range_end\":\"AA==\",\"limit\":$limit,\"serializable\":true}" >&"$to" ||
+            end_with unknown "its member does not list its objects: $(last_error)"
         echo >&"$to"
         while read -r -t 30 what one two three four <&"$from"; do
             if [ "$what" = kind ]; then printf '%s %s %s\n' "$one" "$two" "$three" >>"$work/weighed"; continue; fi

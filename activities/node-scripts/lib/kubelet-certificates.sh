@@ -78,3 +78,11 @@ add_sums() { # FILE...
 say_hash() { # KEY FILE
     say "$1" "${sums[$2]:-$(hash_of "$2")}"
 }
+# The files that may hold a credential.
+candidates() { # ACTION OF FIND...
+    local places=("$root/var/lib/kubelet" "$root/etc/kubernetes") kubelet=$root/var/lib/kubelet
+    if [ -d "$recovery" ]; then places+=("$recovery"); fi
+    # Each of them may itself be a link to another disk.
+    find -H "${places[@]}" -xdev \( -path "$kubelet/pods" -o -path "$kubelet/plugins*" -o -path "$kubelet/device-plugins" \
+        -o -path "$root/etc/kubernetes/*" -type d \) -prune -o -type f -size -1024k "$@"
+}

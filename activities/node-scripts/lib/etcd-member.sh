@@ -1,36 +1,47 @@
-# Stands between the prelude and the scripts that ask or change the member on this master. Ids are decimal here, as etcd prints them
-# in its `fields`; a 64-bit number that went through a float, as jq's do, would name another member.
+# Runs etcdctl in this master's etcd pod. IDs are decimal here, as etcdctl prints them in `fields`: jq would round a 64-bit number.
 data=$root/var/lib/etcd
 run_dir=$root/var/lib/etcd-recovery/$CPR_RUN
 
+# If so, nothing can be renamed out of it.
+data_is_own_mount() { [ -L "$data" ] || mountpoint -q "$data"; }
+is_other_file_system() { [ "$(stat -Lc %d "$data")" != "$(stat -Lc %d "$root/var/lib")" ]; }
+
+# The containers of this master's etcd pod, newest first: name, state and ID, one per line.
+etcd_containers() { # NODE
+    cri_list 8 containers 'map(select(.labels["io.kubernetes.pod.namespace"] == "openshift-etcd" and .labels["io.kubernetes.pod.name"] == $pod))
+        | sort_by(.createdAt | tonumber) | reverse | .[] | [.metadata.name, .state, .id] | @tsv' --arg pod "etcd-$1"
+}
+# Prefers `etcdctl`, which keeps running while `etcd` is crash-looping, and has the same environment and mounts.
+etcd_shell() { # the lines of etcd_containers on standard input; prints an ID, or nothing
+    awk -F'\t' '$2 == "CONTAINER_RUNNING" && ($1 == "etcdctl" || $1 == "etcd") && !($1 in id) { id[$1] = $3 }
+        END { if ("etcdctl" in id) print id["etcdctl"]; else if ("etcd" in id) print id["etcd"] }'
+}
 find_member() { # NODE: sets shell
-    etcd_containers "$1" >"$work/containers" || end_with unknown 'the container runtime does not answer'
+    etcd_containers "$1" >"$work/containers" || runtime_failed
     shell=$(etcd_shell <"$work/containers")
     [ -n "$shell" ] || end_with unknown 'neither of its containers etcdctl and etcd runs, so its member cannot be asked'
 }
-in_member() { # SECONDS COMMAND...: in the member's container, asked at itself; etcdctl refuses an endpoint that is given twice
-    local seconds=$1
-    shift
-    timeout "$((seconds + 5))" crictl exec -s "$shell" env ETCDCTL_ENDPOINTS=https://localhost:2379 "$@"
+# The pod sets ETCDCTL_ENDPOINTS, and etcdctl refuses --endpoints in addition to it.
+priority=()
+in_member() { # SECONDS COMMAND...
+    in_container "$shell" "$1" env ETCDCTL_ENDPOINTS=https://localhost:2379 "${priority[@]}" "${@:2}"
 }
 # A whole database is read and hashed beside members that must go on writing: whatever is theirs comes first, here and in the
 # container, whose processes are no children of this one.
 gently() {
     renice -n 19 -p $$ >/dev/null 2>&1 || :
+    priority=(nice -n 19)
     read_gently
 }
 # For what is read within a second or two.
 read_gently() { ionice -c 2 -n 7 -p $$ >/dev/null 2>&1 || :; }
-in_member_gently() { # SECONDS COMMAND...
-    in_member "$1" sh -c 'if command -v nice >/dev/null; then exec nice -n 19 "$@"; fi; exec "$@"' sh "${@:2}"
-}
 # Linearizable: without quorum there is no list. Its first lines say which member of which cluster has answered.
 list_members() { # sets answering_cluster and answering_member; the list is in $work/members
     in_member 10 etcdctl --command-timeout=8s -w fields member list >"$work/members" 2>"$work/list-error" ||
-        end_with unknown "its member does not list the members: $(tail -n1 "$work/list-error" | cut -c1-300)"
+        end_with unknown "its member does not list the members: $(last_error "$work/list-error")"
     answering_cluster=$(sed -n 's/^"ClusterID" : \([0-9]*\)$/\1/p' "$work/members" | head -n1)
     answering_member=$(sed -n 's/^"MemberID" : \([0-9]*\)$/\1/p' "$work/members" | head -n1)
-    [ -n "$answering_cluster" ] && [ -n "$answering_member" ] || end_with unknown 'its member does not say who it is'
+    [[ -n $answering_cluster && -n $answering_member ]] || end_with unknown "etcdctl member list printed no member ID: '$(head -c 200 "$work/members")'"
 }
 expect_member() { # CLUSTER MEMBER
     [ "$answering_cluster" = "$1" ] || precondition "the member here is of cluster $answering_cluster, not $1"
@@ -46,12 +57,12 @@ sorted() { tr ',' '\n' <<<"$1" | sort | paste -sd, -; }
 
 # The directory of this run. Whoever finds `aborted` in it comes too late.
 make_run_dir() {
-    mkdir -p -m 700 "${run_dir%/*}" "$run_dir"
+    mkdir -p "${run_dir%/*}" "$run_dir"
     refuse_late
 }
 # Before anything is put back: what was cut off from its worker and comes later finds it and does nothing.
 mark_aborted() { # called under the lock
-    mkdir -p -m 700 "${run_dir%/*}" "$run_dir"
+    mkdir -p "${run_dir%/*}" "$run_dir"
     : >"$run_dir/aborted"
     sync "$run_dir/aborted" "$run_dir"
 }

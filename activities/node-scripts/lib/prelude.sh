@@ -37,11 +37,11 @@ fail() { end_with failed "$1"; }
 precondition() { end_with precondition "$1"; }
 died() { # a command failed that nobody expected to: a full disk, a read-only file system
     [ "$BASH_SUBSHELL" = 0 ] || exit 1
-    end_with failed "line $1: '$2' failed: $(tail -n1 "${work:-}/stderr" 2>/dev/null || :)"
+    end_with failed "line $1: '$2' failed: $(last_error "${work:-}/stderr" 2>/dev/null || :)"
 }
 trap 'died $LINENO "$BASH_COMMAND"' ERR
 
-[ -d "$run_state" ] || mkdir -p -m 700 "$run_state"
+[ -d "$run_state" ] || mkdir -p "$run_state"
 # One that was killed could not tidy up, and may have held a kubeconfig.
 for old in "$run_state"/work.*; do
     pid=${old##*/work.}
@@ -123,14 +123,15 @@ put_in_place() { # FROM TO
 }
 note() { logger -t control-plane-recovery -- "run $CPR_RUN: $1" 2>/dev/null || :; }
 
-# The containers of this master's etcd pod, newest first: name, state and id, one to a line.
-etcd_containers() { # NODE
-    timeout 8 crictl ps -a -o json | jq -r --arg pod "etcd-$1" '[.containers[]
-        | select(.labels["io.kubernetes.pod.namespace"] == "openshift-etcd" and .labels["io.kubernetes.pod.name"] == $pod)]
-        | sort_by(.createdAt | tonumber) | reverse | .[] | [.metadata.name, .state, .id] | @tsv'
+# Why a tool failed, in one line: a panic if there is one, otherwise the last line that is not a logged warning. A Go error has its
+# cause at the end, so a long line loses its middle.
+last_error() { # [FILE]: by default, this script's stderr
+    awk '!crash && /^panic: |"level":"(panic|fatal)"/ { crash = $0 } NF { last = $0 } NF && !/^[{]"level":"(info|warn)"/ { error = $0 }
+        END {
+            line = crash ? crash : error ? error : last ? last : "no error message"
+            sub(/,"stacktrace":.*/, "", line); sub(/^[{]"level":.*"msg":/, "", line); sub(/^time="[^"]*" level=[a-z]* msg=/, "", line)
+            print (length(line) > 300 ? substr(line, 1, 80) " ... " substr(line, length(line) - 214) : line)
+        }' "${1:-$work/stderr}"
 }
-# The one to ask in: `etcdctl` runs also while `etcd` does not stay up, and has the same environment and mounts.
-etcd_shell() { # the lines of etcd_containers on standard input; prints an id, or nothing
-    awk -F'\t' '$2 == "CONTAINER_RUNNING" && ($1 == "etcdctl" || $1 == "etcd") && !($1 in id) { id[$1] = $3 }
-        END { if ("etcdctl" in id) print id["etcdctl"]; else if ("etcd" in id) print id["etcd"] }'
-}
+free_bytes() { df -PB1 "$1" | awk 'NR == 2 { print $4 }'; } # DIRECTORY
+newest_first() { ls -td -- "$@" 2>/dev/null || :; } # PATH...: those that exist

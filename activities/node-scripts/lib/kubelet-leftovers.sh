@@ -42,16 +42,17 @@ half_written() {
         if [ -e "$file" ]; then printf '%s\t%s\n' "${name##*/}" "${file#"$root"}"; fi
     done
 }
-# What recoveries of etcd keep here on purpose: kind, run, path, bytes, time of its last change, and whether etcd's manifest lies in
-# it alone.
+# What recoveries of etcd keep here on purpose: kind, run, path, bytes, time of its last change, whether it has the only copy of
+# etcd's manifest, and whether it holds any data.
 kept_of_etcd() {
-    local path kind run manifest bytes at archives=0
-    for path in "$root"/var/lib/etcd/quarantine-* "$root"/var/lib/etcd/member-removed-archive-* "$root"/var/lib/etcd-recovery/*; do
+    local path kind run manifest content bytes at archives=0
+    for path in "$root"/var/lib/etcd{-,/}quarantine-* "$root"/var/lib/etcd/member-removed-archive-* "$root"/var/lib/etcd-recovery/*; do
         [ ! -L "$path" ] && [ -d "$path" ] || continue
-        manifest=in kind=snapshot run=${path##*/}
+        manifest=in content=data kind=snapshot run=${path##*/}
         case $path in
-        */quarantine-*)
-            kind=quarantine run=${path##*/quarantine-}
+        */etcd[-/]quarantine-*)
+            kind=quarantine run=${path##*/etcd[-/]quarantine-}
+            compgen -G "$path/member*/*" >/dev/null || [ -d "$path/restored/member" ] || content=empty
             [ ! -e "$path/etcd-pod.yaml" ] || [ -e "$root/etc/kubernetes/manifests/etcd-pod.yaml" ] || manifest=out ;;
         # The operator's pod sets aside what a removed member leaves; one that cannot join does so again and again.
         */member-removed-archive-*)
@@ -64,20 +65,13 @@ kept_of_etcd() {
         bytes=$(du -sxB1 --apparent-size "$path" 2>/dev/null || :) at=$(stat -c %Y "$path" 2>/dev/null || :)
         # It was deleted just now.
         [ -n "$bytes" ] && [ -n "$at" ] || continue
-        printf '%s\t%s\t%s\t%s\t%s\t%s\n' "$kind" "$run" "${path#"$root"}" "${bytes%%$'\t'*}" "$at" "$manifest"
+        printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$kind" "$run" "${path#"$root"}" "${bytes%%$'\t'*}" "$at" "$manifest" "$content"
     done
 }
 
 # What must not be left behind: a certificate of system:masters anywhere below the kubelet's directories, our backups or in the
 # bootstrap file; and a token of node-bootstrapper that still expires in a file other than the bootstrap file, which is judged
 # by itself. Other tokens are other people's. The backup that RUN made of the old bootstrap file is not what it left behind.
-candidates() { # ACTION OF FIND...
-    local places=("$root/var/lib/kubelet" "$root/etc/kubernetes") kubelet=$root/var/lib/kubelet
-    if [ -d "$recovery" ]; then places+=("$recovery"); fi
-    # Each of them may itself be a link to another disk.
-    find -H "${places[@]}" -xdev \( -path "$kubelet/pods" -o -path "$kubelet/plugins*" -o -path "$kubelet/device-plugins" \
-        -o -path "$root/etc/kubernetes/*" -type d \) -prune -o -type f -size -1024k "$@"
-}
 # Writes to $work/admin and $work/temporary what must not be left behind.
 scan() {
     local file note seen=0

@@ -12,7 +12,7 @@ function byte(at,    block, command) {
     block = int(at / 4096)
     if (!(block in blocks)) {
         command = "dd if=\"$FILE\" bs=4096 count=1 status=none skip=" block " | basenc --base16 -w0"
-        if (++reads > 200 || (command | getline blocks[block]) <= 0) exit
+        if (++reads > 20000 || (command | getline blocks[block]) <= 0) exit
         close(command)
     }
     return value[substr(blocks[block], at % 4096 * 2 + 1, 2)]
@@ -20,23 +20,44 @@ function byte(at,    block, command) {
 function big(at,    i, n) { for (i = 0; i < 8; i++) n = n * 256 + byte(at + i); return n }
 function text(at, size,    s) { if (size > 4096) exit; while (size-- > 0) s = s sprintf("%c", byte(at++)); return s }
 function page(id) { if (id < 2 || little(id * page_size, 8) != id) exit; return id * page_size }
-function walk(at, bucket, depth,    count, i, element, key) {
+function check(at, depth) { if (depth > 16 || (byte(at + 8) != 1 && byte(at + 8) != 2)) exit }
+function child(element) { return page(little(element + 8, 8)) }
+function walk(at, bucket, depth,    count, i, element) {
     count = little(at + 10, 2)
-    if (depth > 16 || (byte(at + 8) != 1 && byte(at + 8) != 2)) exit
+    check(at, depth)
+    if (++walked > 200) exit
+    if (bucket == "key" && !depth) keys = at
     for (i = (bucket == "key" && count > 0 ? count - 1 : 0); i < count; i++) {
         element = at + 16 + 16 * i
-        if (byte(at + 8) == 1) walk(page(little(element + 8, 8)), bucket, depth + 1)
+        if (byte(at + 8) == 1) walk(child(element), bucket, depth + 1)
         else leaf(bucket, element + little(element + 4, 4), little(element + 8, 4), little(element + 12, 4))
     }
 }
+function last_leaves(at, depth,    i) {
+    check(at, depth)
+    if (byte(at + 8) == 2) { print at, (little(at + 12, 4) + 1) * page_size; fflush(); if (++leaves >= 1024) exit; return }
+    for (i = little(at + 10, 2); i > 0; i--) last_leaves(child(at + 16 * i), depth + 1)
+}
+function revision_in(at, i) { return big(at + 16 * i + little(at + 16 * i + (byte(at + 8) == 2 ? 4 : 0), 4)) }
+function holds(at, wanted, depth,    low, high, middle) {
+    check(at, depth)
+    low = 1
+    for (high = little(at + 10, 2); low < high;) {
+        middle = int((low + high + 1) / 2)
+        if (revision_in(at, middle) <= wanted) low = middle; else high = middle - 1
+    }
+    return byte(at + 8) == 1 ? holds(child(at + 16 * low), wanted, depth + 1) : high && revision_in(at, low) == wanted
+}
+function fact(line) { if (mode == "facts") print line }
 function leaf(bucket, key, key_size, size,    name, at) {
     if (bucket == "key") return reached(big(key))
     name = text(key, key_size); at = key + key_size
     if (bucket == "meta" && name ~ /CompactRev$/) reached(big(at))
-    if (bucket == "members") print "listed", name, text(at, size)
-    if (bucket == "members_removed") print "removed", name
+    if (bucket == "members") fact("listed " name " " text(at, size))
+    if (bucket == "members_removed") fact("removed " name)
+    if (bucket == "alarm") fact("alarm " (byte(at - 1) == 1 ? "NOSPACE" : "CORRUPT"))
     # A small bucket has no page of its own.
-    if (bucket == "" && name ~ /^(key|meta|members|members_removed)$/) walk(little(at, 8) ? page(little(at, 8)) : at + 16, name, 0)
+    if (bucket == "" && name ~ /^(alarm|key|meta|members|members_removed)$/) walk(little(at, 8) ? page(little(at, 8)) : at + 16, name, 0)
 }
 function reached(n) { if (n > revision) revision = n }
 function is_meta(at) { return little(at + 16, 4) == 3977042669 }
@@ -45,13 +66,19 @@ BEGIN {
     meta = is_meta(0) && (!is_meta(page_size) || little(64, 8) > little(page_size + 64, 8)) ? 0 : page_size
     if (!is_meta(meta) || little(meta + 56, 8) * page_size > file_size) exit
     walk(page(little(meta + 32, 8)), "", 0)
-    if (revision) print "revision", revision
+    if (revision) fact("revision " revision)
+    if (mode == "leaves") last_leaves(keys, 0)
+    while (mode == "lookup" && (getline) > 0) if (!($1 in found) && holds(keys, $2 + 0, 0)) { found[$1]; print $1 }
+    complete = 1
+    exit
 }
+END { exit mode == "lookup" && !complete }
 AWK
-database_facts() { # FILE: without a line `revision` it cannot be read
-    [ -f "$1" ] || return 0
-    FILE=$1 awk -v page_size="$(getconf PAGESIZE)" -v file_size="$(stat -Lc %s "$1")" "$bytes_awk"$'\n'"$database_awk"
+# `leaves`: offset and size of the newest leaves. `lookup`: reads lines "name revision", and prints the names whose revision is stored.
+read_database() { # FILE facts|leaves|lookup
+    FILE=$1 awk -v mode="$2" -v page_size="$(getconf PAGESIZE)" -v file_size="$(stat -Lc %s "$1")" "$bytes_awk"$'\n'"$database_awk"
 }
+database_facts() { [ ! -f "$1" ] || read_database "$1" facts; } # FILE: without a line `revision` it cannot be read
 
 # The write-ahead log: frames of a length and a record, which is whose log it is (1), an entry (2), what is committed (3) or a snapshot (5).
 read -r -d '' log_awk <<'AWK' || :
@@ -111,5 +138,14 @@ heartbeat_in() { # MASTERS, with | between them; the data on standard input
             END { if (newest) printf "heartbeat %.0f\n", newest }'
 }
 
-trailer_of() { tail -c 32 "$1" | od -An -v -tx1 | tr -d ' \n'; }
-is_whole() { [ "$(head -c -32 "$1" | sha256sum | cut -d' ' -f1)" = "$(trailer_of "$1")" ]; } # SNAPSHOT
+# The newest revisions can be anywhere in the file, so the tree is followed from its end.
+database_heartbeat() { # FILE MASTERS
+    local leaves leaf found
+    while mapfile -t -n 32 leaves && [ ${#leaves[@]} != 0 ]; do
+        found=$(for leaf in "${leaves[@]}"; do
+            dd if="$1" bs=1M iflag=skip_bytes,count_bytes skip="${leaf% *}" count="${leaf#* }" status=none
+        done | heartbeat_in "$2")
+        if [ -n "$found" ]; then echo "$found"; return; fi
+    done < <(read_database "$1" leaves 2>/dev/null)
+    return 1
+}

@@ -10,7 +10,7 @@ refuse_over() { # called under the lock
 begin() {
     [ ! -e "$mark" ] || return 0
     unbegun=''
-    mkdir -p -m 700 "$recovery" "$run_dir"
+    mkdir -p "$recovery" "$run_dir"
     printf '%s\n' "${is[InvocationID]}" >"$mark.new"
     sync "$mark.new"
     mv "$mark.new" "$mark"
@@ -22,7 +22,7 @@ look_at_unit() { # UNIT; sets is, by property
     local line
     is=()
     while IFS= read -r line; do is[${line%%=*}]=${line#*=}; done < <(exec systemctl show "$1" \
-        -p LoadState,ActiveState,SubState,Result,MainPID,InvocationID,ExecMainStartTimestamp,KillMode,ControlGroup 2>/dev/null)
+        -p LoadState,ActiveState,SubState,Result,MainPID,InvocationID,ExecMainStartTimestamp,KillMode,TimeoutStopUSec,ControlGroup 2>/dev/null)
 }
 is_stopped() { case ${is[ActiveState]:-} in inactive | failed) return 0 ;; *) return 1 ;; esac; }
 
@@ -50,12 +50,12 @@ ask_kubelet() {
 }
 ask_runtime() {
     local rc=0
-    timeout 5 crictl ps -q >/dev/null 2>"$work/runtime-said" || rc=$?
-    case $rc:$(tail -n1 "$work/runtime-said") in
+    cri 5 ps -q >/dev/null 2>"$work/runtime-said" || rc=$?
+    case $rc:$(<"$work/runtime-said") in
     0:*) echo answers ;;
     124:* | *DeadlineExceeded* | *'deadline exceeded'*) echo silent ;;
-    *'connection refused'* | *'no such file or directory'*) echo refused ;;
-    *) echo "crictl ended with exit code $rc" ;;
+    *'connect: connection refused'* | *'connect: no such file or directory'*) echo refused ;;
+    *) echo "crictl ended with exit code $rc: $(last_error "$work/runtime-said")" ;;
     esac
 }
 

@@ -1,0 +1,20 @@
+import { type Check, good, warning } from '../../domain/check.ts';
+import { shortListOf } from '../../domain/text.ts';
+import { parseWorkers } from '../cluster/parse-objects.ts';
+import { type Reach, withApi } from '../connections/api/cluster-api.ts';
+import { withoutHostKey } from '../connections/node/known-hosts.ts';
+import { listNodes } from '../connections/objects/reads.ts';
+
+/** NodeCertificates and KubeletRestart reach worker nodes over ssh. Other checks report a broken API or ssh configuration. */
+export async function checkWorkerKeys(reach: Reach): Promise<Check[]> {
+  const { cluster, signal } = reach;
+  if (cluster.nodeAccess === 'pod') return [];
+  const nodes = await withApi(reach, listNodes).catch(() => []);
+  const workers = parseWorkers(nodes, Object.keys(cluster.masters)).map(({ name }) => name);
+  const missing = await withoutHostKey(cluster, workers, signal).catch(() => undefined);
+  if (!missing || workers.length === 0) return [];
+  if (missing.length === 0)
+    return [good('host-keys', `Worker nodes: ${workers.length} of ${workers.length} host keys known`)];
+  const sentence = `Worker nodes: no host key for ${missing.length} of ${workers.length} (${shortListOf(missing)}), so no runbook can repair them`;
+  return [warning('host-keys', sentence, `\`cpr setup ${cluster.name}\` collects the host keys.`)];
+}

@@ -1,0 +1,37 @@
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { lastLine, runBounded } from '../bounded-command.ts';
+import type { ClusterConnection } from '../cluster.ts';
+
+/** The workers that ssh would refuse for lack of a host key. Connects to nothing. Throws if ssh cannot read its configuration. */
+export async function withoutHostKey(
+  { ssh, masters, nodeAccess }: ClusterConnection,
+  workers: string[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  if (nodeAccess === 'pod' || workers.length === 0) return [];
+  const run = (...argv: string[]) =>
+    runBounded(argv, '', { timeoutMs: 10_000, stdoutBytes: 100_000, signal });
+  // Workers are reached with the settings of the first master.
+  const [master = ''] = Object.keys(masters);
+  const { code, stdout, stderr } = await run(
+    'ssh',
+    '-G',
+    ...(ssh.config ? ['-F', ssh.config] : []),
+    '--',
+    master,
+  );
+  if (code !== 0) throw new Error(`ssh -G failed: ${lastLine(stderr)}`);
+  if (/^knownhostscommand /m.test(stdout)) return [];
+  // ssh prints the paths unquoted, and one may contain spaces.
+  const files = [...stdout.matchAll(/^(?:user|global)knownhostsfile (.+)$/gm)]
+    .flatMap(([, paths = '']) => paths.split(/ (?=[/~])/))
+    .map((path) => path.replace(/^~/, homedir()))
+    .filter((path) => existsSync(path));
+  const missing = new Set(workers);
+  // ssh-keygen also matches hashed names, patterns and certificate authorities.
+  for (const file of files)
+    for (const name of missing)
+      if ((await run('ssh-keygen', '-F', name, '-f', file)).code === 0) missing.delete(name);
+  return [...missing];
+}

@@ -1,0 +1,23 @@
+# Before observe-kubelet.sh: what the etcd member on this master answers itself.
+member_questions=(status members alarms read)
+ask_member_later() {
+    local as
+    find_gateway
+    if [ ! -e "$etcd_pair.crt" ] || [ ! -e "$etcd_pair.key" ] || [ ! -e "$etcd_ca" ]; then member_questions=(); return; fi
+    # Longer than the others: what is busy is not dead.
+    as=("cacert = \"$etcd_ca\"" "cert = \"$etcd_pair.crt\"" "key = \"$etcd_pair.key\"" 'max-time = 4')
+    ask_later status "https://localhost:$etcd_port/v3/maintenance/status" "${as[@]}" 'data = "{}"'
+    ask_later members "https://localhost:$etcd_port/v3/cluster/member/list" "${as[@]}" 'data = "{\"linearizable\":true}"'
+    ask_later alarms "https://localhost:$etcd_port/v3/maintenance/alarm" "${as[@]}" 'data = "{\"action\":\"GET\"}"'
+    # Any key will do, also one that does not exist: a linearizable read waits until a majority has agreed.
+    ask_later read "https://localhost:$etcd_port/v3/kv/range" "${as[@]}" 'data = "{\"key\":\"aGVhbHRo\",\"keys_only\":true}"'
+}
+say_member() {
+    local name
+    say member asked
+    for name in "${member_questions[@]}"; do
+        answer_of "$name"
+        say "member.$name.code" "$status exit $rc"
+        say "member.$name.body" "${reply:0:65536}"
+    done
+}

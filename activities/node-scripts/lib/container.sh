@@ -1,0 +1,60 @@
+# The only code that calls crictl.
+
+# crictl gives up after 2 s unless it is told otherwise. That limit applies to each request, so the whole call needs one too.
+cri() { # SECONDS ARGUMENT...
+    local code=0
+    timeout "$(($1 + 2))" crictl --timeout "$1s" "${@:2}" || code=$?
+    [ "$code" != 124 ] || echo "crictl $2: deadline exceeded after $1 s" >&2
+    return "$code"
+}
+# Fails on an empty or malformed answer, which would otherwise read as "nothing is running".
+cri_list() { # SECONDS containers|pods FILTER [JQ ARGUMENT...]: FILTER receives the array
+    local answer field=items request=(pods)
+    if [ "$2" = containers ]; then field=containers request=(ps -a); fi
+    answer=$(cri "$1" "${request[@]}" -o json) || return
+    jq -nrc "${@:4}" "[input.${field}[]] | $3" <<<"$answer" && return
+    answer=${answer:0:200}
+    echo "unexpected answer from crictl ${request[0]}: '${answer//$'\n'/ }'" >&2
+    return 1
+}
+
+# `crictl exec -s` prints both streams on stdout, and discards stdout if the command fails. So this wrapper runs in the container,
+# frames the two streams and the exit code, and always succeeds. Its timeout also ends the command if crictl is killed.
+read -r -d '' frame_output <<'SH' || :
+mark=$1
+shift
+echo "$mark stdout"
+{ errors=$(timeout "$@" 2>&1 >&3 3>&-); code=$?; } 3>&1
+printf '\n%s stderr\n%s\n%s exit %s\n' "$mark" "$errors" "$mark" "$code"
+SH
+read -r -d '' unframe_output <<'AWK' || :
+$1 == mark { part = $2; code = $3; next }
+part == "stdout" { output = output separator $0; separator = "\n" }
+part == "stderr" && NF { errors = errors $0 "\n" }
+END {
+    if (part != "exit") { print "crictl exec returned an empty or truncated answer" > "/dev/stderr"; exit 125 }
+    # 143 is what BusyBox's timeout leaves.
+    if (code == 124 || code == 143) { errors = errors "timed out after " seconds " s\n"; code = 124 }
+    printf "%s", output
+    printf "%s", errors > "/dev/stderr"
+    exit code
+}
+AWK
+# Passes on the command's stdout, stderr and exit code. 124: it timed out. 125: crictl failed, so the outcome is unknown.
+in_container() { # ID SECONDS COMMAND...
+    local mark=@@cpr-exec-$CPR_NONCE framed
+    framed=$(cri "$(($2 + 3))" exec -s --timeout "$(($2 + 3))" "$1" sh -c "$frame_output" sh "$mark" "${@:2}") || return 125
+    awk -v mark="$mark" -v seconds="$2" "$unframe_output" <<<"$framed"
+}
+
+# The kubelet backs off for up to five minutes while it sees a container that has exited. Removing the container also removes its
+# log, so the last line is printed first. A container with a running instance is left alone.
+clear_back_off() { # PATTERN: a regular expression for "namespace/container"
+    local ids id
+    ids=$(cri_list 8 containers 'map(.key = "\(.labels["io.kubernetes.pod.namespace"])/\(.metadata.name)" | select(.key | test($pattern)))
+        | group_by(.key)[] | select(all(.state == "CONTAINER_EXITED")) | sort_by(.createdAt | tonumber) | .[].id' --arg pattern "^($1)$") || return
+    [ -n "$ids" ] || return 0
+    { cri 5 logs --tail 50 "${ids##*$'\n'}" 2>&1 || :; } | last_error -
+    for id in $ids; do cri 15 rm "$id" >/dev/null || :; done
+}
+runtime_failed() { end_with unknown "the container runtime does not answer: $(last_error)"; }

@@ -1,0 +1,37 @@
+# Reaches etcd's HTTP gateway with this node's peer certificate. It needs no container, and takes a fifth of etcdctl's time.
+resources=$root/etc/kubernetes/static-pod-resources
+manifest=$root/etc/kubernetes/manifests/etcd-pod.yaml
+# What a restore puts in place of the label name "revision": see lower_pod_revision.
+lowered_label='"revision":"[0-9]+","cpr-installed-revision"'
+
+# By time, not by number: after a restore the operator counts on from the snapshot's revision.
+installed_manifest() { newest_first "$resources"/etcd-pod-*/etcd-pod.yaml | awk 'NR == 1'; }
+
+find_gateway() { # sets etcd_ca, etcd_pair (without .crt and .key) and etcd_port
+    local certificates=$resources/etcd-certs file=$manifest pod=''
+    etcd_pair=$certificates/secrets/etcd-all-certs/etcd-peer-$node
+    etcd_ca=$certificates/configmaps/etcd-all-bundles/server-ca-bundle.crt
+    [ -e "$etcd_ca" ] || etcd_ca=$certificates/configmaps/etcd-serving-ca/ca-bundle.crt
+    [ -f "$file" ] || file=$(installed_manifest)
+    [ ! -f "$file" ] || IFS= read -rd '' -n 4194304 pod <"$file" || :
+    # etcd may be configured to serve HTTP apart from gRPC.
+    etcd_port=2379
+    if [[ $pod =~ --listen-client-http-urls=[^\ ]*:([0-9]+) ]]; then etcd_port=${BASH_REMATCH[1]}; fi
+}
+ask_etcd() { # HOST SECONDS PATH [BODY]
+    [ -n "${etcd_port:-}" ] || find_gateway
+    curl -q -gsS --fail --noproxy '*' -m "$2" --cacert "$etcd_ca" --cert "$etcd_pair.crt" --key "$etcd_pair.key" ${4:+-d "$4"} \
+        "https://$1:$etcd_port/$3"
+}
+# Prints "key mod_revision" for each key below PREFIX. etcd loads the values even for keys_only, so the range is read in pages.
+etcd_keys() { # HOST PREFIX [REVISION]
+    local from to page=$work/page.$BASHPID
+    from=$(printf %s/ "$2" | base64 -w0) to=$(printf %s0 "$2" | base64 -w0)
+    find_gateway
+    while [ "$from" != end ]; do
+        ask_etcd "$1" 30 v3/kv/range "{\"key\":\"$from\",\"range_end\":\"$to\",\"keys_only\":true,\"limit\":200,\"revision\":\"${3:-0}\"}" |
+            jq -nr 'input | (if .more then (.kvs[-1].key | @base64d) + "\u0000" | @base64 else "end" end),
+                (.kvs[]? | "\(.key | @base64d) \(.mod_revision)")' >"$page" || return
+        { read -r from; cat; } <"$page"
+    done
+}

@@ -1,0 +1,61 @@
+# Shared by the scripts of EtcdQuorumRestore.
+prepared=$aside/restored
+# What a later run and the guard must know outlives quarantine and snapshot, which people delete. `<run>.revision`: where that run's
+# cluster begins. `<run>.started`: it has started etcd here, so nothing of it may be undone.
+# `<run>.pods`: each node's current and target revision of the etcd pod, according to the restored data.
+restores=$root/var/lib/etcd-recovery/restores
+remember() { # revision|started|pods TEXT
+    mkdir -p "${restores%/*}" "$restores"
+    write_file "$restores/$CPR_RUN.$1" "$2"$'\n'
+}
+has_started() { [ -e "$restores/$CPR_RUN.started" ]; }
+
+any_manifest() {
+    if [ -e "$manifest" ]; then echo "$manifest"; elif [ -e "$kept" ]; then echo "$kept"; else installed_manifest; fi
+}
+# A learner remembers its last leader for ever.
+has_leader() { [ "$(ask_etcd localhost 4 v3/maintenance/status '{}' | jq '(.leader // "0") != "0" and (.isLearner | not)')" = true ]; }
+
+# The operator counts a node as updated once a Ready pod has the wanted revision label. After a restore it reuses numbers, so a pod
+# with a later label would make it restart the next member while this one is still down. observe-etcd.sh reverses this edit.
+lower_pod_revision() { # CURRENT TARGET: of this node in the restored data; may point kept to an edited copy
+    local label
+    label=$(jq -r '.metadata.labels.revision' "$kept") || fail "${kept#"$root"} is not JSON"
+    [[ $label =~ ^[0-9]+$ ]] && [ "$label" -gt "$1" ] && [ "$label" -gt "$2" ] || return 0
+    sed -E "s/$lowered_label/\"revision\"/; s/\"revision\"(: *\"[0-9]+\")/\"revision\":\"$1\",\"cpr-installed-revision\"\\1/" "$kept" >"$work/etcd-pod.yaml"
+    kept=$work/etcd-pod.yaml
+    note "labelled the etcd pod of revision $label as revision $1"
+}
+
+# Never over anything. revision.json names the cluster of the data, so it goes with it.
+set_data_aside() {
+    local name
+    for name in member revision.json; do
+        [ -e "$data/$name" ] || continue
+        mv -T --backup=numbered "$data/$name" "$aside/$name"
+        note "moved ${data#"$root"}/$name to ${aside#"$root"}"
+    done
+    sync -f "$data"
+}
+
+# etcd's programs are in its image alone. Where its pod does not run, one with only the container etcdctl does for a moment.
+tools_manifest=$manifests/cpr-etcd-tools.yaml
+find_tools() { # sets shell
+    local tries
+    shell=$(etcd_containers "$node" | grep '^etcdctl' | etcd_shell) || :
+    [ -z "$shell" ] || return 0
+    jq '.metadata = {name: "etcd-tools", namespace: .metadata.namespace} | del(.spec.initContainers)
+        | .spec.containers |= map(select(.name == "etcdctl"))' "$(any_manifest)" >"$manifests/.cpr-etcd-tools"
+    put_in_place "$manifests/.cpr-etcd-tools" "$tools_manifest"
+    for ((tries = 0; tries < 120; tries++)); do
+        shell=$(etcd_containers "tools-$node" | etcd_shell) || :
+        [ -z "$shell" ] || return 0
+        sleep 1
+    done
+    fail 'the kubelet starts no container of the image of etcd'
+}
+end_tools() {
+    [ -e "$tools_manifest" ] || return 0
+    rm -f "$tools_manifest"
+    end_pod "tools-$node"
+}

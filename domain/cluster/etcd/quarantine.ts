@@ -1,0 +1,34 @@
+import { listOf } from '../../text.ts';
+import type { EtcdHost } from './observation.ts';
+
+/** Where a run moves old etcd data. `lib/etcd-stop.sh` applies the same rule on the node. */
+export interface QuarantinePins {
+  runId: string;
+  /** Nodes whose quarantine is beside /var/lib/etcd. Absent in plans of a11d06fd and earlier, whose scripts put it inside. */
+  quarantineBeside?: string[];
+}
+
+/** Data is renamed, so it cannot leave a separate file system. */
+export function canQuarantineBeside(host: EtcdHost | undefined): boolean {
+  return host?.data.ownMount === false;
+}
+
+export function quarantineDirectory({ runId, quarantineBeside = [] }: QuarantinePins, node: string): string {
+  return `/var/lib/etcd${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
+}
+
+/** The nodes for each directory. */
+export function quarantinesOn(pins: QuarantinePins, nodes: string[]): [directory: string, nodes: string][] {
+  const directories = new Set(nodes.map((node) => quarantineDirectory(pins, node)));
+  return [...directories].map((path) => [
+    path,
+    listOf(nodes.filter((node) => quarantineDirectory(pins, node) === path)),
+  ]);
+}
+
+/** Empty unless OpenShift's own restore would destroy this directory. */
+export function vendorRestoreWarning(directory: string): string {
+  return directory.startsWith('/var/lib/etcd/')
+    ? ' Move it out of /var/lib/etcd before you run cluster-restore.sh, which refuses or deletes it.'
+    : '';
+}

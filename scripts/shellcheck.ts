@@ -1,0 +1,51 @@
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { codeOf, filesOf, type NodeScriptName, nodeScripts } from '../activities/node-scripts/scripts.ts';
+import { cacheDir, exists, keyOf } from '../lab/host/cache.ts';
+import { terminalProgress } from '../lab/host/progress.ts';
+import { ensureCommands } from '../lab/host/requirements.ts';
+import { mustRun, run } from '../lab/host/run.ts';
+
+/** Runs ShellCheck on each node script as it is sent. That takes a second per script, so clean results are cached. */
+
+const EXCLUDED = [
+  // Unused variables and functions: no script uses all of a library.
+  'SC2034,SC2317,SC2329',
+  // `test && test || action` is meant as it is written.
+  'SC2015',
+  // Programs for jq, awk and other shells are in single quotes on purpose.
+  'SC2016',
+].join();
+const SHELLCHECK = ['shellcheck', '--norc', '--shell=bash', '--format=gcc', `--exclude=${EXCLUDED}`, '-'];
+
+await ensureCommands(
+  [{ command: 'shellcheck', package: 'shellcheck', why: 'to lint the node scripts' }],
+  terminalProgress(),
+);
+const { stdout: version } = await mustRun(['shellcheck', '--version']);
+const cache = join(cacheDir(), 'shellcheck');
+await mkdir(cache, { recursive: true });
+
+const problems = new Set<string>();
+for (const name of nodeScripts) {
+  const passed = join(cache, `${name}-${keyOf(version, ...SHELLCHECK, codeOf(name))}`);
+  if (await exists(passed)) continue;
+  const { code, stdout, stderr } = await run(SHELLCHECK, { input: codeOf(name) });
+  if (code === 0) await writeFile(passed, '');
+  else for (const line of (stdout + stderr).trim().split('\n')) problems.add(await locate(name, line));
+}
+for (const problem of problems) console.error(problem);
+process.exitCode = problems.size > 0 ? 1 : 0;
+
+/** Replaces a position in the assembled script with the one in its source file. */
+async function locate(name: NodeScriptName, problem: string): Promise<string> {
+  const [, position, message] = /^-:(\d+):(.*)/.exec(problem) ?? [];
+  let line = Number(position);
+  for (const file of filesOf(name)) {
+    const path = join('activities/node-scripts', file);
+    const length = (await readFile(join(import.meta.dirname, '..', path), 'utf8')).split('\n').length - 1;
+    if (line <= length) return `${path}:${line}:${message}`;
+    line -= length;
+  }
+  return `${name}: ${problem}`;
+}

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readHash } from '../../../activities/etcd/observe/read-hashes.ts';
+import { programsIn, requiredPrograms } from '../../../activities/node-scripts/programs.ts';
+import { run } from '../../../lab/host/run.ts';
+import { hashWords } from '../support/fakes/etcd.ts';
+import { fakeNode, type FakeNode } from '../support/fakes/node.ts';
+import { containerCases, inContainer } from '../support/in-container.ts';
+import { stubLane } from '../support/stub-lane.ts';
+
+const runOn = ({ root }: FakeNode, argv: string[]) =>
+  run(argv, { env: { CPR_ROOT: root, PATH: `${root}/bin:${process.env['PATH']}` } });
+
+for (const { title, seconds, command, expected } of containerCases) {
+  test(`in_container ${title}`, async (t) => {
+    const { code, stdout, stderr } = await runOn(fakeNode(t), inContainer('id', seconds, command));
+    assert.deepEqual([code, stdout, stderr], expected);
+  });
+}
+
+for (const [runtime, quoted] of Object.entries({
+  empty: /empty or truncated/,
+  refused: /connection refused/,
+  3600: /deadline exceeded/,
+})) {
+  test(`in_container tells a failure of crictl from one of the command: ${quoted.source}`, async (t) => {
+    const node = fakeNode(t);
+    node.write('fake/runtime', runtime);
+    const { code, stdout, stderr } = await runOn(node, inContainer('id', 5, 'echo answer'));
+    assert.deepEqual([code, stdout], [125, '']);
+    assert.match(stderr, quoted);
+  });
+}
+
+test('the output of a released script is understood with etcdctl’s warning in it', async (t) => {
+  const hash = `${hashWords('8', '9')}\n\n{"level":"warn","msg":"unrecognized environment variable"}\n`;
+  assert.equal(
+    (
+      await readHash(
+        stubLane(async () => ({ hash })),
+        'master-1',
+        9,
+        t.signal,
+      )
+    ).hash,
+    '77',
+  );
+});
+
+test('programs are found in pipelines, substitutions and behind wrappers, but not in text', () => {
+  const script = `own() { a | b; } # c
+    x="$(exec d) e"; own < <(timeout 5 f -x); echo 'g' | xargs -r h; "$variable" i; logger j`;
+  assert.deepEqual(programsIn(script).toSorted(), ['a', 'b', 'd', 'f', 'h', 'timeout', 'xargs']);
+});
+
+test('the required programs include those of a restore, and neither etcd’s nor an undefined function', () => {
+  const programs = requiredPrograms();
+  for (const name of ['basenc', 'crictl', 'setpriv', 'ss', 'tac']) assert.ok(programs.includes(name), name);
+  assert.deepEqual(
+    programs.filter((name) => /^etcd|_/.test(name)),
+    [],
+  );
+});
