@@ -33,6 +33,8 @@ export interface SetupPlan {
   open: string[];
   /** What somebody must compare: the host keys that were not known before. */
   hostKeys: { name: string; fingerprint: string }[];
+  /** Worker nodes whose host key could not be read. The control plane is protected without them. */
+  skippedWorkers: string[];
   /** `none` if nobody has chosen yet how plans are approved. */
   approvals: string;
 }
@@ -56,7 +58,9 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
     master: Object.keys(masters)[0] ?? '',
   });
   const isOwnSsh = !pods && !keepsSsh(written, places.sshConfig, request);
-  const ssh = isOwnSsh ? await sshSteps(places, masters, request) : { steps: [], open: [], hostKeys: [] };
+  const ssh = isOwnSsh
+    ? await sshSteps(places, masters, { ...request, workers: seen.workers })
+    : { steps: [], open: [], skippedWorkers: [], hostKeys: [] };
   const entry: Entry = {
     api: apiIn(places, written, cluster),
     ssh: {
@@ -72,6 +76,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
     steps: [...objects, credential, ...ssh.steps, await inventoryStep(inventory, cluster, entry)],
     open: ssh.open,
     hostKeys: ssh.hostKeys,
+    skippedWorkers: ssh.skippedWorkers,
     approvals: written?.policy.approvals ?? 'none',
   };
 }

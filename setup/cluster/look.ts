@@ -1,3 +1,4 @@
+import { parseNode } from '../../activities/cluster/parse-objects.ts';
 import type { Kubernetes } from '../../activities/connections/api/kubernetes.ts';
 import { listAll } from '../../activities/connections/objects/lists.ts';
 import type { NodeObject, ObjectMeta } from '../../activities/connections/objects/objects.ts';
@@ -7,8 +8,9 @@ import {
   listNodeHealthChecks,
   readClusterVersion,
 } from '../../activities/connections/objects/platform-reads.ts';
-import { orUndefined, readVersion } from '../../activities/connections/objects/reads.ts';
+import { listWholeNodes, orUndefined, readVersion } from '../../activities/connections/objects/reads.ts';
 import { parseRemediators } from '../../activities/platform/parse-platform.ts';
+import { internalAddress } from '../../activities/worker-access.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
 import { setupError } from '../error.ts';
 
@@ -20,11 +22,15 @@ export interface SeenCluster {
   release: string;
   /** Name to its internal addresses, the node's own first. */
   masters: Record<string, string[]>;
+  /** Name to the address at which runbooks reach it. */
+  workers: Record<string, string>;
   /** Those that may replace or reboot a master. */
   healthChecks: Pick<Remediator, 'kind' | 'name'>[];
 }
 
 const masterLabels = ['node-role.kubernetes.io/master', 'node-role.kubernetes.io/control-plane'];
+/** An arbiter has an etcd member, so the inventory lists it with the masters. */
+const memberLabels = [...masterLabels, 'node-role.kubernetes.io/arbiter'];
 const MAX_MASTERS = 100;
 
 export async function lookAtCluster(api: Kubernetes): Promise<SeenCluster> {
@@ -46,20 +52,35 @@ export async function lookAtCluster(api: Kubernetes): Promise<SeenCluster> {
     uid,
     release,
     masters: Object.fromEntries(masters),
+    workers: await listWorkers(
+      api,
+      masters.map(([name]) => name),
+    ),
     healthChecks: await listHealthChecks(api, nodes),
   };
 }
 
 async function listMasters(api: Kubernetes): Promise<NodeObject[]> {
   const found = await Promise.all(
-    masterLabels.map((labelSelector) =>
+    memberLabels.map((labelSelector) =>
       listAll<NodeObject>(api, '/api/v1/nodes', { labelSelector }, MAX_MASTERS),
     ),
   );
   const byName = new Map(found.flat().map((node) => [node.metadata?.name ?? '', node]));
-  return [...byName.values()].toSorted((a, b) =>
-    (a.metadata?.name ?? '').localeCompare(b.metadata?.name ?? '', 'en', { numeric: true }),
+  // The first entry is used wherever any master will do, so it must have an API server.
+  return [...byName.values()].toSorted(
+    (a, b) =>
+      Number(parseNode(b).isMaster) - Number(parseNode(a).isMaster) ||
+      (a.metadata?.name ?? '').localeCompare(b.metadata?.name ?? '', 'en', { numeric: true }),
   );
+}
+
+async function listWorkers(api: Kubernetes, masters: string[]): Promise<SeenCluster['workers']> {
+  const workers = (await listWholeNodes(api)).flatMap((node) => {
+    const [name = '', address] = [node.metadata?.name, internalAddress(node)];
+    return address === undefined || masters.includes(name) ? [] : [[name, address] as const];
+  });
+  return Object.fromEntries(workers);
 }
 
 /** A node may have several networks. The address that its kubelet was told to use is the one of the cluster. */

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lastLine, runBounded } from '../../activities/connections/bounded-command.ts';
 import { redact } from '../../activities/redact.ts';
+import { sideBySide } from '../../activities/side-by-side.ts';
 import { setupError } from '../error.ts';
 import { hopsIn, sshConfigText, type SshSettings } from './ssh-config.ts';
 
@@ -43,11 +44,11 @@ export function fingerprint({ type, key }: HostKey): string {
 }
 
 /**
- * Asks each machine for its host key, the masters through the jump hosts. Nobody logs in to them. Throws if a key differs from the recorded
+ * Asks each machine for its host key, the nodes through the jump hosts. Nobody logs in to them. Throws if a key differs from the recorded
  * one: it may be another machine, and only a person can tell.
  */
 export async function collectHostKeys(
-  masters: Record<string, string>,
+  nodes: Record<string, string>,
   recorded: HostKey[],
   settings: SshSettings,
   signal: AbortSignal,
@@ -72,10 +73,8 @@ export async function collectHostKeys(
       const jump = settings.jump?.split(',').slice(0, index).join(',') || undefined;
       await ask({ name: port !== '22' ? `[${host}]:${port}` : host, address: host, port }, jump);
     }
-    // One that differs must not leave the others running.
-    const asks = Object.entries(masters).map(([name, address]) => ask({ name, address }, settings.jump));
-    await Promise.allSettled(asks);
-    await Promise.all(asks);
+    // By default, a jump host's sshd starts dropping connections above ten unauthenticated ones.
+    await sideBySide(Object.entries(nodes), 8, ([name, address]) => ask({ name, address }, settings.jump));
     return { found: found.toSorted((a, b) => a.name.localeCompare(b.name)), missing };
   } finally {
     await rm(directory, { recursive: true, force: true });

@@ -10,12 +10,14 @@ interface SshRequest {
   cluster: string;
   identity?: string | undefined;
   jump?: string | undefined;
+  workers?: Record<string, string>;
   signal: AbortSignal;
 }
 
 export interface SshPlan {
   steps: Step[];
   open: string[];
+  skippedWorkers: string[];
   hostKeys: { name: string; fingerprint: string }[];
 }
 
@@ -23,7 +25,7 @@ export interface SshPlan {
 export async function sshSteps(
   places: Places,
   masters: Record<string, string>,
-  { cluster, signal, ...given }: SshRequest,
+  { cluster, signal, workers = {}, ...given }: SshRequest,
 ): Promise<SshPlan> {
   const { sshConfig, knownHosts } = places;
   const written = (await readIfThere(sshConfig))?.toString('utf8');
@@ -43,10 +45,24 @@ export async function sshSteps(
   };
   const text = sshConfigText(cluster, Object.keys(masters), { ...settings, knownHosts });
   const recorded = hostKeysIn((await readIfThere(knownHosts))?.toString('utf8') ?? '');
-  const { found, missing } = await collectHostKeys(masters, recorded, settings, signal);
+  // A recorded worker is not asked again: workers are replaced often, and that must not stop a setup.
+  const newWorkers = Object.entries(workers).filter(([name]) => !recorded.some((key) => key.name === name));
+  const isWorker = ({ name }: { name: string }) => Object.hasOwn(workers, name);
+  const { found, missing } = await collectHostKeys(
+    { ...masters, ...Object.fromEntries(newWorkers) },
+    recorded,
+    settings,
+    signal,
+  );
   return {
     steps: [knownHostsStep(knownHosts, recorded, found), configStep(sshConfig, written, text)],
-    open: missing.map(({ name, why }) => `The host key of ${name} could not be read: ${why}.`),
+    skippedWorkers: missing
+      .filter(isWorker)
+      .map(({ name }) => name)
+      .toSorted(),
+    open: missing
+      .filter((one) => !isWorker(one))
+      .map(({ name, why }) => `The host key of ${name} could not be read: ${why}.`),
     hostKeys: found.map((key) => ({ name: key.name, fingerprint: fingerprint(key) })),
   };
 }

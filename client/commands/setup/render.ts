@@ -1,9 +1,10 @@
+import { shortListOf } from '../../../domain/text.ts';
 import type { SetupPlan } from '../../../setup/plan-setup.ts';
 import { isToDo, type Step } from '../../../setup/step.ts';
 import { PAGE_WIDTH, plural, type Style, wrap, wrapKeepingCode } from '../../render/text.ts';
 
 export function renderCluster(
-  { server, seen, masters, hostKeys }: SetupPlan,
+  { server, seen, masters, hostKeys, skippedWorkers }: SetupPlan,
   cluster: string,
   style: Style,
 ): string {
@@ -14,6 +15,14 @@ export function renderCluster(
     ...Object.entries(masters).map(([name, address]) => `  ${name.padEnd(width)}  ${address}`),
     ...(checks.length > 0 ? [wrap(`Paused during a recovery: ${checks.join(', ')}`, '  ')] : []),
     ...(hostKeys.length > 0 ? ['', renderKeys(hostKeys)] : []),
+    ...(skippedWorkers.length > 0
+      ? [
+          '',
+          wrap(
+            `The host key of ${shortListOf(skippedWorkers)} could not be read. Runbooks cannot repair a worker node until a later setup has recorded its key.`,
+          ),
+        ]
+      : []),
   ].join('\n');
 }
 
