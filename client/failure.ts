@@ -24,6 +24,7 @@ const exitCodeOf = {
   NoGateOpen: exitCodes.error,
   NothingBlocked: exitCodes.error,
   NoSchedule: exitCodes.error,
+  DiagnosisFailed: exitCodes.error,
   NoLook: exitCodes.error,
   NotWritten: exitCodes.error,
   AddressTaken: exitCodes.error,

@@ -1,5 +1,6 @@
 import { ApplicationFailure, isCancellation } from '@temporalio/workflow';
 import type { RecoveryHistory } from '../activities/contract.ts';
+import { chooseRunbook } from '../domain/choose-runbook.ts';
 import type { Observation, ObservationCost } from '../domain/cluster/observation.ts';
 import { known, type Reading, unknown } from '../domain/cluster/reading.ts';
 import type { OpenWork } from '../domain/diagnosis/entry.ts';
@@ -10,7 +11,7 @@ import { fieldsOf, textOf } from '../domain/people/input.ts';
 import { recoveryWorkflowId } from '../domain/run/run.ts';
 import { listenForCalls, lookOnceMore } from './health-check/called.ts';
 import { sinceIn } from './health-check/last-check.ts';
-import { type Looks, mendableOf, type Proposal, proposeRecovery } from './health-check/proposal.ts';
+import { type Looks, type Proposal, proposeRecovery } from './health-check/proposal.ts';
 import { lookAtMembers, seenIn } from './health-check/second-look.ts';
 import { clusterQueue, type HealthCheckInput, type HealthCheckResult } from './messages.ts';
 import { readBrake } from './run/act/hold.ts';
@@ -83,11 +84,11 @@ async function proposeOrSayWhyNot(
   history: Reading<RecoveryHistory>,
   asked: HealthCheckInput,
 ): Promise<Proposal> {
-  const mendable = mendableOf(findings);
-  if (!mendable) return {};
+  const choice = chooseRunbook(findings);
+  if (!choice) return {};
   if (!history.known) return { notProposed: `Whether a recovery is open could not be read: ${history.why}` };
   try {
-    return await proposeRecovery(looks, mendable, history.value, asked);
+    return await proposeRecovery(looks, choice, history.value, asked);
   } catch (error) {
     if (isCancellation(error)) throw error;
     const { message } = describeFailure(error);

@@ -34,6 +34,12 @@ export function refusalFrom(error: unknown): Refusal & { because: string } {
   // Nobody expected this error, so its place in the code helps.
   const stack = code === 'Unexpected' && error instanceof Error ? error.stack : undefined;
   const because = stack ?? [`${code}: ${message}`, text.where, text.next].filter(Boolean).join(' ');
+  if (code === 'DiagnosisFailed')
+    return {
+      problem: 'Unavailable',
+      sentence: 'The diagnosis failed, so no runbook was started. Try again, or name one as `runbook`.',
+      because,
+    };
   const problem = problemOf[code];
   if (problem !== undefined) return { problem, sentence: message, because };
   const sentence =

@@ -1,13 +1,10 @@
 import type { RecoveryHistory } from '../../activities/contract.ts';
+import type { Choice } from '../../domain/choose-runbook.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
-import { isMendedBy } from '../../domain/diagnosis/causes.ts';
-import type { Finding } from '../../domain/diagnosis/finding.ts';
 import { safe } from '../../domain/pages/markdown.ts';
 import { dampedBecause, dampedBeforePlan, proposalRunId } from '../../domain/run/damping.ts';
 import { type RecoveryRequest, recoveryWorkflowId } from '../../domain/run/run.ts';
-import type { Runbook } from '../../domain/run/runbook.ts';
-import { runbooks } from '../../domain/runbooks.ts';
 import type { HealthCheckInput, HealthCheckResult } from '../messages.ts';
 import { lookCloser } from '../run/look/look-closer.ts';
 import { decisionOf, handsOn, labelled } from '../temporal/activities.ts';
@@ -20,31 +17,10 @@ export interface Looks {
   etcd?: EtcdObservation;
 }
 
-/** A runbook that mends what was found, and the node for it. */
-export interface Mendable {
-  runbook: Runbook;
-  /** Absent: there is none, or more than one; the decision says what that means. */
-  node?: string;
-  sentence: string;
-}
-
-export function mendableOf(findings: Finding[]): Mendable | undefined {
-  for (const runbook of runbooks) {
-    if (findings.some(({ code }) => runbook.notBeside?.includes(code))) continue;
-    const fitting = findings.filter((finding) => isMendedBy(runbook.name, finding));
-    const [first] = fitting;
-    if (!first) continue;
-    const nodes = [...new Set(fitting.flatMap(({ node }) => node ?? []))];
-    const node = nodes.length === 1 || runbook.oneAfterAnother ? nodes[0] : undefined;
-    return { runbook, sentence: first.sentence, ...(node === undefined ? {} : { node }) };
-  }
-  return undefined;
-}
-
 /** Starts the recovery, or says why not. One that would be refused is not started. */
 export async function proposeRecovery(
   looks: Looks,
-  mendable: Mendable,
+  choice: Choice,
   history: RecoveryHistory,
   { propose, calledBy }: HealthCheckInput,
 ): Promise<Proposal> {
@@ -55,15 +31,15 @@ export async function proposeRecovery(
     const sentence = `${open.runbook} has been open since ${open.startedAt}.`;
     return { recovery: { workflowId, started: false, sentence } };
   }
-  const { node } = mendable;
+  const { node } = choice;
   const request: RecoveryRequest =
     calledBy === undefined
       ? { cluster, requester: 'health-check', origin: 'health-check' }
       : { cluster, requester: calledBy, origin: 'trigger' };
   if (node !== undefined) request.node = node;
-  const why = await reasonNotToPropose(looks, request, mendable, history);
+  const why = await reasonNotToPropose(looks, request, choice, history);
   if (why !== undefined) return { notProposed: why };
-  return propose ? await start(workflowId, request, mendable) : {};
+  return propose ? await start(workflowId, request, choice) : {};
 }
 
 /**
@@ -73,7 +49,7 @@ export async function proposeRecovery(
 async function reasonNotToPropose(
   { observation, etcd }: Looks,
   request: RecoveryRequest,
-  { runbook }: Mendable,
+  { runbook }: Choice,
   { closed, leaseWatched }: RecoveryHistory,
 ): Promise<string | undefined> {
   const { cluster } = request;
@@ -100,14 +76,14 @@ async function reasonNotToPropose(
     : dampedBecause(closed, { runbook: runbook.name, digest: verdict.digest }, policy, now);
 }
 
-async function start(workflowId: string, request: RecoveryRequest, mendable: Mendable): Promise<Proposal> {
-  const { runbook, sentence: found } = mendable;
+async function start(workflowId: string, request: RecoveryRequest, choice: Choice): Promise<Proposal> {
+  const { runbook, finding } = choice;
   const { name } = runbook;
   const { cluster, node = runbook.oneAfterAnother ? cluster : 'the affected node', requester } = request;
   const called = request.origin === 'trigger' ? `, which ${safe(requester, 200)} called for` : '';
   const run = await startBeside(name, workflowId, request, [
     `${name} ${cluster}: ${node}`,
-    `Proposed by the health check${called}. ${found}\n\nThe current details show what it asks for.`,
+    `Proposed by the health check${called}. ${finding.sentence}\n\nThe current details show what it asks for.`,
   ]);
   const started = run !== undefined;
   const sentence = started

@@ -14,6 +14,7 @@ import { approvalsNotConfigured, type AskOrEnd, dryRun, notUnderstood, unsettled
 import { awaitApproval, openGate } from './gate/gate.ts';
 import { listenForResolvedAlerts } from './gate/resolved-alerts.ts';
 import { judge } from './look/judge.ts';
+import { withNextRunbook } from './next-runbook.ts';
 import { readRequest } from './request.ts';
 import { type Ending, enter, now, openRun, rendered, type Run, showPlan } from './run.ts';
 import type { Story } from './story.ts';
@@ -34,9 +35,10 @@ export async function runRunbook(story: Story, input: RecoveryInput): Promise<Re
   listenForResolvedAlerts(run);
   CancellationScope.current().cancelRequested.catch(() => receiveCancel(run));
   return await CancellationScope.nonCancellable(async () => {
-    const ending = await recover(story, run);
+    const reached = await recover(story, run);
     // Closed first: whoever sent an abort whose signature is still being checked must not be told that the run stops.
     run.state.phase = 'closed';
+    const ending = await withNextRunbook(run, reached);
     await copyReport(run);
     await condition(allHandlersFinished);
     const result = close(run, ending);

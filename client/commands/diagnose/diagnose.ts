@@ -2,6 +2,7 @@ import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { type Declare, durationOption, examples } from '../../declare-command.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
+import { DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { printResult } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
@@ -15,7 +16,7 @@ export const declareDiagnose: Declare = (parent, withContext) => {
       'Looks at a cluster once, through its worker, and shows what is wrong, how we know, and which runbook fixes it or why none does. Changes nothing. A must-gather is read by the same rules, without Temporal and without the cluster.',
     )
     .argument('<cluster>', 'cluster of the inventory; or a must-gather: a directory, .tar or .tar.gz')
-    .addOption(durationOption('--timeout <duration>', 'give up after this time', '60s'))
+    .addOption(durationOption('--timeout <duration>', 'give up after this time', `${DIAGNOSIS_MINUTES}m`))
     .addHelpText(
       'after',
       examples(

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { chooseRunbook } from '../../../domain/choose-runbook.ts';
 import { isCause, isCausedBy, isMendedBy } from '../../../domain/diagnosis/causes.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { commandOf } from '../../../domain/pages/what-now.ts';
@@ -19,11 +20,13 @@ export function renderHealth(seen: Shown, view: View): string {
   const result = { ...seen, findings: seen.findings.map((finding) => inLocalTime(finding, view)) };
   const causes = result.findings.filter(isCause);
   const notes = causes.filter(({ severity }) => severity === 'info');
-  const [first, ...others] = causes.filter(({ severity }) => severity !== 'info');
+  const faults = causes.filter(({ severity }) => severity !== 'info');
+  const first = firstToFix(result, faults);
+  const others = faults.filter((fault) => fault !== first);
   const blocks = [
     renderHeadline(result, first, view.style),
     first ? renderCause(first, result, view.style) : '',
-    first ? renderFix(result, firstToFix(result, first), view) : '',
+    first ? renderFix(result, first, view) : '',
     renderOthers(result, others, view.style),
     notes.map((note) => labelled('Note', note.sentence, view.style, [explain(note)])).join('\n'),
     result.paused ? renderPaused(result, result.paused, view) : '',
@@ -78,12 +81,12 @@ function sentenceOf(parts: readonly string[], between: string): string {
   return parts.length === 0 ? '' : `${parts.join(between)}.`;
 }
 
-/** Of the faults of this node the one whose runbook comes first: `cpr recover` begins with it. */
-function firstToFix({ findings }: HealthCheckResult, first: Finding): Finding {
-  if (!('runbook' in first.remedy)) return first;
-  const here = findings.filter(({ node }) => node === first.node);
-  const [sooner] = runbooks.flatMap(({ name }) => here.find((one) => isMendedBy(name, one)) ?? []);
-  return sooner ?? first;
+/** The worst fault, unless `cpr recover` has to repair another one before it. */
+function firstToFix({ findings }: HealthCheckResult, faults: Finding[]): Finding | undefined {
+  const [worst] = faults;
+  if (!worst || 'page' in worst.remedy) return worst;
+  const chosen = chooseRunbook(findings)?.finding;
+  return faults.find((fault) => fault === chosen) ?? worst;
 }
 
 function renderFix(result: Shown, first: Finding, { now, wide, style }: View): string {
@@ -123,8 +126,17 @@ function renderOthers(result: Shown, others: Finding[], style: Style): string {
     'page' in finding.remedy ? explain(finding) : commandFor(result, finding),
   );
   return [...ways]
-    .map(([way, findings]) => labelled('Also', sentenceOf(headlinesOf(findings), '; '), style, [way]))
+    .map(([way, findings]) =>
+      labelled('Also', `${sentenceOf(headlinesOf(findings), '; ')}${runbooksFor(findings)}`, style, [way]),
+    )
     .join('\n');
+}
+
+function runbooksFor(findings: Finding[]): string {
+  const names = runbooks
+    .filter(({ name }) => findings.some((finding) => isMendedBy(name, finding)))
+    .map(({ name }) => name);
+  return names.length > 0 ? ` Next: ${names.join(', then ')}.` : '';
 }
 
 /** Names the node only if there is more than one to choose from. */

@@ -1,9 +1,8 @@
 import type { z } from 'zod';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { recoveries } from '../../../domain/runbooks.ts';
-import { CommandFailure } from '../../failure.ts';
 import type { Gateway, StartedRun } from '../../gateway.ts';
-import { runbookFor } from '../../runs/runbook-for.ts';
+import { chooseRecovery } from '../../runs/choose-recovery.ts';
 import type { recoveryWanted } from './forms.ts';
 
 /** A client waits for this, and most wait for half a minute. */
@@ -35,13 +34,5 @@ async function chooseRunbook(gateway: Gateway, cluster: string, node?: string): 
   const [first] = recoveries;
   if (open?.status === 'RUNNING')
     return (recoveries.find(({ name }) => name === open.runbook) ?? first!).name;
-  try {
-    return runbookFor(await gateway.diagnose(cluster, { timeoutMs: DIAGNOSIS_TIMEOUT_MS }), node);
-  } catch (error) {
-    // A run looks for itself, and waits longer. Without Temporal or a worker it could not even begin.
-    if (!(error instanceof CommandFailure) || unserved.includes(error.code)) throw error;
-    return first!.name;
-  }
+  return chooseRecovery(gateway.diagnose(cluster, { timeoutMs: DIAGNOSIS_TIMEOUT_MS }), node);
 }
-
-const unserved: CommandFailure['code'][] = ['TemporalUnreachable', 'NoWorker'];

@@ -73,10 +73,22 @@ describe('cpr recover starts', () => {
     assert.equal(await started('recover lab', { ...open, ...looked }), 'EtcdRecovery');
   });
 
-  it('KubeletAuthRecovery, if the diagnosis fails', async () => {
-    const silent = failure('TimedOut', { what: 'No answer about lab within 60 s.' });
-    const gateway = { newestRun: async () => undefined, diagnose: () => Promise.reject(silent) };
-    assert.equal(await started('recover lab', gateway), 'KubeletAuthRecovery');
+  it('nothing, if the diagnosis times out or its observation fails', async () => {
+    const unreachable: Finding = { ...finding('ApiUnreachable', '', ''), remedy: { page: '' } };
+    const failures = [
+      () => Promise.reject(failure('TimedOut', { what: 'No answer about lab within 60 s.' })),
+      async () => ({ ...healthCheck([unreachable]), cost: { apiCalls: 0, bytes: 0, milliseconds: 0 } }),
+    ];
+    for (const failing of failures) {
+      const { code, err } = await cpr('recover lab', {
+        ...runThrough(waiting()),
+        newestRun: async () => undefined,
+        diagnose: failing,
+        startRecovery: () => assert.fail('a runbook was started'),
+      });
+      assert.equal(code, 1);
+      assert.match(err, /no runbook was started[^]*EtcdQuorumRestore/);
+    }
   });
 
   it('a runbook that takes workers too on a worker, which no inventory names', async () => {

@@ -122,8 +122,8 @@ test('if kubelet and etcd of one node are broken, the fix is the one that cpr re
     remedy: { runbook: 'EtcdRecovery', target: 'master-1' },
   };
   const page = renderHealth(healthCheck([etcd, incident()]), view);
-  assert.match(page, /^lab: etcd on master-1 has lost its data/);
-  assert.match(page, /Fix {8}KubeletAuthRecovery/);
+  assert.match(page, /^lab: master-1's kubelet cannot authenticate/);
+  assert.match(page, /Fix {8}KubeletAuthRecovery[^]*has lost its data. Next: EtcdRecovery/);
 });
 
 test('a cleanup is started by its own command', () => {

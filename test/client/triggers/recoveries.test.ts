@@ -146,12 +146,12 @@ describe('the API for everybody', () => {
     assert.deepEqual([status, body.error.code], [404, 'NotFound']);
   });
 
-  it('starts a run that looks for itself where a health check fails, but not without a worker', async (t) => {
+  it('starts nothing if the diagnosis fails', async (t) => {
     const unseen = await open(t, { diagnose: failing('RunFailed') });
-    assert.equal((await unseen.ask('POST', path)).status, 202);
+    assert.equal((await unseen.ask('POST', path)).status, 503);
     const unserved = await open(t, { diagnose: failing('NoWorker') });
     assert.equal((await unserved.ask('POST', path)).status, 503);
-    assert.deepEqual([unseen.requests.length, unserved.requests.length], [1, 0]);
+    assert.deepEqual([unseen.requests.length, unserved.requests.length], [0, 0]);
   });
 
   it('serves exactly what its description in OpenAPI says', async (t) => {

@@ -105,7 +105,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
     assert.equal(outcome.status, 'healed', outcome.sentence);
     const order = cluster.effects.map((effect) => effect.split(' ')[0]);
     assert.ok(order.indexOf('quarantine') < order.indexOf('remove'), String(order));
-    assert.match(report, /sudo rm -rf -- \/var\/lib\/etcd\/quarantine-/);
+    assert.match(report, /sudo rm -rf -- \/var\/lib\/etcd-quarantine-/);
   });
 
   it('healed after its certificate broke: the member stays, and a redeployment is forced under the override', async () => {

@@ -31,6 +31,8 @@ describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_
       'installDurableBootstrap',
       'verifyKubeletRecovery',
       'concludeRun',
+      'observeControlPlane',
+      'diagnoseObservation',
     ]);
     await recordHistory(recovery, 'blocked-then-retried');
   });

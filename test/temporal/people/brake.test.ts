@@ -65,8 +65,8 @@ describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(state.paused, undefined);
     assert.equal(
       calls.filter((name) => name === 'observeControlPlane').length,
-      looks + 2,
-      'once more after the pause, and once before the restart',
+      looks + 3,
+      'after the pause, before the restart, and for other faults at the end',
     );
   });
 

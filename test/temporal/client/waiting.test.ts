@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { heartbeating } from '../../../activities/heartbeat.ts';
+import { untilHeld } from '../../../activities/until-held.ts';
+import { waitingIn } from '../../../client/temporal/waiting.ts';
+import { waitUntil } from '../../../lab/host/wait.ts';
+import { fillsUp, healthyEtcd } from '../../simulator/etcd/state.ts';
+import { approve } from '../support/people/commands.ts';
+import { ended } from '../support/recoveries.ts';
+import { serveClusters } from '../support/served-clusters.ts';
+
+describe('a step that waits', () => {
+  const look = {
+    missing: ['etcd has committed no write'],
+    changed: false,
+    sentence: 'done',
+    proofs: [],
+    outlook: '',
+  };
+  const recoveries = serveClusters(['full'], {
+    proveSpace: () =>
+      heartbeating((signal) =>
+        untilHeld(
+          async () => look,
+          (missing) => new Error(missing),
+          { soakMs: 0, timeoutMs: Infinity, pollMs: 50, signal },
+        ),
+      ),
+  });
+
+  it('shows its unmet conditions to a client', async () => {
+    const { cluster } = recoveries.host(fillsUp(healthyEtcd('full')));
+    const recovery = await recoveries.start(cluster, {}, 'EtcdSpace');
+    await approve(recovery);
+    const shown = async () => waitingIn(await recovery.describe());
+    await waitUntil('a heartbeat', async () => (await shown()).length > 0 || 'none', { withinMs: 120_000 });
+    assert.deepEqual(await shown(), look.missing);
+    look.missing = [];
+    await ended(recovery);
+    assert.deepEqual(await shown(), []);
+  });
+});

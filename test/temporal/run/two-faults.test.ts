@@ -1,0 +1,11 @@
+import { testFaultPairs } from '../support/fault-pairs.ts';
+
+// One fault for each runbook. test/lab-long/fault-pairs.test.ts has every pair.
+testFaultPairs([
+  'certificates-expired',
+  'kubelet-anonymous',
+  'kubelet-hung',
+  'etcd-full',
+  'etcd-data-lost',
+  'etcd-quorum-lost',
+]);

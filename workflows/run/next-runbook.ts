@@ -1,0 +1,42 @@
+import { patched } from '@temporalio/workflow';
+import { chooseRunbook } from '../../domain/choose-runbook.ts';
+import { known } from '../../domain/cluster/reading.ts';
+import { type Finding, headlineOf } from '../../domain/diagnosis/finding.ts';
+import { lookAtMembers } from '../health-check/second-look.ts';
+import { decisions, handsOn, labelled } from '../temporal/activities.ts';
+import { describeFailure } from '../temporal/failures.ts';
+import type { Ending, Run } from './run.ts';
+
+/** A runbook verifies only its own repair. If the cluster has another fault, the ending names the runbook for it. */
+export async function withNextRunbook(run: Run, ending: Ending): Promise<Ending> {
+  if (!['healed', 'owed'].includes(ending.status) || !patched('name-next-runbook')) return ending;
+  const { cluster, runbook, plan } = run.state;
+  const advise = (advice: string) => ({ ...ending, handOver: `${advice} ${ending.handOver ?? ''}`.trim() });
+  try {
+    // What this run has left undone is already in its ending.
+    const findings = (await diagnose(run)).filter(
+      ({ remedy }) => 'page' in remedy || remedy.runbook !== runbook || remedy.target !== plan?.target,
+    );
+    const next = chooseRunbook(findings);
+    if (next?.runbook.command !== 'recover') return ending;
+    const { name } = next.runbook;
+    const advice = `Another fault remains: ${headlineOf(next.finding)}. "cpr recover ${cluster}" starts ${name}.`;
+    return { ...advise(advice), nextRunbook: name };
+  } catch (error) {
+    return advise(
+      `The check for other faults failed (${describeFailure(error).message}). Run "cpr diagnose ${cluster}".`,
+    );
+  }
+}
+
+async function diagnose({ request: { cluster }, runId }: Run): Promise<Finding[]> {
+  const options = { ...labelled('Check for other faults'), scheduleToCloseTimeout: '60s' as const };
+  const observation = await handsOn(cluster).observe.observeControlPlane.executeWithOptions(options, [
+    { cluster, briefIfWell: true },
+  ]);
+  const etcd = await lookAtMembers(observation);
+  const open = known({ runs: [runId], leaseWatched: true }, 'this run');
+  return await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [
+    { observation, open, ...(etcd && { etcd }) },
+  ]);
+}
