@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { faultNamed } from '../../lab/faults/index.ts';
+import { on } from '../../lab/faults/shared/node-health.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
-import { type HealthCheckResult, resolveStepUpdate } from '../../workflows/messages.ts';
+import type { Platform } from '../../lab/platforms.ts';
+import { type HealthCheckResult, recoveryWorkflowId, resolveStepUpdate } from '../../workflows/messages.ts';
 import { requireHealthy } from '../lab/support/broken.ts';
 import { runCpr } from '../lab/support/cpr.ts';
 import { reached } from '../lab/support/interrupt/reached.ts';
@@ -11,9 +14,11 @@ import { makeSshShim } from '../lab/support/interrupt/ssh-shim.ts';
 import { approve, ended } from '../lab/support/stage.ts';
 import { startWriter } from '../lab/support/writer.ts';
 import { type Recovery, startRecovery, untilState } from '../temporal/support/recoveries.ts';
+import { untilEtcdGate } from './support/etcd-recoveries.ts';
 import { ownStage } from './support/kubelet-lab.ts';
 
-const stage = await ownStage();
+/** `CPR_LAB_PLATFORM=main` runs these with etcd 3.6. */
+const stage = await ownStage((process.env['CPR_LAB_PLATFORM'] as Platform | undefined) ?? 'none');
 const { lab, temporal } = stage;
 const shim = makeSshShim();
 after(() => shim.remove());
@@ -109,5 +114,52 @@ test('full of objects: the run waits with the largest kinds until a person has d
     const { outcome } = await ended(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     await assertTakesWrites();
+  });
+});
+
+test('full, with expired kubelet certificates: two runbooks in turn, and no abort', async (t) => {
+  await requireHealthy(lab);
+  await stage.startWorker();
+  const [expired, full] = [faultNamed('all-masters-off-for-weeks'), faultNamed('etcd-full')];
+  await expired.break(lab, 'master-1', options);
+  await full.break(lab, 'master-1', options);
+  const { stdout } = await runCpr(stage, ['diagnose', lab.name]);
+  t.diagnostic(stdout);
+  assert.match(stdout, /Fix +EtcdSpace[^]*Next:\s+NodeCertificates/);
+  for (const [runbook, next] of [
+    ['EtcdSpace', 'NodeCertificates'],
+    ['NodeCertificates', undefined],
+  ]) {
+    await runCpr(stage, ['recover', lab.name, '--by=ada', '--timeout=1s']);
+    const recovery = temporal.client.workflow.getHandle(recoveryWorkflowId(lab.name)) as Recovery;
+    await untilEtcdGate(recovery);
+    await approve(recovery);
+    const { outcome, state } = await ended(recovery);
+    t.diagnostic((await runCpr(stage, ['status', lab.name])).stdout);
+    assert.deepEqual([state.runbook, outcome.status, outcome.nextRunbook], [runbook, 'healed', next]);
+  }
+  await assertTakesWrites();
+  await full.healByForce(lab, 'master-1', options);
+  await expired.healByForce(lab, 'master-1', options);
+});
+
+test('full, with a member down: the manual procedure works as the documentation has it', async () => {
+  const page = readFileSync(new URL('../../docs/runbooks/etcd-space.md', import.meta.url), 'utf8');
+  const [define, compact] = [...page.matchAll(/```bash\n([^`]+)```/g)].map(([, code]) => code);
+  const type = (node: string, command?: string) => on(lab, node, 'bash', '-c', `${define}${command}`);
+  await whileFull('etcd-full', async () => {
+    await on(lab, 'master-2', 'pkill', '-STOP', '-x', 'etcd');
+    try {
+      await waitUntil('a leader', () => type('master-0', 'e get health').then(() => true), {
+        withinMs: 60_000,
+      });
+      await type('master-0', compact);
+      await on(lab, 'master-0', 'rm', '/var/lib/etcd-full.db');
+      for (const node of ['master-0', 'master-1']) await type(node, 'e defrag');
+      await type('master-0', 'e alarm disarm');
+      assert.equal((await type('master-1', 'e put /proof written')).trim(), 'OK');
+    } finally {
+      await on(lab, 'master-2', 'pkill', '-CONT', '-x', 'etcd');
+    }
   });
 });

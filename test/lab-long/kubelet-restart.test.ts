@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Finding } from '../../domain/diagnosis/finding.ts';
+import { on } from '../../lab/faults/shared/node-health.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
-import { type Lab, labUp } from '../../lab/lab.ts';
+import { labUp } from '../../lab/lab.ts';
 import { requireHealthy, whileAlso, whileBroken } from '../lab/support/broken.ts';
 import { runCpr } from '../lab/support/cpr.ts';
 import { reached } from '../lab/support/interrupt/reached.ts';
@@ -60,7 +61,7 @@ for (const { fault, node, script, acts } of cases) {
   test(`${fault} on ${node}: named, approved once, and healed once although its worker is killed twice`, async (t) => {
     await stage.endRecovery();
     const isMaster = lab.masters.includes(node);
-    const containers = await containersOn(lab, node);
+    const containers = await containersOn(node);
     await (isMaster ? whileBroken : whileAlso)(lab, fault, node, async () => {
       const first = await stage.startWorker({ path: shim.directory });
       // Of a worker nothing is seen before its Node turns Unknown.
@@ -83,7 +84,7 @@ for (const { fault, node, script, acts } of cases) {
       assert.equal(said.length, acts.length, said.join('\n'));
       for (const [index, act] of acts.entries()) assert.match(said[index] ?? '', act);
       assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 1, 'starts of the kubelet');
-      assert.deepEqual(await containersOn(lab, node), containers, 'every container has run on');
+      assert.deepEqual(await containersOn(node), containers, 'every container has run on');
     });
   });
 }
@@ -105,6 +106,23 @@ for (const [fault, what] of [
     });
   });
 }
+
+test('a stopped container runtime is started, and the kubelet with it', async () => {
+  await stage.endRecovery();
+  await whileBroken(lab, 'kubelet-stopped', 'master-1', async () => {
+    await on(lab, 'master-1', 'systemctl', 'stop', 'containerd');
+    const served = await stage.startWorker();
+    const recovery = await recover('master-1');
+    await approve(recovery);
+    const { outcome } = await ended(recovery);
+    await served.kill();
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.equal(
+      (await on(lab, 'master-1', 'systemctl', 'is-active', 'containerd', 'kubelet')).trim(),
+      'active\nactive',
+    );
+  });
+});
 
 test('a kubelet that somebody has masked stays as it is', async () => {
   await stage.endRecovery();
@@ -140,7 +158,7 @@ async function remediesOf(node: string): Promise<string[]> {
 }
 
 /** Ids of those that run, as containerd's own directories show them: its answer would need it to be well. */
-async function containersOn(on: Lab, node: string): Promise<string[]> {
-  const { stdout } = await on.sh(node, ['pgrep', '-af', '^/usr/bin/containerd-shim']);
+async function containersOn(node: string): Promise<string[]> {
+  const { stdout } = await lab.sh(node, ['pgrep', '-af', '^/usr/bin/containerd-shim']);
   return [...stdout.matchAll(/ -id ([0-9a-f]{64}) /g)].map(([, id = '']) => id).toSorted();
 }

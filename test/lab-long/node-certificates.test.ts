@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { createNodeCertificateActivities } from '../../activities/node-certificates/activities.ts';
-import { sideBySide } from '../../activities/node-certificates/side-by-side.ts';
+import { sideBySide } from '../../activities/side-by-side.ts';
 import { listCsrs } from '../../lab/cluster/api/signing-requests.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { silentProgress } from '../../lab/host/progress.ts';

@@ -38,7 +38,10 @@ test('an abort after the fence puts data and manifests back', async (t) => {
   await on(lab, 'master-0', 'test', '-s', '/var/lib/etcd/member/snap/db');
   for (const node of lab.masters) {
     await on(lab, node, 'test', '-s', '/etc/kubernetes/manifests/etcd-pod.yaml');
-    await on(lab, node, 'test', '!', '-e', `/var/lib/etcd/quarantine-${runId}`);
+    assert.equal(
+      await on(lab, node, 'find', '/var/lib', '-maxdepth', '2', '-name', `*quarantine-${runId}`),
+      '',
+    );
   }
 });
 

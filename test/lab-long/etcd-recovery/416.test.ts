@@ -1,5 +1,5 @@
 import { after, test } from 'node:test';
-import { atTheSameAddress, recoverFrom } from '../support/etcd-cases.ts';
+import { atTheSameAddress, recoverFrom, recoverWhileStillListed } from '../support/etcd-cases.ts';
 import { patchSpec } from '../support/etcd-operator.ts';
 import { openEtcdStage } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
@@ -29,3 +29,5 @@ for (const { claim, ...broken } of atTheSameAddress) {
     await recoverFrom(t, stage, broken);
   });
 }
+
+test('a changed address while the old member is still listed', (t) => recoverWhileStillListed(t, stage));

@@ -54,5 +54,5 @@ async function memberIds(): Promise<string[]> {
 }
 
 function quarantined(paths: string[]): string[] {
-  return paths.filter((path) => path.includes('/quarantine-'));
+  return paths.filter((path) => path.includes('quarantine-'));
 }

@@ -55,7 +55,7 @@ test('five workers are killed at five steps of one recovery, and the sixth ends 
       for (const step of killedWhile) worker = await killWhile(recovery, step, worker);
     },
     kept(paths) {
-      assert.equal(paths.filter((path) => path.includes('/quarantine-')).length, 1, paths.join('\n'));
+      assert.equal(paths.filter((path) => path.includes('quarantine-')).length, 1, paths.join('\n'));
       assert.equal(paths.filter((path) => path.includes('/etcd-recovery/')).length, 1, paths.join('\n'));
     },
   });

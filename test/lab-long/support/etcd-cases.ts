@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { EtcdPlan } from '../../../domain/etcd-recovery/plan/pins.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { isEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import type { Lab } from '../../../lab/lab.ts';
+import { listMachines, MACHINES } from '../../../lab/platform/machines.ts';
 import { type RecoveryResult, stateQuery } from '../../../workflows/messages.ts';
 import { approve, approveGate, ended, type Stage } from '../../lab/support/stage.ts';
 import { startWriter } from '../../lab/support/writer.ts';
@@ -74,6 +76,20 @@ export async function recoverFrom(t: TestContext, stage: Stage, of: EtcdCase): P
   of.kept?.(await keptOn(lab));
   await removeKept(lab);
   return result;
+}
+
+/** Without a running Machine the operator removes no member, so the old one stays listed at an address that does not answer. */
+export async function recoverWhileStillListed(t: TestContext, stage: Stage): Promise<void> {
+  const { api } = stage.lab;
+  const setPhase = async (phase: string) => {
+    for (const { metadata } of await listMachines(api))
+      await api.send('PATCH', `${MACHINES}/${metadata.name}/status`, { status: { phase } });
+  };
+  await setPhase('Provisioned');
+  t.after(() => setPhase('Running'));
+  const { state } = await recoverFrom(t, stage, { fault: 'etcd-address-change', node: 'master-1' });
+  assert.ok((state.plan as EtcdPlan).pins.target.member, 'the old member was listed');
+  assert.equal(state.steps.find(({ id }) => id === 'remove-member')?.state, 'done');
 }
 
 /** A member that is bad for good and has not moved, beside the one that has lost its data: the same on every platform. */

@@ -13,20 +13,31 @@ const BESIDE = '/etc/kubernetes/.kube-apiserver-pod.yaml';
  */
 export async function updateEtcdServers(lab: Lab, signal?: AbortSignal): Promise<void> {
   const addresses = lab.masters.map((node) => lab.address(node));
-  for (const node of lab.masters) await tell(lab, node, addresses, signal);
+  for (const node of lab.masters)
+    await editApiServer(
+      lab,
+      node,
+      (manifest) => withAddresses(manifest, { own: lab.address(node), etcd: addresses }),
+      signal,
+    );
 }
 
-async function tell(lab: Lab, node: string, etcd: string[], signal: AbortSignal | undefined): Promise<void> {
+export async function editApiServer(
+  lab: Lab,
+  node: string,
+  edit: (manifest: string) => string,
+  signal?: AbortSignal,
+): Promise<void> {
   const { code, stdout, stderr } = await lab.sh(node, ['cat', MANIFEST]);
   if (code !== 0) throw new Error(`${node}: cannot read ${MANIFEST}: ${stderr.trim()}`);
-  const wanted = withAddresses(stdout, { own: lab.address(node), etcd });
+  const wanted = edit(stdout);
   if (wanted === stdout) return;
   const before = await hashOf(lab, node);
   // The kubelet reads whatever appears in that directory, and half a file is a file.
   const write = `umask 077 && cat > ${BESIDE} && mv ${BESIDE} ${MANIFEST}`;
   const written = await lab.sh(node, ['sh', '-c', write], { input: wanted });
   if (written.code !== 0) throw new Error(`${node}: cannot write ${MANIFEST}: ${written.stderr.trim()}`);
-  const what = `${node}: its API server knows etcd at ${etcd.join(', ')}`;
+  const what = `${node}: its API server runs with the new manifest`;
   await waitUntil(what, () => replaced(lab, node, before), { withinMs: 5 * 60_000, everyMs: 1000, signal });
 }
 

@@ -65,7 +65,8 @@ async function objectsOf({ api }: Lab, plural: string): Promise<string[]> {
 export async function keptOn(lab: Lab): Promise<string[]> {
   const lists = await Promise.all(
     lab.masters.map(async (node) => {
-      const script = 'ls -d /var/lib/etcd/quarantine-* /var/lib/etcd-recovery/* 2>/dev/null || true';
+      const script =
+        'ls -d /var/lib/etcd-quarantine-* /var/lib/etcd/quarantine-* /var/lib/etcd-recovery/* 2>/dev/null || true';
       const { stdout } = await lab.sh(node, ['sh', '-c', script]);
       return stdout
         .split('\n')

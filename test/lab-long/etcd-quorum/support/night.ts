@@ -20,7 +20,11 @@ export type Night = Awaited<ReturnType<typeof openNight>>;
 /** A lab whose operator is quick, and two people with keys who use `cpr`. */
 export async function openNight(name: string, subnet: string, platform: Platform) {
   const { lab, close } = await ownLab(name, subnet, platform);
-  changeDelays(lab.settings, { installerWaitSeconds: 2, etcdWaitsForClosedConnections: false });
+  changeDelays(lab.settings, {
+    installerWaitSeconds: 2,
+    etcdWaitsForClosedConnections: false,
+    operatorLeaseSeconds: 20,
+  });
   const keys = keyRing();
   const people = ['ada', 'grace'];
   for (const person of people) keys.make(person);
@@ -62,7 +66,7 @@ export async function openNight(name: string, subnet: string, platform: Platform
       return (plan as QuorumPlan).pins;
     },
     async ends(t: TestContext, status: string): Promise<RecoveryResult> {
-      const result = await ended(current(), 30 * 60_000);
+      const result = await ended(current(), 45 * 60_000);
       t.diagnostic(stepTimes(result.state) || result.outcome.sentence);
       const { outcome } = result;
       assert.ok([outcome.status, outcome.reason].includes(status), `${outcome.reason}: ${outcome.sentence}`);

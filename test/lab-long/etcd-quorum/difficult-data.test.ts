@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { API_POD } from '../../../lab/cluster/node-files/paths.ts';
+import { on } from '../../../lab/faults/shared/node-health.ts';
+import { switchOff, switchOn } from '../../../lab/faults/shared/power.ts';
+import { beginRollOut } from '../../../lab/faults/shared/roll-out.ts';
+import { changeDelays, readDelays, resetDelays } from '../../../lab/platform/delays.ts';
+import { runCpr } from '../../lab/support/cpr.ts';
+import { startWriter } from '../../lab/support/writer.ts';
+import { requireWhole } from '../support/etcd-cases.ts';
+import { assertWhole } from '../support/etcd-health.ts';
+import { revisionOf, until, untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
+import { untilEtcdGate } from '../support/etcd-recoveries.ts';
+import { editApiServer } from '../support/etcd-servers.ts';
+import { removeKept } from '../support/left-behind.ts';
+import { assertAsPromised, openNight } from './support/night.ts';
+
+const night = await openNight('quodata', '10.69.0', 'main');
+const { lab, stage } = night;
+const backup = '/home/core/backup/snapshot_1.db';
+const config = `${API_POD}/secrets/encryption-config/encryption-config`;
+const onAll = (script: string) =>
+  Promise.all(lab.masters.map((node) => on(lab, node, 'bash', '-ec', script)));
+
+await stage.startWorker();
+beforeEach(async () => {
+  await requireWhole(lab);
+  await removeKept(lab);
+  await onAll('mkdir -p /home/core/backup');
+});
+afterEach(() => stage.endRecovery());
+
+async function setEncryptionKey(name: string) {
+  const providers = [{ aescbc: { keys: [{ name, secret: btoa(name.repeat(32)) }] } }, { identity: {} }];
+  const content = {
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'EncryptionConfiguration',
+    resources: [{ resources: ['secrets'], providers }],
+  };
+  await onAll(`mkdir -p $(dirname ${config}); echo '${JSON.stringify(content)}' >${config}`);
+}
+
+/** The most members that were down at the same time until `end`. */
+async function mostDownUntil(end: Promise<unknown>) {
+  const ended = end.then(() => true);
+  let most = 0;
+  do
+    most = Math.max(
+      most,
+      (await onAll("ss -Hltn 'sport = :2380'")).filter((line) => line.trim() === '').length,
+    );
+  while (!(await Promise.race([ended, sleep(1000, false)])));
+  return most;
+}
+
+test('an encrypted backup, taken under NOSPACE one rollout before a power cut', async (t) => {
+  await setEncryptionKey('1');
+  for (const node of lab.masters)
+    await editApiServer(lab, node, (manifest) =>
+      manifest.replace(/^( +- )--etcd-servers/m, `$1--encryption-provider-config=${config}\n$&`),
+    );
+  await lab.kubectl(['create', 'secret', 'generic', 'encrypted', '--from-literal=key=value']);
+  const revision = await revisionOf(lab);
+  await night.break('etcd-full', 'master-0');
+  await lab.etcdctl('master-0', ['snapshot', 'save', backup]);
+  await night.heal('etcd-full', 'master-0');
+  await untilThreeVoters(lab, 'master-0');
+  await beginRollOut(lab, 'after the backup');
+  await untilSettled(lab, revision + 1);
+  const quick = readDelays(lab.settings);
+  t.after(() => changeDelays(lab.settings, quick));
+  resetDelays(lab.settings, 'etcdWaitsForClosedConnections', 'operatorLeaseSeconds');
+  await night.break('etcd-all-corrupt', 'master-0');
+  await switchOff(lab, lab.masters);
+  await switchOn(lab, lab.masters);
+
+  await setEncryptionKey('2');
+  await night.recover('--runbook=EtcdQuorumRestore');
+  const { state, outcome } = await night.ends(t, 'EncryptionKeyMissing');
+  assert.equal(state.gate, undefined, 'refused before approval');
+  assert.match(outcome.sentence, /aescbc:1/);
+
+  await setEncryptionKey('1');
+  await night.recover();
+  const pins = await night.approve(t);
+  assert.deepEqual(
+    [pins.restore?.source.path, pins.alarms, pins.restore?.unchecked],
+    [backup, ['NOSPACE'], []],
+  );
+  await until('cpr status names the wait', 10, async () => {
+    const { stdout } = await runCpr(stage, ['status', lab.name]);
+    if (!stdout.includes('Waiting: the etcd operator has not taken')) return stdout;
+    t.diagnostic(stdout);
+    return true;
+  });
+  const label = await on(
+    lab,
+    'master-0',
+    'jq',
+    '-r',
+    '.metadata.labels.revision',
+    '/etc/kubernetes/manifests/etcd-pod.yaml',
+  );
+  assert.equal(Number(label), revision);
+  await untilThreeVoters(lab, 'master-0', 15);
+  assert.equal(await mostDownUntil(night.ends(t, 'healed')), 1, 'the rollout restarts one member at a time');
+  assert.equal(
+    await lab.kubectl(['get', 'secret', 'encrypted', '-o', 'jsonpath={.data.key}']),
+    btoa('value'),
+  );
+  await assertWhole(lab);
+});
+
+test('every WAL is damaged: the newest database is restored, not the older backup', async (t) => {
+  await lab.etcdctl('master-0', ['snapshot', 'save', backup]);
+  const writer = await startWriter(lab);
+  t.after(() => writer.stop());
+  await lab.kubectl(['create', 'configmap', 'after-the-backup']);
+  await sleep(15_000);
+  await onAll('pkill -STOP -x etcd');
+  await onAll('LC_ALL=C sed -i s/after-the-backup/AFTER-the-backup/ /var/lib/etcd/member/wal/*.wal');
+  await onAll('pkill -KILL -x etcd');
+  await until('etcd rejects its WAL', 6, async () => {
+    const counts = await onAll(
+      "cat /var/log/pods/openshift-etcd_etcd-master*/etcd/*.log | grep -c 'crc mismatch' || :",
+    );
+    return counts.every((count) => Number(count) > 0) || 'not yet';
+  });
+  await night.recover();
+  const pins = await night.approve(t);
+  assert.equal(pins.restore?.source.way, 'database');
+  await night.ends(t, 'healed');
+  await lab.kubectl(['get', 'configmap', 'after-the-backup']);
+  await assertAsPromised(t, writer, pins);
+  await assertWhole(lab);
+});
+
+test('the kubelet certificates have expired too: the others join after NodeCertificates', async (t) => {
+  await night.break('all-masters-off-for-weeks', 'master-0');
+  await night.break('power-cut-two-disks', 'master-1');
+  await night.recover();
+  await night.approve(t);
+  assert.equal((await night.ends(t, 'owed')).outcome.nextRunbook, 'NodeCertificates');
+  const { digest } = await untilEtcdGate(await night.recover());
+  await night.say('grace', 'approve', lab.name, `--digest=${digest}`);
+  await night.ends(t, 'healed');
+  await untilThreeVoters(lab, 'master-1', 20);
+});

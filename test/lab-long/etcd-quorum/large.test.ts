@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test, type TestContext } from 'node:test';
+import { lowerQuota, restoreQuota } from '../../../lab/faults/etcd/full.ts';
+import { on } from '../../../lab/faults/shared/node-health.ts';
+import { startWriter } from '../../lab/support/writer.ts';
+import { requireWhole } from '../support/etcd-cases.ts';
+import { assertWhole } from '../support/etcd-health.ts';
+import { untilEtcdGate } from '../support/etcd-recoveries.ts';
+import { removeKept } from '../support/left-behind.ts';
+import { assertAsPromised, openNight } from './support/night.ts';
+
+// Needs 20 GB of disk and 10 GB of memory.
+const night = await openNight('large', '10.68.0', 'main');
+const { lab, stage } = night;
+const GiB = 1024 ** 3;
+await stage.startWorker();
+
+/** Writes values of 1 MB that no API server caches. `$n` in the key counts up. */
+function put(count: number, key: string) {
+  const loop = `head -c 1000000 /dev/urandom >/tmp/value; for n in $(seq ${count}); do
+    etcdctl --command-timeout=60s put /kubernetes.io/ballast/${key} </tmp/value >/dev/null || exit; done`;
+  return on(lab, 'master-0', 'sh', '-c', 'crictl exec "$(crictl ps -q --name ^etcdctl$)" sh -c "$0"', loop);
+}
+
+const fileBytes = async (node: string) =>
+  Number(await on(lab, node, 'stat', '-c', '%s', '/var/lib/etcd/member/snap/db'));
+
+/** Samples the anonymous memory of each process, which leaves out the mapped database, and reports the peak by program. */
+function reportPeakMemory(t: TestContext) {
+  const peaks = new Map<string, number>();
+  const timer = setInterval(() => {
+    for (const pid of readdirSync('/proc').filter(Number)) {
+      try {
+        const [, program = '', kB = 0] =
+          /^Name:\s+(\S+)[^]*RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
+        const name = readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('worker/main.ts')
+          ? 'worker'
+          : program;
+        peaks.set(name, Math.max(peaks.get(name) ?? 0, Math.round(Number(kB) / 1024)));
+      } catch {
+        // It has exited.
+      }
+    }
+  }, 500);
+  t.after(() => {
+    clearInterval(timer);
+    t.diagnostic(
+      `peak MiB: ${[...peaks]
+        .filter(([, MiB]) => MiB >= 20)
+        .map((peak) => peak.join(' '))
+        .join(', ')}`,
+    );
+  });
+}
+
+async function untilPlanned(t: TestContext) {
+  const began = performance.now();
+  const state = await untilEtcdGate(await night.recover());
+  t.diagnostic(`${state.runbook} planned after ${Math.round((performance.now() - began) / 1000)} s`);
+  return state;
+}
+
+test('EtcdSpace at a quota of 2 GiB', async (t) => {
+  await requireWhole(lab);
+  await lowerQuota(lab, 'master-0', 2 * GiB);
+  const data = { text: 'x'.repeat(100_000) };
+  for (let n = 0; n < 3000; n++)
+    await lab.api.send('POST', '/api/v1/namespaces/default/configmaps', {
+      metadata: { name: `large-${n}` },
+      data,
+    });
+  for (let batch = 0; batch < 24; batch++) await put(50, `first-${batch}-$n`);
+  await assert.rejects(async () => {
+    for (let batch = 0; batch < 50; batch++) await put(50, 'history');
+  }, /database space exceeded/);
+  reportPeakMemory(t);
+  const { digest } = await untilPlanned(t);
+  await night.say('grace', 'approve', lab.name, `--digest=${digest}`);
+  await night.ends(t, 'healed');
+  for (const node of lab.masters) assert.ok((await fileBytes(node)) < 1.7 * GiB, node);
+  await put(1, 'history');
+});
+
+test('a restore of more than 2 GiB', async (t) => {
+  await removeKept(lab);
+  await restoreQuota(lab, 'master-0');
+  for (let batch = 0; batch < 14; batch++) await put(50, `second-${batch}-$n`);
+  assert.ok((await fileBytes('master-0')) > 2 * GiB);
+  await requireWhole(lab);
+  const writer = await startWriter(lab);
+  t.after(() => writer.stop());
+  await night.break('etcd-quorum-lost', 'master-0');
+  reportPeakMemory(t);
+  await untilPlanned(t);
+  const pins = await night.approve(t);
+  await night.ends(t, 'healed');
+  await assertAsPromised(t, writer, pins);
+  await assertWhole(lab);
+});
