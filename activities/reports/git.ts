@@ -48,11 +48,11 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
   });
   const place = found.trim();
   // Beside git's own lock, which does not wait, and stays behind if the host goes down.
-  const alone = async (work: () => Promise<void>) => {
+  const alone = async <T>(work: () => Promise<T>) => {
     const lock = await openLocked(join(place, 'cpr-reports.lock'), signal);
     try {
       await endOwnRebase(git, place);
-      await work();
+      return await work();
     } finally {
       lock.close();
     }
@@ -71,8 +71,9 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
       const remotes = (await git.run('remote')).split('\n').filter((name) => name !== '');
       const remote = remotes.includes('origin') ? 'origin' : remotes[0];
       if (remote === undefined) return;
-      const branch = (await git.run('symbolic-ref', '--short', 'HEAD')).trim();
-      const send = ['push', '--quiet', remote, `HEAD:refs/heads/${branch}`] as const;
+      // HEAD is detached while another report is being rebased, and pushing it then would leave this one out.
+      const branch = (await alone(() => git.run('symbolic-ref', '--short', 'HEAD'))).trim();
+      const send = ['push', '--quiet', remote, `refs/heads/${branch}:refs/heads/${branch}`] as const;
       for (let pushes = 1; pushes < MAX_PUSHES; pushes++) {
         if ((await git.try(...send)) !== undefined) return;
         // Most likely others have pushed. If there is another reason, the last push says it.

@@ -3,6 +3,7 @@ import { type FileHandle, open, readFile, readlink, rename, rm, stat } from 'nod
 import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { makeDirectory } from '../../activities/connections/make-directory.ts';
+import { removeStaleLock } from '../../activities/connections/stale-lock.ts';
 import { setupError } from '../error.ts';
 
 /** Longer than any change takes; the file of a process that was killed is older. */
@@ -55,9 +56,8 @@ async function claim(unfinished: string, mode: number) {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw cannotWrite(unfinished, error);
     }
-    const since = (await stat(unfinished).catch(() => undefined))?.mtimeMs ?? Date.now();
-    if (Date.now() - since > ABANDONED_MS) await rm(unfinished, { force: true });
-    else await sleep(50);
+    await removeStaleLock(unfinished, ABANDONED_MS);
+    await sleep(50);
   }
   throw setupError('failed', `${unfinished} belongs to another \`cpr setup\` that does not end.`);
 }

@@ -5,6 +5,7 @@ import { connectKubernetes, type Kubernetes } from '../../activities/connections
 import { readJwt, tokenIn, type WrittenToken } from '../../activities/connections/api/own-token.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { createToken } from '../../activities/connections/objects/writes.ts';
+import { removeStaleLock } from '../../activities/connections/stale-lock.ts';
 import { isDueForRenewal, type OwnToken } from '../../domain/cluster/own-token.ts';
 
 /** Longer than two calls and a file may take; what is older was left by a worker that was killed. */
@@ -78,8 +79,7 @@ async function replaceToken(
 
 /** Undefined while another worker renews it. */
 async function claim(path: string): Promise<FileHandle | undefined> {
-  const left = await stat(path).catch(() => undefined);
-  if (left && Date.now() - left.mtimeMs > ABANDONED_MS) await rm(path, { force: true });
+  await removeStaleLock(path, ABANDONED_MS);
   return open(path, 'wx', 0o600).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'EEXIST') return undefined;
     throw error;

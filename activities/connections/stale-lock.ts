@@ -1,0 +1,27 @@
+import { mkdir, rm, rmdir, stat } from 'node:fs/promises';
+
+/**
+ * Removes a lock file that is older than `maxAgeMs`. Only one caller at a time may do so: a second one would remove the new lock
+ * that the first has just taken.
+ */
+export async function removeStaleLock(path: string, maxAgeMs: number): Promise<void> {
+  const isStale = () =>
+    stat(path).then(
+      ({ mtimeMs }) => Date.now() - mtimeMs > maxAgeMs,
+      () => false,
+    );
+  if (!(await isStale())) return;
+  // The name expires, so a process that is killed here does not block the others forever.
+  const guard = `${path}.${Math.floor(Date.now() / maxAgeMs)}`;
+  try {
+    await mkdir(guard);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return;
+    throw error;
+  }
+  try {
+    if (await isStale()) await rm(path, { force: true });
+  } finally {
+    await rmdir(guard);
+  }
+}
