@@ -30,7 +30,7 @@ in_member() { # SECONDS COMMAND...
 # container, whose processes are no children of this one.
 gently() {
     renice -n 19 -p $$ >/dev/null 2>&1 || :
-    priority=(nice -n 19)
+    priority=(sh -c 'if command -v nice >/dev/null; then exec nice -n 19 "$@"; fi; exec "$@"' sh)
     read_gently
 }
 # For what is read within a second or two.
