@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { after, before, describe, it, type TestContext } from 'node:test';
 import { run, type RunResult } from '../../lab/host/run.ts';
 import { writtenTextOf } from '../../setup/inventory/written-text.ts';
 import { giveAccountBack, takeAccountAway, writeAdministrator } from './support/administrator.ts';
@@ -101,6 +101,31 @@ describe('cpr setup', () => {
     assert.equal(code, 0);
     assert.match(stdout, /everything was so already/);
     assert.deepEqual(await contents(site), made);
+  });
+
+  async function addNode(t: TestContext, name: string, role: string) {
+    const { api } = stage.lab;
+    await api.send('POST', '/api/v1/nodes', {
+      metadata: { name, labels: { [`node-role.kubernetes.io/${role}`]: '' } },
+      status: { addresses: [{ type: 'InternalIP', address: stage.lab.address('infra') }] },
+    });
+    t.after(() => api.send('DELETE', `/api/v1/nodes/${name}`));
+  }
+
+  it('records the host key of a new worker node, which cpr doctor has missed', async (t) => {
+    await addNode(t, 'worker-7', 'worker');
+    assert.match(
+      (await cpr(['doctor', 'prod'])).stdout,
+      /! Worker nodes: no host key for 1 of \d \(worker-7\)/,
+    );
+    assert.match((await setup('--yes')).stdout, /worker-7 +SHA256:/);
+    assert.match((await cpr(['doctor', 'prod'])).stdout, /Worker nodes: (\d) of \1 host keys known/);
+  });
+
+  it('lists an arbiter after the masters', async (t) => {
+    await addNode(t, 'arbiter-0', 'arbiter');
+    const { stdout } = await setup('--dry-run', '-o', 'json');
+    assert.deepEqual(Object.keys(JSON.parse(stdout).masters), [...stage.lab.masters, 'arbiter-0']);
   });
 
   it('refuses a host key that differs from the recorded one', async () => {

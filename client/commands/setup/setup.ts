@@ -14,7 +14,7 @@ export const declareSetup: Declare = (parent, withContext) => {
     .command('setup')
     .summary('set cpr up for a cluster, or change what differs')
     .description(
-      "Sets cpr up for a cluster with an administrator's kubeconfig, which is used once and kept nowhere. It finds the masters, shows the account and the roles that it will make, and asks. Then it writes a kubeconfig for that account, an ssh configuration with the masters' host keys, and the cluster's entry in the inventory, and schedules the health check. Run it again to change what differs, or to go on after an interruption.",
+      "Sets cpr up for a cluster with an administrator's kubeconfig, which is used once and kept nowhere. It finds the masters, shows the account and the roles that it will make, and asks. Then it writes a kubeconfig for that account, an ssh configuration with the nodes' host keys, and the cluster's entry in the inventory, and schedules the health check. Run it again to change what differs, or to go on after an interruption.",
     )
     .argument('<cluster>', 'name for the cluster, such as prod-eu-1')
     .option('--kubeconfig <file>', "an administrator's kubeconfig (default: KUBECONFIG, ~/.kube/config)")

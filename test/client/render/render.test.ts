@@ -49,6 +49,18 @@ describe('what people read', () => {
     });
   }
 
+  it('prints a wait once, unless more than a counter changes', () => {
+    const [first, later, other] = ['master-1 lags by 70', 'master-1 lags by 5', 'master-2 lags by 5'].map(
+      (condition) => {
+        const state = acting();
+        state.steps[0]!.waitingFor = [condition];
+        return state;
+      },
+    );
+    assert.deepEqual(newEvents(first, later!, view), []);
+    assert.match(newEvents(later, other!, view).join(), /Waiting: master-2 lags by 5$/);
+  });
+
   it('says of a schedule what its newest health check found, and why no recovery is proposed', () => {
     const notProposed = 'The same recovery was rejected at 2026-11-22T01:00:00.000Z.';
     const said = { findings: ['KubeletClientCredentialLost on master-1'], notProposed };

@@ -118,6 +118,14 @@ test('no member can read its data, and the API is down: the data is the cause', 
   );
 });
 
+test('no restore is offered while a member serves, as when the others have yet to join', () => {
+  const found = findings(dataCorrupt('master-1', dataCorrupt('master-2')));
+  assert.deepEqual(
+    found.filter(({ code }) => code === 'EtcdDataUnreadable'),
+    [],
+  );
+});
+
 test('the old address, which the operator finds no route to, is no second finding', () => {
   const observation = healthyObservation();
   masterOf(observation, 'master-2').etcd = known({ healthy: false, detail: '503' }, '');

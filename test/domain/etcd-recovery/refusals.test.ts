@@ -37,6 +37,7 @@ const elsewhere: [string, string, EtcdObservation, Partial<EtcdDecision>?][] = [
   ['etcd fails for two reasons', 'FaultNotExplained', twice()],
   ['only the node itself says that data is lost, and nothing fails', 'MemberTransientlyBad', quietlyLost()],
   ['its disk is full', 'NotAnEtcdFault', diskFull()],
+  ['its disk has no room for a new database', 'NotAnEtcdFault', diskTight()],
   ['nobody could look at the node', 'EvidenceIncomplete', unseen()],
   ['a learner is at no master’s address', 'LearnerInTheWay', with99({ learner: true })],
   [
@@ -113,6 +114,13 @@ function quietlyLost(): EtcdObservation {
 function diskFull(): EtcdObservation {
   const observation = dataLost();
   inside(etcdMaster(observation, 'master-2').host).log.diskFull = 3;
+  return observation;
+}
+
+function diskTight(): EtcdObservation {
+  const observation = dataLost();
+  inside(etcdMaster(observation, 'master-0').view.status).dbSizeBytes = 6e9;
+  inside(etcdMaster(observation, 'master-2').host).data.freeBytes = 5e9;
   return observation;
 }
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { lowerQuota, restoreQuota } from '../../../lab/faults/etcd/full.ts';
@@ -10,7 +11,7 @@ import { untilEtcdGate } from '../support/etcd-recoveries.ts';
 import { removeKept } from '../support/left-behind.ts';
 import { assertAsPromised, openNight } from './support/night.ts';
 
-// Needs 20 GB of disk and 10 GB of memory.
+// Needs 20 GB of disk and 16 GB of memory.
 const night = await openNight('large', '10.68.0', 'main');
 const { lab, stage } = night;
 const GiB = 1024 ** 3;
@@ -23,12 +24,25 @@ function put(count: number, key: string) {
   return on(lab, 'master-0', 'sh', '-c', 'crictl exec "$(crictl ps -q --name ^etcdctl$)" sh -c "$0"', loop);
 }
 
+/** etcd keeps its last 10,000 writes in memory, also after a restart. */
+async function flushRaftLog() {
+  const path = '/api/v1/namespaces/default/configmaps';
+  await Promise.all(
+    Array.from({ length: 20 }, async () => {
+      const name = randomUUID();
+      await lab.api.send('POST', path, { metadata: { name } });
+      for (let n = 0; n < 510; n++) await lab.api.send('PATCH', `${path}/${name}`, { data: { n: `${n}` } });
+    }),
+  );
+}
+
 const fileBytes = async (node: string) =>
   Number(await on(lab, node, 'stat', '-c', '%s', '/var/lib/etcd/member/snap/db'));
 
 /** Samples the anonymous memory of each process, which leaves out the mapped database, and reports the peak by program. */
 function reportPeakMemory(t: TestContext) {
   const peaks = new Map<string, number>();
+  let before: typeof peaks | undefined;
   const timer = setInterval(() => {
     for (const pid of readdirSync('/proc').filter(Number)) {
       try {
@@ -42,13 +56,14 @@ function reportPeakMemory(t: TestContext) {
         // It has exited.
       }
     }
+    before ??= new Map(peaks);
   }, 500);
   t.after(() => {
     clearInterval(timer);
     t.diagnostic(
       `peak MiB: ${[...peaks]
         .filter(([, MiB]) => MiB >= 20)
-        .map((peak) => peak.join(' '))
+        .map(([name, MiB]) => `${name} ${MiB} (${before?.get(name) ?? 0} before)`)
         .join(', ')}`,
     );
   });
@@ -63,14 +78,15 @@ async function untilPlanned(t: TestContext) {
 
 test('EtcdSpace at a quota of 2 GiB', async (t) => {
   await requireWhole(lab);
-  await lowerQuota(lab, 'master-0', 2 * GiB);
   const data = { text: 'x'.repeat(100_000) };
-  for (let n = 0; n < 3000; n++)
+  for (let n = 0; n < 2000; n++)
     await lab.api.send('POST', '/api/v1/namespaces/default/configmaps', {
       metadata: { name: `large-${n}` },
       data,
     });
-  for (let batch = 0; batch < 24; batch++) await put(50, `first-${batch}-$n`);
+  for (let batch = 0; batch < 26; batch++) await put(50, `first-${batch}-$n`);
+  await flushRaftLog();
+  for (const node of lab.masters) await lowerQuota(lab, node, 2 * GiB);
   await assert.rejects(async () => {
     for (let batch = 0; batch < 50; batch++) await put(50, 'history');
   }, /database space exceeded/);
@@ -84,7 +100,8 @@ test('EtcdSpace at a quota of 2 GiB', async (t) => {
 
 test('a restore of more than 2 GiB', async (t) => {
   await removeKept(lab);
-  await restoreQuota(lab, 'master-0');
+  await flushRaftLog();
+  for (const node of lab.masters) await restoreQuota(lab, node);
   for (let batch = 0; batch < 14; batch++) await put(50, `second-${batch}-$n`);
   assert.ok((await fileBytes('master-0')) > 2 * GiB);
   await requireWhole(lab);
