@@ -24,8 +24,9 @@ export async function chooseRecovery(diagnosis: Promise<HealthCheckResult>, node
   if (runbook?.command === 'recover') return runbook.name;
   const findings = findingsOn(result.findings, node);
   const blocked = recoveries.find(({ name }) => findings.some((finding) => isMendedBy(name, finding)));
-  return (blocked ?? recoveries.find(({ explains }) => explains?.({ ...result, findings })) ?? recoveries[0]!)
-    .name;
+  // The last one has the widest scope: a lost quorum explains more than a failed member does.
+  const explaining = recoveries.findLast(({ explains }) => explains?.({ ...result, findings }));
+  return (blocked ?? explaining ?? recoveries[0]!).name;
 }
 
 function notDiagnosed(why: string): CommandFailure {

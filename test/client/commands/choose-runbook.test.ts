@@ -56,6 +56,15 @@ describe('cpr recover starts', () => {
     assert.notEqual(await startedFor([api, one]), 'EtcdQuorumRestore');
   });
 
+  it('EtcdQuorumRestore, not EtcdRecovery, to say why it refuses when most masters have new addresses', async () => {
+    const some = { severity: 'critical' as const, sentence: '', evidence: [], remedy: { page: '' } };
+    const findings: Finding[] = [
+      { ...some, code: 'MastersMoved' },
+      { ...some, code: 'EtcdMemberUnhealthy', node: 'master-1' },
+    ];
+    assert.equal(await startedFor(findings, 'recover lab', { etcd: {} }), 'EtcdQuorumRestore');
+  });
+
   it('nothing for what only follows from another fault', async () => {
     const cause = { code: 'EtcdOutOfSpace' as const };
     const space = finding('EtcdOutOfSpace', 'EtcdSpace', 'lab');
