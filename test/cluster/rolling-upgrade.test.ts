@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { checkOutRelease, noRelease } from '../support/released.ts';
+import { pause, resume } from '../temporal/support/people/brakes.ts';
 import { approve } from '../temporal/support/people/commands.ts';
-import { ended, startRecovery, untilGate, untilState } from '../temporal/support/recoveries.ts';
-import { checkOutRelease, noRelease } from './support/released.ts';
+import { ended, startRecovery, untilState } from '../temporal/support/recoveries.ts';
 import { cluster, everyActOnce, openSite, type Site } from './support/site.ts';
 
 describe('A rolling upgrade with an open run', { timeout: 1_200_000 }, () => {
@@ -19,7 +20,11 @@ describe('A rolling upgrade with an open run', { timeout: 1_200_000 }, () => {
     const release = await checkOutRelease(join(site.temporal.directory, 'release'));
     const old = await site.startWorker(release);
     const recovery = await startRecovery(site.session, { cluster });
-    await untilGate(recovery);
+    await approve(recovery);
+    // A plan that has not begun needs a new approval when the node scripts change.
+    await untilState(recovery, ({ steps }) => steps.some(({ state }) => state !== 'pending'));
+    const brake = await pause({ temporal: site.session }, cluster);
+    await untilState(recovery, ({ paused }) => paused !== undefined);
 
     const upgraded = await site.startWorker();
     const ready = await upgraded.untilLogged(({ msg }) => msg === 'worker ready');
@@ -28,7 +33,7 @@ describe('A rolling upgrade with an open run', { timeout: 1_200_000 }, () => {
       !upgraded.lines.some(({ msg }) => msg?.includes('cannot carry on')),
       'and it can carry them on',
     );
-    await approve(recovery);
+    await resume(brake);
     await untilState(recovery, ({ steps }) =>
       steps.some(({ id, state }) => id === 'restart' && state !== 'pending'),
     );

@@ -54,7 +54,7 @@ const faults: Record<string, [Part, (cluster: TestEtcd, node: string) => unknown
   ],
 };
 
-function expireCertificates(cluster: TestEtcd): void {
+export function expireCertificates(cluster: TestEtcd): void {
   for (const [name, node] of Object.entries(cluster.nodes)) {
     Object.assign(node, { certificate: 'missing', startedAt: new Date(Date.now() - 180_000).toISOString() });
     delete node.mirrorPodsSince;

@@ -11,14 +11,12 @@ import {
 } from '../../../../workflows/messages.ts';
 import type { Recoveries } from '../served-clusters.ts';
 
+type Server = { temporal: Pick<Recoveries['temporal'], 'client'> };
+
 const PATIENCE_MS = 120_000;
 
 /** Puts the brake of a cluster on, as olga would, and returns when it is on. */
-export async function pause(
-  recoveries: Recoveries,
-  cluster: string,
-  said: object = {},
-): Promise<WorkflowHandle> {
+export async function pause(recoveries: Server, cluster: string, said: object = {}): Promise<WorkflowHandle> {
   const brake = await startBrake(recoveries, cluster, said);
   await untilOn(brake);
   return brake;
@@ -26,7 +24,7 @@ export async function pause(
 
 /** The same without waiting: for a request that the brake refuses. */
 export function startBrake(
-  { temporal }: Recoveries,
+  { temporal }: Server,
   cluster: string,
   said: object = {},
 ): Promise<WorkflowHandle> {

@@ -1,11 +1,11 @@
 import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { mustRun, run } from '../../../lab/host/run.ts';
+import { mustRun, run } from '../../lab/host/run.ts';
 
 /** The commit of the last release. */
-const released = '1022fe7';
+export const released = 'a11d06fd';
 
-const here = join(import.meta.dirname, '../../..');
+const here = join(import.meta.dirname, '../..');
 
 /** Why there is no release to upgrade from. */
 export async function noRelease(): Promise<string | undefined> {

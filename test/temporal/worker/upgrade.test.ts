@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { onCluster } from '../../../simulator/file.ts';
+import { breakKubelet, nodeIn } from '../../../simulator/state.ts';
+import { dataGoes, fillsUp, type TestEtcd } from '../../simulator/etcd/state.ts';
+import { checkOutRelease, noRelease, released } from '../../support/released.ts';
+import { expireCertificates } from '../support/fault-pairs.ts';
+import { approve, castVote, voteAt } from '../support/people/commands.ts';
+import { ended, type Recovery, type Runbook, startRecovery, untilGate } from '../support/recoveries.ts';
+import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
+import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
+
+const faults: Record<Exclude<Runbook, 'Cleanup'>, (cluster: TestEtcd) => unknown> = {
+  KubeletAuthRecovery: (cluster) => breakKubelet(cluster),
+  NodeCertificates: expireCertificates,
+  KubeletRestart: (cluster) => (nodeIn(cluster, 'master-1').hangs = 'kubelet'),
+  EtcdSpace: fillsUp,
+  EtcdRecovery: (cluster) => dataGoes(cluster, 'corrupt'),
+  EtcdQuorumRestore: (cluster) => {
+    for (const node of ['master-1', 'master-2']) dataGoes(cluster, 'lost', node);
+    Object.assign(cluster, { apiReachable: false, signerAlive: false });
+  },
+};
+const runbooks = Object.keys(faults) as (keyof typeof faults)[];
+const clusterOf = (runbook: string) => `simulated-${runbook.toLowerCase()}`;
+const unapproved = 'simulated-unapproved';
+
+describe(`Runs that the worker of release ${released} started`, { skip: await noRelease() }, () => {
+  let temporal: TestTemporal;
+  let directory: string;
+  let worker: WorkerProcess | undefined;
+  let waiting: Recovery;
+  const begun = new Map<string, Recovery>();
+  const killed = Promise.withResolvers<void>();
+  const fileOf = (name: string) => ({ path: join(directory, `${name}.db`), name, scripts: {} });
+
+  async function startWorker(entry?: string) {
+    const policy = { soak: '0s', etcd: { seenFor: '0s', quorumAwayFor: '0s', operatorGrace: '0s' } };
+    const clusters = [unapproved, ...runbooks.map(clusterOf)].map((name) => [
+      name,
+      { simulated: fileOf(name).path, approvals: 'open', policy },
+    ]);
+    const config = join(directory, 'clusters.yaml');
+    await writeFile(config, JSON.stringify({ clusters: Object.fromEntries(clusters) }));
+    const env = { TEMPORAL_ADDRESS: temporal.server.address };
+    worker = await spawnWorker({ args: ['--config', config], env, ...(entry && { entry }) });
+  }
+
+  async function begin(runbook: (typeof runbooks)[number], release: string) {
+    const cluster = clusterOf(runbook);
+    const { healthyEtcd } = await import(join(release, 'test/simulator/etcd/state.ts'));
+    await onCluster(fileOf(cluster), AbortSignal.timeout(60_000), async (state) => {
+      faults[runbook](Object.assign(state, healthyEtcd(cluster)));
+    });
+    const recovery = await startRecovery(temporal, { cluster }, runbook);
+    begun.set(runbook, recovery);
+    const { gate } = await untilGate(recovery);
+    const voters = ['grace', 'radia'].slice(0, gate!.votesNeeded);
+    await Promise.all([
+      holdAfterFirstChange(cluster),
+      ...voters.map((by) => castVote(recovery, voteAt(gate!, by))),
+    ]);
+  }
+
+  /** Keeps the practice cluster's file locked until the released worker is killed, so that its run cannot continue. */
+  function holdAfterFirstChange(cluster: string): Promise<void> {
+    const held = Promise.withResolvers<void>();
+    const signal = AbortSignal.timeout(120_000);
+    const hold = () =>
+      onCluster(fileOf(cluster), signal, async ({ effects }) => {
+        if (effects.length === 0) return false;
+        held.resolve();
+        await killed.promise;
+        return true;
+      });
+    const poll = async () => {
+      while (!(await hold())) await sleep(100, undefined, { signal });
+    };
+    return Promise.race([held.promise, poll()]);
+  }
+
+  before(async () => {
+    temporal = await startTestTemporal();
+    directory = await mkdtemp(join(tmpdir(), 'cpr-upgrade-'));
+    const release = await checkOutRelease(join(directory, 'release'));
+    await startWorker(join(release, 'worker/main.ts'));
+    waiting = await startRecovery(temporal, { cluster: unapproved });
+    await Promise.all([untilGate(waiting), ...runbooks.map((one) => begin(one, release))]);
+    await worker?.kill();
+    killed.resolve();
+    for (const recovery of begun.values()) assert.equal((await recovery.describe()).status.name, 'RUNNING');
+    await startWorker();
+  });
+  after(async () => {
+    await worker?.kill();
+    await temporal.close();
+    await rm(directory, { recursive: true });
+  });
+
+  describe('finish on this worker', { concurrency: true }, () => {
+    for (const runbook of runbooks) {
+      it(`${runbook} after its first change, with the released scripts and no new approval`, async () => {
+        const { outcome, state } = await ended(begun.get(runbook)!);
+        assert.equal(outcome.status, 'healed', outcome.sentence);
+        const manifest = new URL(`../../activities/node-scripts/released/${released}.json`, import.meta.url);
+        assert.partialDeepStrictEqual(JSON.parse(await readFile(manifest, 'utf8')), state.plan!.pins.scripts);
+      });
+    }
+
+    it('a plan that was waiting, after its changed scripts are approved too', async () => {
+      await approve(waiting);
+      await approve(waiting, 'plan-2');
+      assert.equal((await ended(waiting)).outcome.status, 'healed');
+    });
+  });
+});
