@@ -2,7 +2,7 @@ import type { KubeletEvidence } from '../../cluster/kubelet-evidence.ts';
 import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
 import { mirrorGaps } from '../../cluster/kubelet/mirror-pods.ts';
 import type { Health, MasterObservation, MirrorPod, NodeStatus } from '../../cluster/observation.ts';
-import type { Claim } from './claims.ts';
+import { type Claim, faultOf } from './claims.ts';
 
 /** One look at a node whose kubelet was restarted. */
 export interface ProofSeen {
@@ -70,7 +70,8 @@ export function carryingClaims(
   return [
     {
       claim: `each of its ${manifests.length} ${etcdWasUnhealthy ? 'other ' : ''}manifests has its mirror pod, with a status newer than the restart`,
-      fault: gaps.length === 0 ? undefined : gaps.join('; '),
+      // After a restart all of them usually lack the same thing, and the whole list would fill the screen.
+      fault: gaps.length > 2 ? `${gaps[0]}, and ${gaps.length - 1} more` : faultOf(gaps),
     },
     ...(etcdWasUnhealthy && !etcd.healthy
       ? []
