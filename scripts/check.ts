@@ -1,7 +1,7 @@
-import { checkAll } from './test/checks.ts';
+import { checkAll, CHECKS } from './test/checks.ts';
 
-const { failures, seconds } = await checkAll();
+const { failures, skipped, seconds } = await checkAll();
 for (const { name, output } of failures) console.error(`${name}\n${output}\n`);
-if (failures.length === 0)
-  console.log(`Format, lint, ShellCheck, types and unused code are in order (${seconds} s).`);
+for (const sentence of skipped) console.error(sentence);
+if (failures.length === 0) console.log(`${CHECKS.length - skipped.length} checks passed (${seconds} s).`);
 else process.exitCode = 1;

@@ -1,9 +1,12 @@
 import { join, resolve } from 'node:path';
+import { type Machine, thisMachine } from '../../lab/host/requirements.ts';
 import { run } from '../../lab/host/run.ts';
 
 interface Check {
   name: string;
   argv: readonly string[];
+  /** Why this machine cannot run it, with the remedy. */
+  leftOut?: (machine: Machine) => string | undefined;
 }
 
 export interface CheckFailure {
@@ -16,17 +19,32 @@ const root = join(import.meta.dirname, '../..');
 export const CHECKS: readonly Check[] = [
   { name: 'Format (remedy: npx oxfmt .)', argv: ['oxfmt', '--check', '.'] },
   { name: 'Lint', argv: ['oxlint', '--deny-warnings', '.'] },
-  { name: 'ShellCheck', argv: [process.execPath, 'scripts/shellcheck.ts'] },
+  { name: 'ShellCheck', argv: [process.execPath, 'scripts/shellcheck.ts'], leftOut: noShellCheck },
   { name: 'Types', argv: ['tsc', '-p', '.'] },
   { name: 'Unused files, exports and dependencies', argv: ['knip', '--no-progress'] },
 ];
 
+function noShellCheck(machine: Machine): string | undefined {
+  return machine.has('shellcheck') || (machine.has('apt-get') && machine.uid === 0)
+    ? undefined
+    : 'ShellCheck was skipped: install the package shellcheck.';
+}
+
+/** A sentence for each check that this machine cannot run. */
+export function skippedOn(machine: Machine): string[] {
+  return CHECKS.flatMap(({ leftOut }) => leftOut?.(machine) ?? []);
+}
+
 /** Runs all checks at the same time. */
-export async function checkAll(signal?: AbortSignal): Promise<{ failures: CheckFailure[]; seconds: string }> {
+export async function checkAll(
+  signal?: AbortSignal,
+): Promise<{ failures: CheckFailure[]; skipped: string[]; seconds: string }> {
   const began = Date.now();
-  const results = await Promise.all(CHECKS.map((check) => outcome(check, signal)));
+  const machine = thisMachine();
+  const possible = CHECKS.filter(({ leftOut }) => leftOut?.(machine) === undefined);
+  const results = await Promise.all(possible.map((check) => outcome(check, signal)));
   const failures = results.filter((result) => result !== undefined);
-  return { failures, seconds: ((Date.now() - began) / 1000).toFixed(1) };
+  return { failures, skipped: skippedOn(machine), seconds: ((Date.now() - began) / 1000).toFixed(1) };
 }
 
 async function outcome({ name, argv }: Check, signal?: AbortSignal): Promise<CheckFailure | undefined> {

@@ -93,7 +93,7 @@ const CLUSTER: NodeTest = {
 export const TIERS: readonly Tier[] = [
   {
     name: 'check',
-    sentence: 'format, lint, types and unused code',
+    sentence: 'format, lint, ShellCheck, types and unused code',
     leftOut: everywhere,
     size: async () => CHECKS.length,
     run: runChecks,
@@ -135,7 +135,7 @@ export const TIERS: readonly Tier[] = [
   },
   {
     name: 'lab-etcd',
-    sentence: 'a recovery of etcd among the stand-ins for the operators: seven minutes',
+    sentence: 'a recovery of etcd among the stand-ins for the operators',
     leftOut: () => noLabHere(thisMachine()),
     size: () => countFiles(LAB_ETCD),
     run: async (context) => nodeTest({ ...LAB_ETCD, env: await temporal(context) }, context),
@@ -159,9 +159,11 @@ export const TIERS: readonly Tier[] = [
 ];
 
 async function runChecks({ signal }: TierContext): Promise<Counts> {
-  const { failures } = await checkAll(signal);
+  const { failures, skipped } = await checkAll(signal);
   for (const { name, output } of failures) console.error(`${name}\n${output}\n`);
-  return { passed: CHECKS.length - failures.length, failed: failures.length, skipped: 0 };
+  for (const sentence of skipped) console.error(sentence);
+  const passed = CHECKS.length - failures.length - skipped.length;
+  return { passed, failed: failures.length, skipped: skipped.length };
 }
 
 function together(...parts: readonly string[][]): readonly NodeTest[] {

@@ -1,0 +1,16 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { skippedOn } from '../../scripts/test/checks.ts';
+
+const machine = (uid: number, ...commands: string[]) => ({
+  platform: 'linux' as const,
+  uid,
+  has: (command: string) => commands.includes(command),
+});
+
+test('ShellCheck is skipped only where it is missing and cannot be installed', () => {
+  assert.deepEqual(skippedOn(machine(1000, 'shellcheck')), []);
+  assert.deepEqual(skippedOn(machine(0, 'apt-get')), []);
+  for (const without of [machine(1000, 'apt-get'), machine(0)])
+    assert.match(skippedOn(without).join(), /install the package shellcheck/);
+});
