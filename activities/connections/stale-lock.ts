@@ -5,12 +5,12 @@ import { mkdir, rm, rmdir, stat } from 'node:fs/promises';
  * that the first has just taken.
  */
 export async function removeStaleLock(path: string, maxAgeMs: number): Promise<void> {
-  const isStale = () =>
+  const isStale = (now: number) =>
     stat(path).then(
-      ({ mtimeMs }) => Date.now() - mtimeMs > maxAgeMs,
+      ({ mtimeMs }) => now - mtimeMs > maxAgeMs,
       () => false,
     );
-  if (!(await isStale())) return;
+  if (!(await isStale(Date.now()))) return;
   // The name expires, so a process that is killed here does not block the others forever.
   const guard = `${path}.${Math.floor(Date.now() / maxAgeMs)}`;
   try {
@@ -20,7 +20,8 @@ export async function removeStaleLock(path: string, maxAgeMs: number): Promise<v
     throw error;
   }
   try {
-    if (await isStale()) await rm(path, { force: true });
+    // A shared volume stamps files with its server's clock, which may be behind ours.
+    if (await isStale((await stat(guard)).mtimeMs)) await rm(path, { force: true });
   } finally {
     await rmdir(guard);
   }

@@ -15,7 +15,7 @@ report() { # CHANGED PLACED; the rest stands in the record
     while IFS='=' read -r key value; do say "$key" "$value"; done <"$record"
     end ok
 }
-is_old() { [ $(($(date +%s) - $(stat -c %Y "$final"))) -gt 3600 ]; }
+is_old() { [ $(($(stat -c %Y "$work") - $(stat -c %Y "$final"))) -gt 3600 ]; }
 # Only once there is another one: an hour is too old to remove a member on, and far better than none.
 set_old_aside() {
     local aged

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { chmodSync, mkdirSync, readdirSync, unlinkSync, utimesSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, statSync, unlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
@@ -98,7 +98,8 @@ describe('the traces of a run', { concurrency: 4 }, () => {
       ],
     );
     assert.ok((kept[0]?.bytes ?? 0) >= 5_000 && (kept[1]?.bytes ?? 0) >= 6_000, JSON.stringify(kept));
-    assert.ok(Math.abs(Date.parse(kept[0]?.changedAt ?? '') - Date.now()) < 600_000);
+    const { mtimeMs } = statSync(join(on.root, kept[0]!.path));
+    assert.equal(Date.parse(kept[0]!.changedAt), Math.floor(mtimeMs / 1000) * 1000);
   });
 
   it('say whether etcd’s manifest is only in quarantine', async (t) => {

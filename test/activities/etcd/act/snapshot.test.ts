@@ -63,8 +63,9 @@ describe('a snapshot', { concurrency }, () => {
     const on = masters.of('master-0');
     const first = await takeSnapshot(masters.lane, pins(), signal);
     const old = readFileSync(join(on.root, onNode));
+    const takenAt = statSync(join(on.root, onNode)).mtimeMs;
     const aged = (minutes: number) => {
-      const then = Date.now() / 1000 - minutes * 60;
+      const then = takenAt / 1000 - minutes * 60;
       utimesSync(join(on.root, onNode), then, then);
     };
     aged(55);
@@ -223,7 +224,7 @@ describe('a copy of it', { concurrency }, () => {
     const { masters, directory, copy } = await stage(t);
     const { path: first } = await copy();
     const on = masters.of('master-0');
-    const then = Date.now() / 1000 - 7_200;
+    const then = statSync(join(on.root, onNode)).mtimeMs / 1000 - 7_200;
     utimesSync(join(on.root, onNode), then, then);
     const later = await takeSnapshot(masters.lane, pins(), signal);
     // The name of a copy has the second in which it was begun.
