@@ -90,6 +90,7 @@ function unreadViews({ observation: { masters } }: Assessment): Evidence[] {
     masters.flatMap(({ name, view }): NamedReading[] => [
       [`who etcd on ${name} is`, view.self],
       [`members as ${name} lists them`, view.members],
+      [`linearizable read on ${name}`, view.read],
       [`members as ${name} reaches them`, view.reach],
     ]),
   );

@@ -32,6 +32,8 @@ export function standingsOf(masters: EtcdMaster[], survey: Survey): Standing[] {
 
 function standingOf(master: EtcdMaster, masters: EtcdMaster[], survey: Survey): Standing {
   const withoutMember = (standing: StandingName): Standing => ({ master, standing, orphaned: false });
+  // Without a survivor there is no member list, which is not the same as an empty one.
+  if (survey.survivors.length === 0) return withoutMember('unknown');
   // Whose member an orphan is can only be told when the addresses of all masters are known.
   if (masters.some(({ node }) => !node.known)) return withoutMember('unknown');
   const [own, ...more] = membersAt(master, survey.members);
