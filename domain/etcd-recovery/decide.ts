@@ -131,7 +131,7 @@ function targetVerdict(
   const failing = failingWait(assessment, fault);
   if (failing) return failing;
   const unfit =
-    causeObjection(fault) ??
+    causeObjection(fault, standing) ??
     machineObjection(standing, assessment, strategy) ??
     certificatesObjection(standing);
   if (unfit) return refuseFor(unfit);

@@ -42,9 +42,10 @@ const refusedCauses: Partial<Record<Cause, EtcdRefusal>> = {
 };
 
 /** A member is touched only if it will not recover by itself, the reason is known, and two independent signals show it. */
-export function causeObjection(fault: Fault): EtcdObjection | undefined {
+export function causeObjection(fault: Fault, { master }: Standing): EtcdObjection | undefined {
   const reason = refusedCauses[fault.cause];
-  if (reason !== undefined) return objection(reason, fault.sentence, fault.signals);
+  const unread = unreadFacts([[`etcd's files and logs on ${master.name}`, master.host]]);
+  if (reason !== undefined) return objection(reason, fault.sentence, [...fault.signals, ...unread]);
   if (countOrigins(fault) >= 2) return undefined;
   return objection('FaultNotExplained', `${fault.sentence}, but only one place says so`, fault.signals);
 }

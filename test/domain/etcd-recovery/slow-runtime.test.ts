@@ -28,3 +28,9 @@ for (const observe of [addressChanged, certificateBroken, dataCorrupt, dataLost,
     }
   });
 }
+
+test('the error is also quoted when the failed master itself cannot be read', () => {
+  const observation = dataLost();
+  etcdMaster(observation, 'master-2').host = unknown('timed out after 13 s', 'ssh master-2');
+  assert.match(JSON.stringify(decideEtcd(observation).evidence), /timed out after 13 s/);
+});
