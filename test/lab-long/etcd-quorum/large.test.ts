@@ -7,6 +7,7 @@ import { on } from '../../../lab/faults/shared/node-health.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { requireWhole } from '../support/etcd-cases.ts';
 import { assertWhole } from '../support/etcd-health.ts';
+import { until } from '../support/etcd-operator.ts';
 import { untilEtcdGate } from '../support/etcd-recoveries.ts';
 import { removeKept } from '../support/left-behind.ts';
 import { assertAsPromised, openNight } from './support/night.ts';
@@ -24,14 +25,24 @@ function put(count: number, key: string) {
   return on(lab, 'master-0', 'sh', '-c', 'crictl exec "$(crictl ps -q --name ^etcdctl$)" sh -c "$0"', loop);
 }
 
+/** Creates or changes a ConfigMap. Under this load the API's load balancer drops connections, so the write is retried. */
+function writeConfigMap(name: string, data: Record<string, string>) {
+  const path = '/api/v1/namespaces/default/configmaps';
+  const write = async () => {
+    await lab.api.send('PATCH', `${path}/${name}`, { data }).catch(async () => {
+      await lab.api.send('POST', path, { metadata: { name }, data });
+    });
+    return true as const;
+  };
+  return until(`ConfigMap ${name} is written`, 5, write);
+}
+
 /** etcd keeps its last 10,000 writes in memory, also after a restart. */
 async function flushRaftLog() {
-  const path = '/api/v1/namespaces/default/configmaps';
   await Promise.all(
     Array.from({ length: 20 }, async () => {
       const name = randomUUID();
-      await lab.api.send('POST', path, { metadata: { name } });
-      for (let n = 0; n < 510; n++) await lab.api.send('PATCH', `${path}/${name}`, { data: { n: `${n}` } });
+      for (let n = 0; n < 510; n++) await writeConfigMap(name, { n: `${n}` });
     }),
   );
 }
@@ -79,11 +90,7 @@ async function untilPlanned(t: TestContext) {
 test('EtcdSpace at a quota of 2 GiB', async (t) => {
   await requireWhole(lab);
   const data = { text: 'x'.repeat(100_000) };
-  for (let n = 0; n < 2000; n++)
-    await lab.api.send('POST', '/api/v1/namespaces/default/configmaps', {
-      metadata: { name: `large-${n}` },
-      data,
-    });
+  for (let n = 0; n < 2000; n++) await writeConfigMap(`large-${n}`, data);
   for (let batch = 0; batch < 26; batch++) await put(50, `first-${batch}-$n`);
   await flushRaftLog();
   for (const node of lab.masters) await lowerQuota(lab, node, 2 * GiB);
