@@ -17,6 +17,7 @@ import { awaitEtcd } from '../etcd/observe/await-etcd.ts';
 import { readHash } from '../etcd/observe/read-hashes.ts';
 import { failure } from '../failure.ts';
 import { redact } from '../redact.ts';
+import { reportWaiting } from '../heartbeat.ts';
 import { untilHeld } from '../until-held.ts';
 import { answering, type Hands, memberOn, runOn } from './hands.ts';
 
@@ -35,16 +36,20 @@ export async function proveQuorumServes(
   const { pins, signal } = hands;
   const leases = new Map<string, number>();
   let collected: Reading<boolean> = unknown('not tried', 'probe-controller.sh');
+  let isFirst = true;
   const lookOnce = async (): Promise<Proved> => {
     if (!collected.known || !collected.value)
       collected = await readingOf(isCollected(hands), collected.source);
     const apiServers: Serving['apiServers'] = [];
     // One at a time: each comparison makes the same member read every object.
     for (const node of withApiServer(pins)) {
+      // Later rounds show the unmet conditions of the previous one.
+      if (isFirst) reportWaiting([`the API server on ${node} is being compared with etcd`]);
       const comparison = await readingOf(compare(hands, node), 'compare-api.sh');
       if (comparison.known && !leases.has(node)) leases.set(node, comparison.value.lease);
       apiServers.push({ node, comparison, leaseBefore: leases.get(node) });
     }
+    isFirst = false;
     const members = await readingOf(hashMembers(hands), 'hash-etcd.sh');
     return proveServing({ apiServers, collected, members }, pins.restore?.raisedTo, pins.unauthenticated);
   };

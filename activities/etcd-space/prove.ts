@@ -9,6 +9,7 @@ import { readStaticPodOperator } from '../connections/objects/platform-reads.ts'
 import { orUndefined } from '../connections/objects/reads.ts';
 import { readHash } from '../etcd/observe/read-hashes.ts';
 import { failure } from '../failure.ts';
+import { reportWaiting } from '../heartbeat.ts';
 import { untilHeld } from '../until-held.ts';
 import { type MemberMeasured, weigh, whomToWeigh } from './measure.ts';
 import { membersAtRest } from './members.ts';
@@ -83,7 +84,10 @@ async function sameHash({ lane, signal }: Reach, members: MemberMeasured[]): Pro
   const revision = Math.min(...members.map(({ answer }) => answer?.revision ?? 0));
   for (let tries = 1; ; tries++) {
     const hashes: DataHash[] = [];
-    for (const { node } of members) hashes.push(await readHash(lane, node, revision, signal));
+    for (const { node } of members) {
+      reportWaiting([`etcd on ${node} is hashing its data`]);
+      hashes.push(await readHash(lane, node, revision, signal));
+    }
     const [one] = hashes;
     const isComparable = hashes.every(({ compactRevision }) => compactRevision === one?.compactRevision);
     if (one && isComparable && hashes.every(({ hash }) => hash === one.hash)) return one;
@@ -117,6 +121,7 @@ async function outlookNow(reach: Reach, api: Kubernetes, members: MemberMeasured
   const [space] = members.toSorted((one, other) => fillOf(other) - fillOf(one));
   const node = whomToWeigh(members)?.node;
   if (!space || node === undefined) return '';
+  reportWaiting([`etcd on ${node} is measuring the size of each resource type`]);
   // What fills it is worth knowing, and nothing that the proof waits for.
   const kinds = await weigh(reach, node).then(
     (weighed) => weighed.kinds,
