@@ -174,7 +174,7 @@ function environment(
     ETCD_IMAGE: images.etcdImage,
     ETCD_INITIAL_CLUSTER_STATE: 'existing',
     ETCD_MAX_LEARNERS: '3',
-    ETCD_QUOTA_BACKEND_BYTES: '2147483648',
+    ETCD_QUOTA_BACKEND_BYTES: '8589934592',
   };
   for (const { name, address } of masters) {
     values[`NODE_${variableOf(name)}_ETCD_NAME`] = name;

@@ -12,7 +12,7 @@ import { untilEtcdGate } from '../support/etcd-recoveries.ts';
 import { removeKept } from '../support/left-behind.ts';
 import { assertAsPromised, openNight } from './support/night.ts';
 
-// Needs 20 GB of disk and 16 GB of memory.
+// Needs 20 GB of disk and 20 GB of memory.
 const night = await openNight('large', '10.68.0', 'main');
 const { lab, stage } = night;
 const GiB = 1024 ** 3;
@@ -49,6 +49,12 @@ async function flushRaftLog() {
 
 const fileBytes = async (node: string) =>
   Number(await on(lab, node, 'stat', '-c', '%s', '/var/lib/etcd/member/snap/db'));
+
+async function growTo(bytes: number) {
+  const size = async () =>
+    JSON.parse(await lab.etcdctl('master-0', ['endpoint', 'status', '-w', 'json']))[0].Status.dbSize;
+  while ((await size()) < bytes) await put(50, `${randomUUID()}-$n`);
+}
 
 /** Samples the anonymous memory of each process, which leaves out the mapped database, and reports the peak by program. */
 function reportPeakMemory(t: TestContext) {
@@ -91,7 +97,7 @@ test('EtcdSpace at a quota of 2 GiB', async (t) => {
   await requireWhole(lab);
   const data = { text: 'x'.repeat(100_000) };
   for (let n = 0; n < 2000; n++) await writeConfigMap(`large-${n}`, data);
-  for (let batch = 0; batch < 26; batch++) await put(50, `first-${batch}-$n`);
+  await growTo(1.4 * GiB);
   await flushRaftLog();
   for (const node of lab.masters) await lowerQuota(lab, node, 2 * GiB);
   await assert.rejects(async () => {
@@ -107,10 +113,10 @@ test('EtcdSpace at a quota of 2 GiB', async (t) => {
 
 test('a restore of more than 2 GiB', async (t) => {
   await removeKept(lab);
+  await growTo(1.4 * GiB);
   await flushRaftLog();
   for (const node of lab.masters) await restoreQuota(lab, node);
-  for (let batch = 0; batch < 14; batch++) await put(50, `second-${batch}-$n`);
-  assert.ok((await fileBytes('master-0')) > 2 * GiB);
+  await growTo(2.05 * GiB);
   await requireWhole(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
