@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { lowerQuota, restoreQuota } from '../../../lab/faults/etcd/full.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
-import { startWriter } from '../../lab/support/writer.ts';
+import { etcdClient, startWriter } from '../../lab/support/writer.ts';
 import { requireWhole } from '../support/etcd-cases.ts';
 import { assertWhole } from '../support/etcd-health.ts';
 import { until } from '../support/etcd-operator.ts';
@@ -18,42 +18,43 @@ const { lab, stage } = night;
 const GiB = 1024 ** 3;
 await stage.startWorker();
 
-/** Writes values of 1 MB that no API server caches. `$n` in the key counts up. */
-function put(count: number, key: string) {
-  const loop = `head -c 1000000 /dev/urandom >/tmp/value; for n in $(seq ${count}); do
-    etcdctl --command-timeout=60s put /kubernetes.io/ballast/${key} </tmp/value >/dev/null || exit; done`;
-  return on(lab, 'master-0', 'sh', '-c', 'crictl exec "$(crictl ps -q --name ^etcdctl$)" sh -c "$0"', loop);
+const post = await etcdClient(lab);
+const megabyte = randomBytes(1_000_000).toString('base64');
+
+/** Writes to etcd directly, below a prefix that no API server caches. */
+function put(key: string, value = megabyte) {
+  return post('master-0', '/v3/kv/put', { key: btoa(`/kubernetes.io/ballast/${key}`), value });
 }
 
-/** Creates or changes a ConfigMap. Under this load the API's load balancer drops connections, so the write is retried. */
+/** Under this load some writes time out, so each is retried. */
+function write(what: string, send: () => Promise<unknown>) {
+  return until(what, 5, () => send().then(() => true));
+}
+
+async function putMany(count: number, writers: number, send: () => Promise<unknown>) {
+  await Promise.all(
+    Array.from({ length: writers }, async () => {
+      for (let n = 0; n < count / writers; n++) await write('a write to etcd', send);
+    }),
+  );
+}
+
 function writeConfigMap(name: string, data: Record<string, string>) {
   const path = '/api/v1/namespaces/default/configmaps';
-  const write = async () => {
-    await lab.api.send('PATCH', `${path}/${name}`, { data }).catch(async () => {
-      await lab.api.send('POST', path, { metadata: { name }, data });
-    });
-    return true as const;
-  };
-  return until(`ConfigMap ${name} is written`, 5, write);
+  const create = () => lab.api.send('POST', path, { metadata: { name }, data });
+  return write(`ConfigMap ${name}`, () => create().catch(() => lab.api.get(`${path}/${name}`)));
 }
 
 /** etcd keeps its last 10,000 writes in memory, also after a restart. */
-async function flushRaftLog() {
-  await Promise.all(
-    Array.from({ length: 20 }, async () => {
-      const name = randomUUID();
-      for (let n = 0; n < 510; n++) await writeConfigMap(name, { n: `${n}` });
-    }),
-  );
+function flushRaftLog() {
+  return putMany(10_200, 40, () => put('flush', btoa('x')));
 }
 
 const fileBytes = async (node: string) =>
   Number(await on(lab, node, 'stat', '-c', '%s', '/var/lib/etcd/member/snap/db'));
 
 async function growTo(bytes: number) {
-  const size = async () =>
-    JSON.parse(await lab.etcdctl('master-0', ['endpoint', 'status', '-w', 'json']))[0].Status.dbSize;
-  while ((await size()) < bytes) await put(50, `${randomUUID()}-$n`);
+  while ((await fileBytes('master-0')) < bytes) await putMany(48, 3, () => put(randomUUID()));
 }
 
 /** Samples the anonymous memory of each process, which leaves out the mapped database, and reports the peak by program. */
@@ -100,15 +101,15 @@ test('EtcdSpace at a quota of 2 GiB', async (t) => {
   await growTo(1.4 * GiB);
   await flushRaftLog();
   for (const node of lab.masters) await lowerQuota(lab, node, 2 * GiB);
-  await assert.rejects(async () => {
-    for (let batch = 0; batch < 50; batch++) await put(50, 'history');
-  }, /database space exceeded/);
+  const isFull = (error: Error) => error.message.includes('database space exceeded');
+  for (let n = 0; !(await put('history').then(() => false, isFull)); n++)
+    assert.ok(n < 2500, 'etcd fills up');
   reportPeakMemory(t);
   const { digest } = await untilPlanned(t);
   await night.say('grace', 'approve', lab.name, `--digest=${digest}`);
   await night.ends(t, 'healed');
   for (const node of lab.masters) assert.ok((await fileBytes(node)) < 1.7 * GiB, node);
-  await put(1, 'history');
+  await put('history');
 });
 
 test('a restore of more than 2 GiB', async (t) => {
@@ -116,7 +117,7 @@ test('a restore of more than 2 GiB', async (t) => {
   await growTo(1.4 * GiB);
   await flushRaftLog();
   for (const node of lab.masters) await restoreQuota(lab, node);
-  await growTo(2.05 * GiB);
+  await growTo(2.1 * GiB);
   await requireWhole(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());

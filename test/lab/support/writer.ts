@@ -76,7 +76,7 @@ type Post = (
   body: object,
 ) => Promise<{ kvs?: unknown; header?: { revision: string } }>;
 
-async function etcdClient(lab: Lab): Promise<Post> {
+export async function etcdClient(lab: Lab): Promise<Post> {
   const file = async (path: string) => (await lab.sh('master-0', ['cat', `${ETCD_CERTS}/${path}`])).stdout;
   const [ca, cert, key] = await Promise.all([
     file('configmaps/etcd-all-bundles/server-ca-bundle.crt'),
