@@ -17,7 +17,7 @@ export async function prepareRestore(hands: Hands): Promise<ActResult> {
   const args = [way, path, identity, revision, restore.raisedTo, peerUrlOf(hands.pins, first)];
   const accepted = hands.pins.alarms?.filter((alarm) => alarm === 'CORRUPT') ?? [];
   reportWaiting([
-    `${first} is copying, verifying and restoring the data, which takes about a minute per GiB`,
+    `${first} is copying, verifying and restoring the data, which takes a minute or two per GiB`,
   ]);
   const said = await runOn(hands, first, ['prepare-restore.sh', ...args, ...accepted], 55);
   const disarmed = said['disarmed'] ? ` Disarmed: ${said['disarmed']}.` : '';
