@@ -24,6 +24,8 @@ before(async () => {
   shim = makeSshShim();
   await stage.startWorker({ path: shim.directory });
   await requireHealthy(stage.lab);
+  // A CSR that an earlier test left pending becomes a finding after two minutes.
+  await stage.lab.kubectl(['delete', 'csr', '--all']);
   healthy = await rememberHealthy(stage.lab, node);
 });
 after(async () => {

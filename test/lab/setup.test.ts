@@ -118,7 +118,7 @@ describe('cpr setup', () => {
       (await cpr(['doctor', 'prod'])).stdout,
       /! Worker nodes: no host key for 1 of \d \(worker-7\)/,
     );
-    assert.match((await setup('--yes')).stderr, /worker-7 +SHA256:/);
+    assert.match((await setup('--yes')).stderr, /worker-7 +ED25519 SHA256:/);
     assert.match((await cpr(['doctor', 'prod'])).stdout, /Worker nodes: (\d) of \1 host keys known/);
   });
 
