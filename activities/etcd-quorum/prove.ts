@@ -16,8 +16,8 @@ import { count, linesOf, need } from '../connections/node/script-values.ts';
 import { awaitEtcd } from '../etcd/observe/await-etcd.ts';
 import { readHash } from '../etcd/observe/read-hashes.ts';
 import { failure } from '../failure.ts';
-import { redact } from '../redact.ts';
 import { reportWaiting } from '../heartbeat.ts';
+import { redact } from '../redact.ts';
 import { untilHeld } from '../until-held.ts';
 import { answering, type Hands, memberOn, runOn } from './hands.ts';
 

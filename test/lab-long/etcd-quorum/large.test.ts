@@ -50,6 +50,8 @@ function flushRaftLog() {
   return putMany(10_200, 40, () => put('flush', btoa('x')));
 }
 
+const isFull = (error: Error) => error.message.includes('database space exceeded');
+
 const fileBytes = async (node: string) =>
   Number(await on(lab, node, 'stat', '-c', '%s', '/var/lib/etcd/member/snap/db'));
 
@@ -101,7 +103,6 @@ test('EtcdSpace at a quota of 2 GiB', async (t) => {
   await growTo(1.4 * GiB);
   await flushRaftLog();
   for (const node of lab.masters) await lowerQuota(lab, node, 2 * GiB);
-  const isFull = (error: Error) => error.message.includes('database space exceeded');
   for (let n = 0; !(await put('history').then(() => false, isFull)); n++)
     assert.ok(n < 2500, 'etcd fills up');
   reportPeakMemory(t);
