@@ -47,7 +47,7 @@ database_details() { # DIRECTORY
     local database=$1/snap/db
     [ "$scope" = all ] && [ -f "$database" ] || return 0
     echo "databaseBytes $(stat -Lc %s "$database")"
-    database_heartbeat "$database" "$masters" | sed 's/^heartbeat/databaseHeartbeat/' || :
+    read_until heartbeat database_heartbeat "$database" "$masters" | sed 's/^heartbeat/databaseHeartbeat/'
     # There is time for one directory that was set aside: the newest.
     if [ "$1" = "$newest_aside" ]; then compatibility_facts "$database"; fi
 }

@@ -50,16 +50,17 @@ function holds(at, wanted, depth,    low, high, middle) {
 }
 function fact(line) { if (mode == "facts") print line }
 function leaf(bucket, key, key_size, size,    name, at) {
-    if (bucket == "key") return reached(big(key))
+    if (bucket == "key") return reached(key)
     name = text(key, key_size); at = key + key_size
-    if (bucket == "meta" && name ~ /CompactRev$/) reached(big(at))
+    if (bucket == "meta" && name ~ /CompactRev$/) reached(at)
     if (bucket == "members") fact("listed " name " " text(at, size))
     if (bucket == "members_removed") fact("removed " name)
     if (bucket == "alarm") fact("alarm " (byte(at - 1) == 1 ? "NOSPACE" : "CORRUPT"))
     # A small bucket has no page of its own.
     if (bucket == "" && name ~ /^(alarm|key|meta|members|members_removed)$/) walk(little(at, 8) ? page(little(at, 8)) : at + 16, name, 0)
 }
-function reached(n) { if (n > revision) revision = n }
+# A stored revision is two numbers joined by "_". Anything else comes from a damaged or reused page.
+function reached(at) { if (byte(at + 8) != 95 || big(at) >= 2 ^ 53) exit; if (big(at) > revision) revision = big(at) }
 function is_meta(at) { return little(at + 16, 4) == 3977042669 }
 BEGIN {
     if (is_meta(0)) page_size = little(24, 4)
@@ -78,7 +79,17 @@ AWK
 read_database() { # FILE facts|leaves|lookup
     FILE=$1 awk -v mode="$2" -v page_size="$(getconf PAGESIZE)" -v file_size="$(stat -Lc %s "$1")" "$bytes_awk"$'\n'"$database_awk"
 }
-database_facts() { [ ! -f "$1" ] || read_database "$1" facts; } # FILE: without a line `revision` it cannot be read
+# A running etcd reuses pages while they are read, so an incomplete read is repeated if the file changed meanwhile.
+read_until() { # WORD FUNCTION FILE [ARGUMENT]: complete output contains WORD
+    local modified output
+    for _ in {1..10}; do
+        modified=$(stat -Lc %y "$3")
+        output=$("${@:2}") || :
+        if [[ $'\n'$output == *$'\n'"$1 "* ]] || [ "$(stat -Lc %y "$3")" = "$modified" ]; then break; fi
+    done
+    [ -z "$output" ] || printf '%s\n' "$output"
+}
+database_facts() { [ ! -f "$1" ] || read_until revision read_database "$1" facts; } # FILE: without a line `revision` it cannot be read
 
 # The write-ahead log: frames of a length and a record, which is whose log it is (1), an entry (2), what is committed (3) or a snapshot (5).
 read -r -d '' log_awk <<'AWK' || :

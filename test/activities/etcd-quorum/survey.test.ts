@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { committed, entry, heartbeat, logOf } from '../support/etcd-files.ts';
+import { committed, databaseWithKey, entry, heartbeat, logOf } from '../support/etcd-files.ts';
 import { database } from '../support/etcd-node.ts';
 import { member, preparedMaster } from './master.ts';
 
@@ -47,6 +47,31 @@ describe('the survey of a master', () => {
     const before = logOf('a1', entry(2, 7, heartbeat('master-1', early)), committed(7));
     const { log, until } = await directoryWith(t, before, logOf('a1', committed(7)));
     assert.deepEqual([log?.index, until], [7, early]);
+  });
+
+  const revision77 = databaseWithKey(Buffer.from(`000000000000004d5f${'00'.repeat(8)}`, 'hex'));
+
+  it('reports a database as unreadable if its last key is not a revision', async (t) => {
+    const master = preparedMaster(t);
+    const revisionIn = async (file: Buffer) => {
+      master.write(`${member}/snap/db`, file);
+      return (await master.survey()).directories[0]!.database?.revision;
+    };
+    assert.equal(await revisionIn(revision77), 77);
+    for (const key of ['meta', 'members_removed', '\0\0\0\0\0\0\0\x01'])
+      assert.equal(await revisionIn(databaseWithKey(Buffer.from(key))), undefined, key);
+  });
+
+  it('reads a database again if etcd wrote to it during a failed read', async (t) => {
+    const master = preparedMaster(t);
+    master.write(`${member}/snap/db`, databaseWithKey(Buffer.from('meta')));
+    master.write('next', revision77);
+    master.shell(`touch -d @1 "$CPR_ROOT/${member}/snap/db"
+      awk() {
+        command awk "$@"
+        if [[ $* == *mode=facts* && -f $CPR_ROOT/next ]]; then mv "$CPR_ROOT/next" "$FILE"; fi
+      }`);
+    assert.equal((await master.survey()).directories[0]!.database?.revision, 77);
   });
 
   it('takes nothing from files that are empty, overwritten or cut off', async (t) => {

@@ -37,3 +37,20 @@ export function logOf(clusterId: string, ...records: Buffer[]): Buffer {
   const whose = frame(1, [8, ...varint(0xffff_ffff_ffff_fffen), 16, ...varint(BigInt(`0x${clusterId}`))]);
   return Buffer.concat([whose, ...records, Buffer.alloc(8192)]);
 }
+
+/** A bbolt file whose bucket `key` is one leaf page with the given key. */
+export function databaseWithKey(key: Buffer): Buffer {
+  const file = Buffer.alloc(4 * 4096);
+  file.writeUInt32LE(0xed0c_daed, 16);
+  file.writeUInt32LE(4096, 24);
+  file.writeUInt32LE(2, 32);
+  file.writeUInt32LE(4, 56);
+  const leaf = (id: number, name: Buffer, value: number[]) => {
+    const page = file.subarray(id * 4096);
+    page.set([id, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1]);
+    page.set([16, 0, 0, 0, name.length, 0, 0, 0, value.length, 0, 0, 0, ...name, ...value], 20);
+  };
+  leaf(2, Buffer.from('key'), [3, ...Buffer.alloc(15)]);
+  leaf(3, key, []);
+  return file;
+}
