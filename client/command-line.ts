@@ -11,10 +11,10 @@ import { printFailure } from './terminal/print-failure.ts';
 
 const POLL_MS = 1000;
 
-/** What a test replaces. */
+/** Dependencies that tests can replace. */
 type Overrides = Partial<Pick<Context, 'pollMs' | 'connect' | 'inventory'>>;
 
-/** Runs one command line and returns its exit code. Never throws: every error is printed here, once. */
+/** Runs a command line and returns its exit code. Never throws: each error is printed here, once. */
 export async function runCommandLine(
   argv: readonly string[],
   io: Io,
@@ -60,14 +60,14 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
     const site = (await unlessMissing(context.inventory()))?.temporal;
     return temporal.openGateway({ profile, address, site, env, isDevServer });
   };
-  /** Whoever has named no server must see which one answers: it may not be theirs. */
+  /** If no server was configured, show which one is used: the default may be the wrong one. */
   const openNoted = async () => {
     const opened = await connect();
     const { assumed } = opened.place;
     if (assumed)
       printNote(
         { io, options },
-        `Asking ${whereOf(opened.place)}: ${assumed}.\nName one with --profile, --address, or \`temporal.profile\` in clusters.yaml.`,
+        `Using ${whereOf(opened.place)}: ${assumed}.\nTo select a server, use --profile, --address, or \`temporal.profile\` in\nclusters.yaml.`,
       );
     return opened;
   };
@@ -78,7 +78,7 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
     options,
     pollMs: POLL_MS,
     runCommand: runCommandLine,
-    // A server that lives for weeks must be able to try again.
+    // Do not cache a failed connection: a long-running server must be able to retry.
     connect: () =>
       (gateway ??= openNoted().catch((error: unknown) => {
         gateway = undefined;
@@ -102,7 +102,7 @@ async function isDevServer(address: string): Promise<boolean> {
   return isHeld(devServerAt(address));
 }
 
-/** Makes commander throw instead of ending the process, and print help through `io`; errors are printed by us. */
+/** Makes commander throw instead of exiting, and print help through `io`. `printFailure` prints the errors. */
 function printThrough(io: Io, command: Command): Command {
   const width = Math.min(io.columns, 100);
   command.exitOverride().configureOutput({
@@ -126,16 +126,16 @@ function usageFailure(error: CommanderError, command: string | undefined): Comma
   return failure('BadUsage', {
     what:
       error.code === 'commander.help'
-        ? 'A command is missing.'
+        ? 'No command specified.'
         : `${message.charAt(0).toUpperCase()}${message.slice(1)}`,
     next:
       command === undefined || error.code === 'commander.unknownCommand'
-        ? '`cpr --help` lists the commands; `cpr <command> --help` explains one.'
-        : `\`cpr ${command} --help\` explains it.`,
+        ? 'Run `cpr --help` to list commands, or `cpr <command> --help` for usage.'
+        : `Run \`cpr ${command} --help\` for usage.`,
   });
 }
 
-/** Read before the options are parsed: an error in them must be printed in the requested format too. */
+/** Runs before option parsing, so that parse errors also use the requested format. */
 function outputFormatIn(argv: readonly string[]): GlobalOptions['output'] {
   const match = /(?:^|\s)(?:-o|--output)[=\s]?(json|yaml)\b/.exec(argv.join(' '));
   return (match?.[1] as 'json' | 'yaml' | undefined) ?? 'text';

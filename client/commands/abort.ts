@@ -12,16 +12,16 @@ const abort: Message<AbortRequest> = {
 export const declareAbort: Declare = (parent, withContext) => {
   const command = parent
     .command('abort')
-    .summary('end a recovery safely, undoing what can be undone')
+    .summary('Abort a recovery and roll it back')
     .description(
-      'Asks the open recovery to end at the next safe point. Before the point of no return everything is undone; after it the abort is refused, with advice on what to do instead.',
+      'Abort the open recovery at the next safe point.\n\nBefore the point of no return, all changes are rolled back. After it, the abort is refused and cpr suggests what to do instead.',
     )
-    .argument('<cluster>', 'cluster of the inventory')
-    .requiredOption('--reason <text>', 'why; goes into the report');
-  addStatementOptions(command, 'who aborts')
+    .argument('<cluster>', 'Cluster name from the inventory')
+    .requiredOption('--reason <text>', 'Reason, recorded in the report');
+  addStatementOptions(command, 'Name to record for the abort')
     .addHelpText(
       'after',
-      examples(["cpr abort prod-eu-1 --reason 'wrong cluster'", 'undo everything and end']),
+      examples(["cpr abort prod-eu-1 --reason 'wrong cluster'", 'Roll back all changes and stop']),
     )
     .action(
       withContext((context, cluster: string, options: StatementOptions) =>

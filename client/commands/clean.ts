@@ -5,17 +5,17 @@ import { addStartOptions, type StartOptions } from '../runs/start-options.ts';
 export const declareClean: Declare = (parent, withContext) => {
   const command = parent
     .command('clean')
-    .summary('clean up after a run that was terminated')
+    .summary('Clean up after a terminated run')
     .description(
-      'Starts the runbook Cleanup. It looks for what a terminated run left behind: a setting it had changed temporarily, remediators it had paused, its temporary credential, half-written files, a run directory that does not say how the run ended. It makes a plan with one step for each, and waits at its gate. Backups are kept. It changes nothing on an unhealthy node: run `cpr recover` first.',
+      'Start the Cleanup runbook to remove the leftovers of a terminated run: temporary overrides, paused remediators, temporary credentials, partially written files, and run directories with no recorded outcome.\n\nThe runbook plans one step for each leftover and waits for approval. Backups are kept. Unhealthy nodes are not changed: run `cpr recover` first.',
     )
-    .argument('<cluster>', 'cluster of the inventory');
-  addStartOptions(command, 'master to clean (default: the only one with leftovers)')
+    .argument('<cluster>', 'Cluster name from the inventory');
+  addStartOptions(command, 'Master to clean up (default: the only master with leftovers)')
     .addHelpText(
       'after',
       examples(
-        ['cpr clean prod-eu-1', 'start it, show the plan and how to approve it'],
-        ['cpr clean prod-eu-1 --dry-run', 'only show the plan'],
+        ['cpr clean prod-eu-1', 'Start a cleanup and show its plan for approval'],
+        ['cpr clean prod-eu-1 --dry-run', 'Show the plan only'],
       ),
     )
     .action(

@@ -22,7 +22,7 @@ export interface ApproveOptions extends StatementOptions {
 
 const approval = voteMessage('approve');
 
-/** With `--from` the plan is not at hand: what was copied is signed for pasting. */
+/** With `--from` the plan is unavailable, so this only signs the copied JSON for pasting into the Web UI. */
 export function approvePlan(context: Context, cluster: string, options: ApproveOptions): Promise<ExitCode> {
   return options.from === undefined
     ? approve(context, cluster, options)
@@ -36,7 +36,7 @@ async function approve(context: Context, cluster: string, options: ApproveOption
   if (phase !== 'waiting-for-approval' || !plan || !digest) throw noGate(state);
   const view = viewOf(context, gateway, run);
   if (options.digest === undefined) {
-    // With `-o json` too: a plan must be seen before it is confirmed.
+    // Also with `-o json`: the approver must see the plan before confirming it.
     if (view.wide) context.io.err(`${renderPlanOf(state, view)}\n\n`);
     context.io.err(`${renderGrave(state, view)}\n\n`);
   }
@@ -46,7 +46,7 @@ async function approve(context: Context, cluster: string, options: ApproveOption
   const sent = await sendTo(context, { gateway, run, state }, approval, { ...options, reason });
   if (!sent) return exitCodes.done;
   if (!options.wait) {
-    printNote(context, `\`cpr watch ${cluster}\` follows it.`);
+    printNote(context, `Run \`cpr watch ${cluster}\` to follow the recovery.`);
     return exitCodes.done;
   }
   const last = await watchRun(context, gateway, run, { from: state });

@@ -5,29 +5,26 @@ import type { ApproveOptions } from './approve-plan.ts';
 export const declareApprove: Declare = (parent, withContext) => {
   const command = parent
     .command('approve')
-    .summary('approve exactly the plan at the gate')
+    .summary('Approve the pending plan')
     .description(
-      "Shows every step that cannot be undone in full, and sends an approval for exactly this plan. At a terminal it asks first; for a plan with a step that cannot be undone you type the cluster's name. In a script, --digest names the plan that was read; no other plan is approved. Where approvals are signed, it signs with your SSH key.",
+      'Approve the plan that is waiting for approval. The approval applies to this exact plan only.\n\nIn a terminal, cpr shows each irreversible step in full and asks for confirmation. If the plan has an irreversible step, you confirm by typing the cluster name. In a script, pass the digest of the reviewed plan with --digest.\n\nIf the cluster requires signed approvals, cpr signs with your SSH key.',
     )
-    .argument('<cluster>', 'cluster of the inventory')
+    .argument('<cluster>', 'Cluster name from the inventory')
     .option(
       '--digest <hex>',
-      'approve without being asked, but only the plan whose digest starts with this (12 digits or more)',
+      'Approve without prompting, only if the plan digest starts with this value (at least 12 digits)',
     )
-    .option('--reason <text>', 'why; goes into the report')
-    .option('--wait', 'follow the recovery to its end');
-  addStatementOptions(command, 'who approves')
+    .option('--reason <text>', 'Reason, recorded in the report')
+    .option('--wait', 'Follow the recovery until it finishes');
+  addStatementOptions(command, 'Name of the approver')
     .addHelpText(
       'after',
       examples(
-        ['cpr approve prod-eu-1', 'read the plan, confirm, approve'],
-        ['cpr approve prod-eu-1 --wait', 'and follow it to its end'],
-        ['cpr approve prod-eu-1 --digest 3f9a0b12c4d5', 'from a script'],
-        [
-          'cpr approve prod-eu-1 --key ~/.ssh/id_ed25519_sk',
-          'with a hardware key, where approvals are signed',
-        ],
-        ['cpr approve prod-eu-1 --print --from -', 'sign JSON from the Web UI, without access to Temporal'],
+        ['cpr approve prod-eu-1', 'Review and approve the plan'],
+        ['cpr approve prod-eu-1 --wait', 'Approve, then follow the recovery until it finishes'],
+        ['cpr approve prod-eu-1 --digest 3f9a0b12c4d5', 'Approve from a script'],
+        ['cpr approve prod-eu-1 --key ~/.ssh/id_ed25519_sk', 'Sign the approval with a hardware key'],
+        ['cpr approve prod-eu-1 --print --from -', 'Sign JSON from the Web UI without access to Temporal'],
       ),
     )
     .action(

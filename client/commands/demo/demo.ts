@@ -5,21 +5,21 @@ import type { DemoOptions } from './story.ts';
 export const declareDemo: Declare = (parent, withContext) => {
   parent
     .command('demo')
-    .summary('show a whole recovery on this machine')
+    .summary('Run a demo recovery on this machine')
     .description(
-      'Starts a Temporal server and a real three-master control plane on this machine (Debian or Ubuntu, root), breaks the kubelet of master-1, lets cpr find the fault, asks you to approve the plan, heals the kubelet, prints the report, and stops everything.',
+      'Run a complete recovery on this machine (Debian or Ubuntu, as root).\n\nThe demo starts a Temporal server and a real three-master control plane, then breaks the kubelet on master-1. cpr diagnoses the fault, asks you to approve the plan, recovers the kubelet and prints the report. The demo then shuts everything down.',
     )
-    .option('--simulated', 'use a simulated control plane: macOS or Linux, no root, about a minute')
-    .option('--yes', 'approve the plan without asking (the default without a terminal)')
-    .option('--keep', 'leave everything running at the end')
+    .option('--simulated', 'Use a simulated control plane (macOS or Linux, no root, about a minute)')
+    .option('--yes', 'Approve the plan without prompting (default without a terminal)')
+    .option('--keep', 'Keep everything running after the demo')
     .addOption(downloadOption())
     .addOption(buildOption())
     .addHelpText(
       'after',
       examples(
-        ['cpr demo', 'you approve: with a key, or in the browser'],
-        ['cpr demo --simulated', 'without a real control plane; on macOS too'],
-        ['cpr demo --yes --keep', 'no questions; everything keeps running'],
+        ['cpr demo', 'Run the demo and approve in the terminal or the browser'],
+        ['cpr demo --simulated', 'Use a simulated control plane (also works on macOS)'],
+        ['cpr demo --yes --keep', 'Run without prompts and keep everything running'],
       ),
     )
     .action(

@@ -9,23 +9,23 @@ export const FAULT = 'kubelet-anonymous';
 export const NODE = 'master-1';
 
 export async function breakKubelet(context: Context, narrator: Narrator, { lab }: Stage): Promise<void> {
-  narrator.chapter(`The incident: the kubelet of ${NODE} loses its credentials`);
+  narrator.chapter(`The incident: the kubelet on ${NODE} loses its credentials`);
   narrator.say(
-    `The client certificate of the kubelet on ${NODE} is removed, and the bootstrap credential, with which it could request ` +
-      'a new one, is replaced by one that the API server rejects. cpr has to find that out.',
+    `The demo deletes the kubelet client certificate on ${NODE} and replaces the bootstrap credential, which the kubelet needs ` +
+      'to request a new certificate, with one that the API server rejects. cpr has to diagnose this on its own.',
   );
   // A simulated control plane has this fault from the start.
   if (!lab) return;
   await faultNamed(FAULT).break(lab, NODE, { progress: progressOf(context), signal: context.io.signal });
-  narrator.say(`The cluster still knows these pods on ${NODE}:`);
+  narrator.say(`Pods that the API server still lists on ${NODE}:`);
   narrator.show(await podsOn(lab));
-  narrator.say('Its etcd and API server keep running, but nobody can see or change them any more.');
+  narrator.say("The node's etcd and API server keep running, but are no longer visible or manageable.");
 }
 
 export async function podsOn(lab: Lab): Promise<string> {
   const args = ['get', 'pods', '-A', '--field-selector', `spec.nodeName=${NODE}`];
   const listed = await lab.kubectl(args, { timeoutMs: 20_000 });
-  return indent(listed.trim() || 'no pods at all');
+  return indent(listed.trim() || 'no pods');
 }
 
 function indent(text: string): string {

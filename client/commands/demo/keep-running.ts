@@ -9,7 +9,7 @@ import type { Stage } from './stage.ts';
 
 export async function keepRunning(context: Context, narrator: Narrator, stage: Stage): Promise<void> {
   const { cluster, inventory, temporal, lab } = stage;
-  narrator.chapter('Everything keeps running, until Ctrl-C');
+  narrator.chapter('Running until you press Ctrl-C');
   narrator.say('To continue in another terminal:');
   const breakAgain = lab ? `cpr lab break ${FAULT} master-2` : `rm ${join(dirname(inventory), STATE_FILE)}`;
   narrator.show(
@@ -19,7 +19,7 @@ export async function keepRunning(context: Context, narrator: Narrator, stage: S
       `   ${breakAgain} && cpr diagnose ${cluster}`,
       '',
       `   Web UI ${temporal.uiUrl}`,
-      ...(lab ? ['   If this process is killed, cpr lab down removes the lab.'] : []),
+      ...(lab ? ['   If this process is killed, run `cpr lab down` to remove the lab.'] : []),
     ].join('\n'),
   );
   while (!context.io.signal.aborted) await sleep(3_600_000, context.io.signal);

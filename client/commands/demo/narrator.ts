@@ -4,15 +4,15 @@ import { wrap } from '../../render/text.ts';
 import { isText, styleOf } from '../../terminal/output.ts';
 
 export interface Narrator {
-  /** Begins a numbered part, with the time so far. */
+  /** Starts a numbered section and shows the elapsed time. */
   chapter(title: string): void;
   say(sentence: string): void;
-  /** Prints text as it is: a table, a report. */
+  /** Prints preformatted text, such as a table or a report. */
   show(text: string): void;
   typed(command: string): void;
 }
 
-/** Tells the demo's story. With `-o json` it goes to stderr: only the final result goes to stdout. */
+/** Prints the demo's narration. With `-o json` it goes to stderr, so that stdout has only the final result. */
 export function narratorFor(context: Context): Narrator {
   const { io } = context;
   const style = styleOf(context);

@@ -11,7 +11,7 @@ const INVENTORY = `clusters:
     approvals: open
 `;
 
-/** Runs the demo without a lab: the control plane is a file, everything else is real. */
+/** Runs the demo without a lab: the control plane is simulated in a file, and everything else is real. */
 export function onSimulatedStage<T>(options: StageOptions, play: (stage: Stage) => Promise<T>): Promise<T> {
   return withTemporal(
     options,

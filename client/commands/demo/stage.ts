@@ -11,19 +11,19 @@ import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory } from '../../../worker/config/inventory.ts';
 import { createLogger } from '../../../worker/logger.ts';
 
-/** What the demo runs on: a control plane, a Temporal server and a worker. */
+/** The demo's control plane, Temporal server and worker. */
 export interface Stage extends Scene {
   temporal: DevPlace;
   workerLog: string;
 }
 
-/** The control plane and the inventory that names it. */
+/** The control plane and its inventory. */
 interface Scene {
   cluster: string;
   inventory: string;
   /** Absent if the control plane is simulated. */
   lab?: Lab;
-  /** The lab was up before the demo, and stays up. */
+  /** The lab was already running before the demo, so it is left running. */
   borrowed?: boolean;
 }
 
@@ -33,23 +33,23 @@ export interface StageOptions {
   chooseSource?: ChooseSource;
 }
 
-/** Starts everything, runs the demo, and stops everything, even after an error. A lab that was up before stays up. */
+/** Sets up the environment, runs the demo, and always tears down. A lab that was already running is left running. */
 export async function onStage<T>(options: StageOptions, play: (stage: Stage) => Promise<T>): Promise<T> {
   const { progress, signal, chooseSource } = options;
   const wasUp = (await openLab()) !== undefined;
-  // Compiled before the masters start: while they run it takes twice as long.
+  // Build first: it takes twice as long while the masters are running.
   await resolveTemporalBinary({ progress, signal });
   const lab = await labUp({ progress, signal, chooseSource });
   try {
     const scene = { cluster: lab.name, inventory: lab.inventory, lab, borrowed: wasUp };
     return await withTemporal(options, async () => scene, play);
   } finally {
-    // Without `signal`: it may be aborted already.
+    // Do not pass `signal`: it may already be aborted.
     if (!wasUp) await labDown({ progress });
   }
 }
 
-/** `sceneIn` gets a directory that is removed at the end. */
+/** `prepareCluster` receives a temporary directory that is removed afterward. */
 export async function withTemporal<T>(
   { progress, signal }: StageOptions,
   sceneIn: (directory: string) => Promise<Scene>,
@@ -57,7 +57,7 @@ export async function withTemporal<T>(
 ): Promise<T> {
   const parent = join(cacheDir(), 'demo');
   await mkdir(parent, { recursive: true });
-  // A new directory: the runs of an earlier demo would be in the way.
+  // Use a new directory, so that runs from an earlier demo do not interfere.
   const directory = await mkdtemp(join(parent, 'run-'));
   const workerLog = join(parent, 'worker.log');
   const scene = await sceneIn(directory);
@@ -71,14 +71,14 @@ export async function withTemporal<T>(
     progress,
     logger: createLogger({ destination: workerLog }),
     dbFile: join(directory, 'temporal.db'),
-    // Not the default ports: a worker of the person's own may connect to them.
+    // Avoid the default ports: the user's own worker might connect to them.
     ports: { grpc, ui },
     signal: AbortSignal.any([signal, ended.signal]),
     onReady: ready.resolve,
   });
   const gone = running.then(() => {
     signal.throwIfAborted();
-    throw new Error(`The worker ended unexpectedly; its log is ${workerLog}.`);
+    throw new Error(`The worker exited unexpectedly. See ${workerLog}.`);
   });
   gone.catch(() => {});
   try {

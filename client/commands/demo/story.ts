@@ -29,7 +29,7 @@ export interface DemoOptions extends SourceOptions {
   keep?: boolean;
 }
 
-/** Shows a whole recovery on this machine, from the incident to the report. */
+/** Runs a complete recovery on this machine, from the incident to the report. */
 export async function demo(context: Context, options: DemoOptions): Promise<ExitCode> {
   const { io } = context;
   const { signal } = io;
@@ -41,8 +41,8 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
   for (const sentence of texts.introduction) narrator.say(sentence);
   const progress = progressOf(context);
   signal.addEventListener('abort', () =>
-    // Not printed directly: the live lines of `progress` would overwrite it.
-    progress.say('\nStopping everything; press Ctrl-C again to leave at once.'),
+    // Print through `progress`, whose live lines would otherwise overwrite this.
+    progress.say('\nShutting down. Press Ctrl-C again to exit immediately.'),
   );
   narrator.chapter(texts.opening);
   const source = chooseSource(io, options);
@@ -50,28 +50,28 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
     return await play({ progress, signal, chooseSource: source }, async (stage) => {
       const code = await tellStory(context, options, narrator, stage);
       if (options.keep) await keepRunning(context, narrator, stage);
-      narrator.chapter('Everything stops');
+      narrator.chapter('Shutting down');
       narrator.say(
         stage.borrowed
-          ? 'Temporal and the worker stop. The lab was up before the demo and stays up.'
+          ? 'Stopping Temporal and the worker. The lab was already running and stays up.'
           : texts.ending,
       );
       return code;
     });
   } catch (error) {
-    if (signal.aborted) throw cancelled('Stopped; everything the demo had started is gone again.');
+    if (signal.aborted) throw cancelled('Stopped. Everything that the demo started has been removed.');
     if (error instanceof CommandFailure) throw error;
     throw failure('DemoFailed', {
       what: messageOf(error),
-      next: 'Everything the demo had started is gone again; run the same command to try again.',
+      next: 'Everything that the demo started has been removed. Run the same command to try again.',
       cause: error,
     });
   }
 }
 
-/** The demo with its own connection to Temporal. */
+/** The running demo and its own Temporal connection. */
 interface Scene {
-  /** For the commands that the demo types. */
+  /** Context for the commands that the demo runs. */
   inner: Context;
   narrator: Narrator;
   gateway: Gateway;
@@ -92,14 +92,14 @@ async function tellStory(
     await breakKubelet(context, narrator, stage);
     if (stage.borrowed)
       narrator.say(
-        `The lab was up before the demo and stays up. If the demo ends early, repair it with cpr lab heal ${FAULT} ${NODE}.`,
+        `The lab was already running and stays up. If the demo exits early, repair the lab with \`cpr lab heal ${FAULT} ${NODE}\`.`,
       );
-    narrator.chapter('What is wrong? cpr looks, and changes nothing');
+    narrator.chapter('Diagnosis: cpr inspects the cluster without changing it');
     await requireCode(scene, `diagnose ${cluster}`, exitCodes.findings);
-    narrator.chapter('The recovery starts: it makes a plan, and stops at its gate');
+    narrator.chapter('Planning: the recovery makes a plan and waits for approval');
     await requireCode(scene, `recover ${cluster}`, exitCodes.waiting);
     const run = await gateway.newestRun(cluster);
-    if (!run) throw failure('DemoFailed', { what: 'The recovery that was just started cannot be found.' });
+    if (!run) throw failure('DemoFailed', { what: 'Cannot find the recovery that was just started.' });
     const planned = await gateway.state(run);
     await decide(scene, options, run, planned);
     const last = await heal(scene, run, planned);
@@ -112,24 +112,24 @@ async function tellStory(
 async function requireCode({ inner, narrator }: Scene, line: string, expected: ExitCode): Promise<void> {
   const code = await typeCommand(inner, narrator, line);
   if (code !== expected)
-    throw failure('DemoFailed', { what: `cpr ${line} ended with exit code ${code} instead of ${expected}.` });
+    throw failure('DemoFailed', { what: `cpr ${line} exited with code ${code} instead of ${expected}.` });
 }
 
 async function decide(scene: Scene, { yes }: DemoOptions, run: RunRef, state: RunState): Promise<void> {
   const { inner, narrator, gateway, cluster } = scene;
   const page = `   ${runPage(gateway.place, run) ?? ''}`;
-  narrator.chapter('A person decides');
+  narrator.chapter('Approval');
   if (yes) {
-    narrator.say('With --yes the demo approves the plan itself. Normally a person reads it first.');
+    narrator.say('With --yes, the demo approves the plan automatically. Normally a person reviews it first.');
   } else if (inner.io.interactive) {
     narrator.say(
-      'Nothing has been repaired yet. Press a to approve the plan or q to quit, or vote in the browser, where everything is explained:',
+      'Nothing has been repaired yet. Press a to approve the plan or q to quit, or review the details and respond in the browser:',
     );
     narrator.show(page);
     if ((await waitForDecision(inner, gateway, run)) === 'elsewhere') return;
   } else {
     narrator.say(
-      'Without a terminal to ask at, the demo approves the plan itself. Normally a person reads it first, here or in the browser:',
+      'Without a terminal, the demo approves the plan automatically. Normally a person reviews it first, here or in the browser:',
     );
     narrator.show(page);
   }
@@ -138,7 +138,7 @@ async function decide(scene: Scene, { yes }: DemoOptions, run: RunRef, state: Ru
 }
 
 async function heal({ inner, narrator, gateway }: Scene, run: RunRef, from: RunState): Promise<RunState> {
-  narrator.chapter('It heals, step by step; each step is verified before the next');
+  narrator.chapter('Recovery: each step is verified before the next starts');
   narrator.typed(`cpr watch ${run.cluster}`);
   const last = await watchRun(inner, gateway, run, { from, until: ({ phase }) => phase === 'blocked' });
   if (last.outcome) return last;
@@ -154,19 +154,19 @@ async function conclude(
   { outcome }: RunState,
 ): Promise<ExitCode> {
   if (!outcome) throw failure('DemoFailed', { what: 'The recovery has no outcome.', where: workerLog });
-  narrator.chapter(outcome.status === 'healed' ? 'Healed' : `The recovery ended: ${outcome.status}`);
+  narrator.chapter(outcome.status === 'healed' ? 'Recovered' : `Recovery finished: ${outcome.status}`);
   narrator.say(outcome.sentence);
   if (lab) {
-    narrator.say(`The cluster now knows these pods on ${NODE}:`);
+    narrator.say(`Pods that the API server now lists on ${NODE}:`);
     narrator.show(await podsOn(lab));
   } else await typeCommand(inner, narrator, `diagnose ${cluster}`);
-  narrator.chapter('The incident report');
+  narrator.chapter('Incident report');
   const { report } = await gateway.result(run);
   const path = await saveReport(report, new Date(context.io.now()));
-  // The tables that follow would fill three screens.
+  // Show only the summary: the tables would fill three screens.
   const [summary = ''] = report.split('\n## ');
   narrator.show(summary.trimEnd());
-  narrator.say(`All of it, with plan, approvals and timeline: ${path}`);
+  narrator.say(`Full report with plan, approvals and timeline: ${path}`);
   if (!isText(context)) await printResult(context, { data: { outcome, report: path }, text: () => '' });
   return outcomeExitCode(outcome);
 }

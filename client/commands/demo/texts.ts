@@ -6,28 +6,27 @@ interface Texts {
 }
 
 const INCIDENT =
-  'The kubelet of one master loses the credentials for its API server: an incident that once cost an on-call engineer two ' +
-  'hours. cpr finds out what is wrong, makes a plan, and waits for a person; only then does it repair anything.';
+  'The kubelet on one master loses its API server credentials, an incident that once cost an on-call engineer two ' +
+  'hours. cpr diagnoses the fault, makes a plan, and waits for approval before it repairs anything.';
 
 export const realTexts: Texts = {
-  title: 'Control-plane recovery, shown on a real control plane that is really broken.',
+  title: 'Control plane recovery demo: a real fault on a real control plane',
   introduction: [
     `Three masters start on this machine, with real kubelets, etcd and API servers. ${INCIDENT}`,
-    'It takes a few minutes, and longer the first time, when it downloads and builds what it needs. Ctrl-C stops everything ' +
-      'and cleans up.',
+    'The demo takes a few minutes. The first run takes longer because it downloads and builds its dependencies. Press Ctrl-C ' +
+      'to stop and clean up.',
   ],
-  opening: 'A real control plane and a Temporal server start',
-  ending:
-    'The worker, Temporal and the lab are removed; what was built stays in the cache for the next time.',
+  opening: 'Starting a control plane and a Temporal server',
+  ending: 'Removing the worker, Temporal and the lab. Build artifacts stay in the cache for the next run.',
 };
 
 export const simulatedTexts: Texts = {
-  title: 'Control-plane recovery, shown on a simulated control plane.',
+  title: 'Control plane recovery demo: simulated control plane',
   introduction: [
-    'The three masters are a model in a file: nothing real is broken or repaired. Runbook, plan, vote, worker and Temporal ' +
+    'The three masters are simulated in a file, so nothing real is broken or repaired. The runbook, plan, approval, worker and Temporal ' +
       `are real. ${INCIDENT}`,
-    'It takes about a minute. Ctrl-C stops everything and cleans up.',
+    'The demo takes about a minute. Press Ctrl-C to stop and clean up.',
   ],
-  opening: 'A Temporal server and a worker start',
-  ending: 'The worker, Temporal and the simulated control plane are removed.',
+  opening: 'Starting a Temporal server and a worker',
+  ending: 'Removing the worker, Temporal and the simulated control plane.',
 };

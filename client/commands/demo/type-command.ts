@@ -4,7 +4,7 @@ import { isText } from '../../terminal/output.ts';
 import type { Narrator } from './narrator.ts';
 import type { Stage } from './stage.ts';
 
-/** The context of the commands that the demo types: its own Temporal and inventory, and none of the person's. */
+/** Context for the commands that the demo runs: it uses the demo's Temporal server and inventory, never the user's. */
 export function demoContext(context: Context, { inventory, temporal }: Stage): Context {
   const { io, options } = context;
   const inherited = Object.entries(io.env).filter(([name]) => !name.startsWith('TEMPORAL_'));

@@ -4,7 +4,7 @@ import { cancelled, sleep } from '../../terminal/interruptible.ts';
 
 type Decision = 'a key' | 'elsewhere';
 
-/** Waits until a person approves with a key, or votes in the browser or with `cpr approve`. Throws if the person quits. */
+/** Waits for approval by keypress, or for a response from the browser or `cpr approve`. Throws if the user quits. */
 export async function waitForDecision(context: Context, gateway: Gateway, run: RunRef): Promise<Decision> {
   const decided = new AbortController();
   const signal = AbortSignal.any([context.io.signal, decided.signal]);
@@ -19,7 +19,7 @@ async function keyPressed({ io }: Context, signal: AbortSignal): Promise<Decisio
   for (;;) {
     const key = await io.key(signal);
     if (key === 'a') return 'a key';
-    if (key === undefined || key === 'q') throw cancelled('Stopped at the gate: cpr changed nothing.');
+    if (key === undefined || key === 'q') throw cancelled('Stopped before approval. cpr made no changes.');
   }
 }
 
@@ -31,7 +31,7 @@ async function votedElsewhere(
 ): Promise<Decision> {
   while (!signal.aborted) {
     await sleep(pollMs, signal);
-    // If one query fails, the next one may not.
+    // Ignore a failed query: the next poll may succeed.
     const state = await gateway.state(run).catch(() => undefined);
     if (state && state.phase !== 'waiting-for-approval') return 'elsewhere';
   }

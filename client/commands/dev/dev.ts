@@ -4,15 +4,15 @@ import { exitCodes } from '../../exit-codes.ts';
 export const declareDev: Declare = (parent, withContext) => {
   parent
     .command('dev')
-    .summary('run a Temporal server and a worker on this machine')
+    .summary('Run a local Temporal server and worker')
     .description(
-      'Runs a Temporal dev server with its Web UI, and a worker for the inventory, on this machine until Ctrl-C. Use it to try things out, never in production: the server has no access control.',
+      'Run a Temporal dev server, its Web UI and a worker for the inventory on this machine until you press Ctrl-C.\n\nNever use this in production: the server has no access control.',
     )
     .addHelpText(
       'after',
       examples(
-        ['cpr dev', 'then, in another terminal, cpr diagnose lab'],
-        ['cpr --config ./clusters.yaml dev', 'with another inventory'],
+        ['cpr dev', 'Start the server, then run `cpr diagnose lab` in another terminal'],
+        ['cpr --config ./clusters.yaml dev', 'Use a different inventory'],
       ),
     )
     .action(

@@ -10,7 +10,7 @@ import { failure } from '../../failure.ts';
 import { printItem } from '../../terminal/output.ts';
 import { progressOf } from '../lab/lab-work.ts';
 
-/** Runs until Ctrl-C. The worker logs to a file, so that the screen stays readable. */
+/** Runs until Ctrl-C. The worker logs to a file to keep the terminal readable. */
 export async function dev(context: Context): Promise<void> {
   const { io, options } = context;
   const inventory = await findInventory({ config: options.config, env: io.env, labInventories });
@@ -23,7 +23,7 @@ export async function dev(context: Context): Promise<void> {
     signal: io.signal,
     onReady: (place) => {
       const { address, uiUrl } = place;
-      // For the links in the worker's messages to others.
+      // Used for the links in notifications.
       process.env['CPR_WEB_UI'] ??= uiUrl;
       const data = { address, webUi: uiUrl, inventory: inventory.file, workerLog };
       void printItem(context, { data, text: () => `${describeDev(place)}\nWorker log ${workerLog}` });

@@ -11,19 +11,22 @@ import type { MustGatherResult } from './must-gather.ts';
 export const declareDiagnose: Declare = (parent, withContext) => {
   parent
     .command('diagnose')
-    .summary('find out what is wrong, and which runbook fixes it')
+    .summary('Find faults and the runbook to fix them')
     .description(
-      'Looks at a cluster once, through its worker, and shows what is wrong, how we know, and which runbook fixes it or why none does. Changes nothing. A must-gather is read by the same rules, without Temporal and without the cluster.',
+      'Inspect a cluster through its worker, and show the faults, the evidence, and the runbook that fixes them (or why no runbook applies). This command is read-only.\n\nYou can also diagnose a must-gather. The same rules apply, and neither Temporal nor the cluster is required.',
     )
-    .argument('<cluster>', 'cluster of the inventory; or a must-gather: a directory, .tar or .tar.gz')
-    .addOption(durationOption('--timeout <duration>', 'give up after this time', `${DIAGNOSIS_MINUTES}m`))
+    .argument(
+      '<cluster>',
+      'Cluster name from the inventory, or path to a must-gather (directory, .tar or .tar.gz)',
+    )
+    .addOption(durationOption('--timeout <duration>', 'Maximum time to wait', `${DIAGNOSIS_MINUTES}m`))
     .addHelpText(
       'after',
       examples(
-        ['cpr diagnose prod-eu-1', 'takes seconds; exit code 3 if something is wrong'],
-        ['cpr diagnose prod-eu-1 -o wide', 'with the source of every fact'],
-        ['cpr diagnose prod-eu-1 -o json', 'for a program'],
-        ['cpr diagnose ./must-gather.tar.gz', 'what was wrong when it was gathered'],
+        ['cpr diagnose prod-eu-1', 'Diagnose a cluster (takes seconds; exits with 3 if there is a fault)'],
+        ['cpr diagnose prod-eu-1 -o wide', 'Include the evidence and its sources'],
+        ['cpr diagnose prod-eu-1 -o json', 'Print the diagnosis as JSON'],
+        ['cpr diagnose ./must-gather.tar.gz', 'Diagnose the cluster state captured in a must-gather'],
       ),
     )
     .action(
@@ -35,7 +38,7 @@ export const declareDiagnose: Declare = (parent, withContext) => {
           return exitCodeOf(seen);
         }
         const gateway = await connectFor(context, cluster);
-        const result = await showWaiting(context, `Looking at ${cluster}`, () =>
+        const result = await showWaiting(context, `Inspecting ${cluster}`, () =>
           gateway.diagnose(cluster, { timeoutMs: timeout, signal: context.io.signal }),
         );
         const { renderHealth } = await import('./render.ts');
@@ -45,19 +48,19 @@ export const declareDiagnose: Declare = (parent, withContext) => {
     );
 };
 
-/** A cluster's name is never written so. `oc` calls its directories `must-gather.local.…`. */
+/** Cluster names never match these patterns. `oc` names its directories `must-gather.local.…`. */
 function isPath(target: string): boolean {
   return target.includes('/') || /^\.\.?$|^must-gather\b|\.(tar|tgz|tar\.\w+|zip)$/i.test(target);
 }
 
-/** A note is not a finding: nobody should delete what is kept on purpose just to get exit code 0. */
+/** Notes do not count as findings, so that users are not pushed to delete intentionally kept files to exit with 0. */
 function exitCodeOf({
   findings,
   healthy,
   mustGather,
 }: HealthCheckResult & Partial<MustGatherResult>): ExitCode {
   if (findings.some(({ severity }) => severity !== 'info')) return exitCodes.findings;
-  // What could not be read may be what is wrong.
+  // The unreadable part could contain the fault.
   if (mustGather && mustGather.damage.length > 0) return exitCodes.error;
   return healthy ? exitCodes.done : exitCodes.findings;
 }

@@ -11,18 +11,18 @@ import type { View } from '../../render/view.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 import { renderHealth } from './render.ts';
 
-/** The result of a health check, and what only a must-gather has. */
+/** A health check result, plus must-gather details. */
 export interface MustGatherResult extends HealthCheckResult {
   mustGather: {
     path: string;
     /** What could not be read, and why. */
     damage: string[];
-    /** What it does not show, and the command that would. */
+    /** Missing information, and the commands that would collect it. */
     notKnown: Gap[];
   };
 }
 
-/** Diagnoses by the same rules as a live cluster, without Temporal and without the cluster. */
+/** Applies the same rules as for a live cluster, without Temporal or cluster access. */
 export async function diagnoseMustGather(context: Context, path: string): Promise<MustGatherResult> {
   const { io } = context;
   const since = io.now();
@@ -53,24 +53,26 @@ export function renderMustGather(result: MustGatherResult, view: View): string {
   const { path, damage, notKnown } = mustGather;
   const about = [
     labelled(
-      'Seen',
+      'Collected',
       `${formatTime(at, view.now)}${cluster === '' ? '' : `, cluster ${cluster}`}.`,
       view.style,
     ),
     labelled('Damaged', damageIn(damage, view), view.style),
     ...notKnown
       .slice(0, view.wide ? undefined : MOST_GAPS)
-      .map(({ what, ask }) => labelled('Not known', `${sentenceCase(what)}. This tells:`, view.style, [ask])),
+      .map(({ what, ask }) =>
+        labelled('Unknown', `${sentenceCase(what)}. To find out, run:`, view.style, [ask]),
+      ),
   ].filter((note) => note !== '');
   return `${renderHealth({ ...result, cluster: path }, view)}\n\n${about.join('\n')}`;
 }
 
-/** More would hide the diagnosis. */
+/** A longer list would bury the diagnosis. */
 const MOST_GAPS = 2;
 
 function damageIn(damage: string[], { wide }: View): string {
   const [first, ...more] = damage;
   if (first === undefined) return '';
   if (wide) return damage.map((what) => `${what}.`).join(' ');
-  return more.length === 0 ? `${first}.` : `${first}. -o wide names ${more.length} more.`;
+  return more.length === 0 ? `${first}.` : `${first}. Use -o wide to see ${more.length} more.`;
 }

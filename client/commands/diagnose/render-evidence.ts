@@ -5,12 +5,12 @@ import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 
 export function renderEvidence({ at, cost, findings }: HealthCheckResult, { now, style }: View): string {
-  const cut = cost.cutShort === undefined ? '' : ` The look is not complete: ${cost.cutShort}.`;
-  // Of a must-gather, and a simulated cluster, nobody has asked an API.
+  const cut = cost.cutShort === undefined ? '' : ` The observation is incomplete: ${cost.cutShort}.`;
+  // A must-gather or a simulated cluster involves no API calls.
   const asked =
     cost.apiCalls === 0 ? '' : `: ${plural(cost.apiCalls, 'API call')}, ${formatBytes(cost.bytes)}`;
   return [
-    style.dim(`Seen at ${formatTime(at, now)}${asked}.${cut}`),
+    style.dim(`Observed at ${formatTime(at, now)}${asked}.${cut}`),
     ...findings.map((finding) => renderFinding(finding, style)),
   ].join('\n\n');
 }
@@ -24,11 +24,11 @@ function renderFinding(
     `${style.bold(`${code}${where}`)} (${severity})`,
     wrap(sentence, '  '),
     ...section(
-      'How we know',
+      'Evidence',
       evidence.map(({ fact, source }) => `${fact} [${oneLine(source)}]`),
       style,
     ),
-    ...section('What it is not', ruledOut, style),
+    ...section('Ruled out', ruledOut, style),
   ].join('\n');
 }
 

@@ -12,10 +12,10 @@ import { withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { renderEvidence } from './render-evidence.ts';
 
-/** Of a must-gather, `cluster` is its path. */
+/** For a must-gather, `cluster` is the path. */
 type Shown = HealthCheckResult & { mustGather?: unknown };
 
-/** One cause, what follows from it, and what fixes it; with `wide` also the evidence. */
+/** Shows the primary cause, its effects and the fix; with `wide`, also the evidence. */
 export function renderHealth(seen: Shown, view: View): string {
   const result = { ...seen, findings: seen.findings.map((finding) => inLocalTime(finding, view)) };
   const causes = result.findings.filter(isCause);
@@ -35,23 +35,23 @@ export function renderHealth(seen: Shown, view: View): string {
   return blocks.filter((block) => block !== '').join('\n\n');
 }
 
-/** Evidence keeps its times as the platform writes them, so that they can be compared with a log. */
+/** Evidence keeps its original timestamps, so that they can be matched against logs. */
 function inLocalTime(finding: Finding, { now }: View): Finding {
   return { ...finding, sentence: withLocalTimes(finding.sentence, now) };
 }
 
-/** With the duration of the diagnosis at the right edge, if there is room. */
+/** Right-aligns the duration of the diagnosis if there is room. */
 function renderHeadline(
   { cluster, healthy, cost, mustGather }: Shown,
   first: Finding | undefined,
   style: Style,
 ) {
-  // There was no worker, or it does not know the cluster.
-  if (cost.milliseconds === 0) return style.bold(style.red(`${cluster} could not be looked at`));
+  // No worker was available, or the cluster is not in the worker's inventory.
+  if (cost.milliseconds === 0) return style.bold(style.red(`${cluster} could not be inspected`));
   const name = oneLine(mustGather ? basename(cluster) : cluster);
   const said = oneLine(first ? headlineOf(first) : stateOf(healthy, mustGather !== undefined));
   const line = `${name}: ${said}`;
-  // What is wrong is not torn apart by a long name.
+  // After a long name, start a new line instead of splitting the summary.
   const headline = line.length <= PAGE_WIDTH ? line : `${name}:\n${wrap(said, '  ')}`;
   const took = `${(cost.milliseconds / 1000).toFixed(1)} s`;
   const room = PAGE_WIDTH - headline.length - took.length;
@@ -59,9 +59,9 @@ function renderHeadline(
   return room < 2 ? painted : `${painted}${' '.repeat(room)}${style.dim(took)}`;
 }
 
-/** Without a finding. Much of a must-gather may be missing, or damaged. */
+/** The headline when there are no findings. A must-gather may be incomplete or damaged. */
 function stateOf(healthy: boolean, isMustGather: boolean): string {
-  if (isMustGather) return healthy ? 'nothing wrong was found' : 'damaged; nothing wrong in the rest';
+  if (isMustGather) return healthy ? 'no faults found' : 'damaged; no faults found in the readable part';
   return healthy ? 'healthy' : 'not healthy';
 }
 
@@ -70,7 +70,7 @@ function renderCause(first: Finding, { findings }: HealthCheckResult, style: Sty
   const elsewhere = findings.filter((one) => isCausedBy(one, first));
   return [
     labelled('Cause', sentence, style),
-    labelled('Because of that', sentenceOf([...consequences, ...headlinesOf(elsewhere)], '; '), style),
+    labelled('Effects', sentenceOf([...consequences, ...headlinesOf(elsewhere)], '; '), style),
     labelled('Ruled out', sentenceOf(working, ', '), style),
   ]
     .filter((part) => part !== '')
@@ -81,7 +81,7 @@ function sentenceOf(parts: readonly string[], between: string): string {
   return parts.length === 0 ? '' : `${parts.join(between)}.`;
 }
 
-/** The worst fault, unless `cpr recover` has to repair another one before it. */
+/** The most severe fault, unless `cpr recover` must fix another fault first. */
 function firstToFix({ findings }: HealthCheckResult, faults: Finding[]): Finding | undefined {
   const [worst] = faults;
   if (!worst || 'page' in worst.remedy) return worst;
@@ -94,24 +94,24 @@ function renderFix(result: Shown, first: Finding, { now, wide, style }: View): s
   const { remedy } = first;
   return [
     'page' in remedy
-      ? labelled('Fix', 'By hand. This says how:', style, [explain(first)])
+      ? labelled('Fix', 'Manual repair required. For instructions, run:', style, [explain(first)])
       : labelled(
           'Fix',
-          `${remedy.runbook} ${runbookNamed(remedy.runbook)?.does ?? 'repairs this'}. You approve its plan first.`,
+          `${remedy.runbook} ${runbookNamed(remedy.runbook)?.does ?? 'fixes this'}. The plan requires approval.`,
           style,
           [commandFor(result, first)],
         ),
     recovery
-      ? labelled('Open', withLocalTimes(recovery.sentence, now), style, [`cpr status ${cluster}`])
+      ? labelled('Recovery', withLocalTimes(recovery.sentence, now), style, [`cpr status ${cluster}`])
       : '',
-    labelled('Held back', withLocalTimes(notProposed, now), style),
+    labelled('On hold', withLocalTimes(notProposed, now), style),
     wide ? '' : labelled('Evidence', '', style, [`cpr diagnose ${cluster} -o wide`]),
   ]
     .filter((part) => part !== '')
     .join('\n');
 }
 
-/** The same on several nodes is said once. */
+/** Merges identical findings on several nodes into one headline. */
 function headlinesOf(findings: Finding[]): string[] {
   const same = Map.groupBy(findings, (finding) => headlineOf({ ...finding, node: 'NODE' }));
   return [...same.values()].map(([one, ...more]) => {
@@ -120,7 +120,7 @@ function headlinesOf(findings: Finding[]): string[] {
   });
 }
 
-/** The other causes, grouped by the command that helps. */
+/** The remaining causes, grouped by the suggested command. */
 function renderOthers(result: Shown, others: Finding[], style: Style): string {
   const ways = Map.groupBy(others, (finding) =>
     'page' in finding.remedy ? explain(finding) : commandFor(result, finding),
@@ -139,10 +139,10 @@ function runbooksFor(findings: Finding[]): string {
   return names.length > 0 ? ` Next: ${names.join(', then ')}.` : '';
 }
 
-/** Names the node only if there is more than one to choose from. */
+/** Adds `--node` only if there is more than one candidate. */
 function commandFor({ cluster: name, findings, mustGather }: Shown, { node, remedy }: Finding): string {
   if ('page' in remedy) return '';
-  // What it is called in the inventory, nobody knows.
+  // A must-gather does not record the cluster's inventory name.
   const cluster = mustGather ? '<cluster>' : name;
   const command = commandOf({ runbook: remedy.runbook, cluster });
   const isSole = findings.every(
@@ -164,9 +164,9 @@ function renderPaused(
   view: View,
 ) {
   const paused = oneLine(pausedLine(brake, view.now)).replace(/^Paused /, '');
-  // A brake that could not be read is taken to be on; there may be nothing to release.
+  // An unreadable pause state counts as paused, so there may be nothing to resume.
   if (brake.assumed) return labelled('Paused', `${paused}.`, view.style);
-  return labelled('Paused', `${paused}. Nothing is changed until it is released.`, view.style, [
+  return labelled('Paused', `${paused}. No changes are made until recoveries are resumed.`, view.style, [
     `cpr resume ${cluster} --reason '…'`,
   ]);
 }

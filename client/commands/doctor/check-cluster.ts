@@ -5,7 +5,7 @@ import type { Gateway, RunningWorker, ScheduleView } from '../../gateway.ts';
 import { formatDuration } from '../../render/time.ts';
 import { wrongBy } from './check-site.ts';
 
-/** Longer than the worker takes for a cluster of which nothing answers. */
+/** Longer than the worker needs to check a completely unreachable cluster. */
 const TIMEOUT_MS = 45_000;
 const MISSED_CHECKS = 3;
 
@@ -31,11 +31,11 @@ async function checkWorker(
   try {
     const workers = await doctor.workersOf(cluster);
     if (workers?.length === 0) {
-      const remedy = `Start \`cpr worker\` where ${cluster} can be reached, with an inventory that lists it. The rest is checked after that.`;
+      const remedy = `Run \`cpr worker\` on a host that can reach ${cluster}, with an inventory that lists the cluster. The remaining checks need a worker.`;
       return [wrong('worker', 'No worker serves this cluster', remedy)];
     }
     const served = good('worker', `Served by ${workers?.map(({ name }) => name).join(', ') ?? 'a worker'}`);
-    // Nobody would start the workflow that asks it.
+    // Without a workflow worker, the access check would never start.
     if (runners?.length === 0) return [served];
     return [served, ...(await doctor.checkAccess(cluster, { signal: io.signal, timeoutMs: TIMEOUT_MS }))];
   } catch (error) {
@@ -49,25 +49,27 @@ async function checkSchedule({ io }: Context, gateway: Gateway, cluster: string)
     return judgeSchedule(await gateway.schedule.show(cluster), io.now());
   } catch (error) {
     if (!(error instanceof CommandFailure) || error.code !== 'NoSchedule') return wrongBy('schedule', error);
-    const remedy = `\`cpr schedule set ${cluster} --every 5m\` has a plan ready before anybody is awake.`;
-    return warning('schedule', 'Nobody looks at it regularly', remedy);
+    const remedy = `Run \`cpr schedule set ${cluster} --every 5m\` to detect faults and prepare plans automatically.`;
+    return warning('schedule', 'No scheduled health check', remedy);
   }
 }
 
 function judgeSchedule({ cluster, everyMs, paused, note, recent, said }: ScheduleView, now: number): Check {
   const name = 'schedule';
   const every = `Health check every ${formatDuration(everyMs)}`;
-  if (paused)
-    return warning(name, `${every}: paused (${note})`, `\`cpr schedule resume ${cluster}\` resumes it.`);
+  if (paused) return warning(name, `${every}: paused (${note})`, `Run \`cpr schedule resume ${cluster}\`.`);
   const last = recent.at(-1);
   if (!last) return good(name, `${every}; none has run yet`);
   const age = now - Date.parse(last.at);
   const ago = `${formatDuration(age)} ago`;
-  const remedy = `\`cpr diagnose ${cluster}\` shows whether a look works; the Web UI has the history of the last one.`;
+  const remedy = `Run \`cpr diagnose ${cluster}\` to test a health check. The Web UI has the history of the last check.`;
   if (age > MISSED_CHECKS * everyMs + 60_000)
-    return wrong(name, `${every}, but the last began ${ago}`, remedy);
-  // One that began a moment ago may still run.
-  if (!said && age > 60_000) return warning(name, `${every}; the last, ${ago}, has no result`, remedy);
-  const found = said?.findings.length ? said.findings.join(', ') : 'nothing wrong';
-  return good(name, said ? `${every}; the last, ${ago}, found ${found}` : `${every}; one runs now`);
+    return wrong(name, `${every}, but the last check started ${ago}`, remedy);
+  // A check that has just started may still be running.
+  if (!said && age > 60_000) return warning(name, `${every}; the last check (${ago}) has no result`, remedy);
+  const found = said?.findings.length ? said.findings.join(', ') : 'no faults';
+  return good(
+    name,
+    said ? `${every}; the last check (${ago}) found ${found}` : `${every}; a check is running`,
+  );
 }

@@ -12,7 +12,7 @@ interface CheckedInventory {
   clusters(gateway: Gateway): Promise<string[]>;
 }
 
-/** Without one, the clusters are those that have a scheduled health check. */
+/** Without an inventory, falls back to the clusters that have a scheduled health check. */
 export async function checkInventory(context: Context): Promise<CheckedInventory> {
   try {
     const inventory = await context.inventory();
@@ -23,21 +23,21 @@ export async function checkInventory(context: Context): Promise<CheckedInventory
     }
     const check = warning(
       'inventory',
-      'There is none on this machine, so names of clusters are not checked',
-      '`cpr setup` writes one; --config or CPR_CONFIG names one that lies elsewhere.',
+      'No inventory on this machine, so cluster names are not validated',
+      'Run `cpr setup` to create an inventory, or select one with --config or CPR_CONFIG.',
     );
     return { check, isValid: true, clusters: async (gateway) => [...(await gateway.checks()).keys()] };
   } catch (error) {
     if (!isInventoryError(error)) throw error;
     const remedy =
-      'Correct it: `cpr explain configuration` explains every key. The rest is checked after that.';
+      'Fix the inventory; see `cpr explain configuration` for all keys. The remaining checks need a valid inventory.';
     return { check: wrong('inventory', error.message, remedy), isValid: false, clusters: async () => [] };
   }
 }
 
 interface CheckedServer {
   checks: Check[];
-  /** Absent: nothing else can be asked. */
+  /** Absent if the connection failed, in which case no further checks can run. */
   gateway?: Gateway;
   workers?: RunningWorker[] | undefined;
 }
@@ -52,35 +52,39 @@ export async function checkServer(context: Context): Promise<CheckedServer> {
   }
 }
 
-/** What a command would have failed with, as a check. */
+/** Converts a command failure into a failed check. */
 export function wrongBy(name: string, error: unknown): Check {
-  const { what, where, next = '`cpr explain temporal` says how it is found.' } = failureFrom(error).text;
+  const {
+    what,
+    where,
+    next = 'See `cpr explain temporal` for connection settings.',
+  } = failureFrom(error).text;
   return wrong(name, where === undefined ? what : `${what} (${where})`, next);
 }
 
 function checkWorkers(workers: RunningWorker[] | undefined): Check {
   const name = 'workers';
   if (!workers)
-    return warning(name, 'Workers: you may not ask for them', 'Ask for the right to describe task queues.');
-  if (workers.length === 0)
-    return wrong(
+    return warning(
       name,
-      'Workers: none runs',
-      'Start one with `cpr worker`, outside the clusters that it repairs.',
+      'Workers: not authorized to list them',
+      'Request permission to describe task queues.',
     );
+  if (workers.length === 0)
+    return wrong(name, 'Workers: none running', 'Run `cpr worker` outside the clusters that it recovers.');
   const versions = [...new Set(workers.map(({ version: own = 'an older version' }) => own))];
   const shown = workers.map(({ name: own, version: of = 'older' }) => `${own} (${of})`).join(', ');
   if (versions.length > 1)
     return warning(
       name,
       `Workers: ${shown}`,
-      'Install the same version everywhere and restart them: an older one may be unable to continue a run.',
+      'Install the same version on all workers and restart them. An older worker may be unable to continue a run.',
     );
   if (!versions[0]!.startsWith(`${version()}+`))
     return warning(
       name,
       `Workers: ${shown}; this cpr is ${version()}`,
-      'Install the same version here and there.',
+      'Install the same version on this machine and on the workers.',
     );
   return good(name, `Workers: ${shown}`);
 }

@@ -3,17 +3,17 @@ import { type Declare, examples } from '../../declare-command.ts';
 export const declareDoctor: Declare = (parent, withContext) => {
   parent
     .command('doctor')
-    .summary('check whether cpr itself is ready')
+    .summary('Check that cpr is ready for a recovery')
     .description(
-      'Checks everything that a recovery needs: the inventory, Temporal and its namespace, the workers, and for each cluster ssh, host keys, permissions, approvers, snapshots and notifications, as its worker sees them. For everything that is wrong it says what to do. It changes nothing.',
+      "Check the prerequisites for a recovery and suggest a fix for each problem. This command is read-only.\n\nThe checks cover the inventory, Temporal and its namespace, and the workers. Each cluster's worker also checks SSH access, host keys, permissions, approvers, snapshots and notifications.",
     )
-    .argument('[cluster]', 'only this cluster (default: all of the inventory)')
+    .argument('[cluster]', 'Cluster to check (default: all clusters in the inventory)')
     .addHelpText(
       'after',
       examples(
-        ['cpr doctor', 'everything'],
-        ['cpr doctor prod-eu-1', 'only what this cluster needs'],
-        ['cpr doctor -o json', 'for a monitoring system: exit code 3 if something is wrong'],
+        ['cpr doctor', 'Run all checks'],
+        ['cpr doctor prod-eu-1', 'Run the checks for one cluster'],
+        ['cpr doctor -o json', 'Print JSON for monitoring (exits with 3 if a check fails)'],
       ),
     )
     .action(

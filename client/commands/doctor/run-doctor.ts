@@ -31,7 +31,7 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
         order = clusters;
         const waiting = new Set(clusters);
         screen.wait(waiting);
-        // In the order in which they answer: a dead cluster keeps no other one waiting.
+        // Show results as they arrive, so that an unreachable cluster does not delay the others.
         await sideBySide(clusters, CLUSTERS_AT_ONCE, async (cluster) => {
           const found = await checkCluster(context, gateway, cluster, workers);
           waiting.delete(cluster);
@@ -53,7 +53,7 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
   return ready ? exitCodes.done : exitCodes.findings;
 }
 
-/** For a program the order is the same each time. */
+/** Gives machine-readable output a stable order. */
 function inOrder(groups: Group[], clusters: string[]): Group[] {
   return groups.toSorted((one, other) => clusters.indexOf(one.title) - clusters.indexOf(other.title));
 }

@@ -4,13 +4,13 @@ import { isText, styleOf } from '../../terminal/output.ts';
 import { type Group, renderGroup } from './render.ts';
 
 export interface Screen {
-  /** Says who is being asked. What is taken out of `names` later is no longer named. */
+  /** Shows which checks are pending. Entries later removed from `names` disappear from the line. */
   wait(names: Iterable<string>): void;
   show(group: Group): void;
   close(): void;
 }
 
-/** For people each group is shown as soon as it is complete; a program gets everything at the end. */
+/** Text output shows each group as soon as it completes; JSON and YAML are printed at the end. */
 export function screenFor(context: Context): Screen {
   const line = liveLine(context.io, isText(context));
   const since = context.io.now();
@@ -18,7 +18,7 @@ export function screenFor(context: Context): Screen {
   let stop: (() => void) | undefined;
   const draw = () => {
     const seconds = Math.round((context.io.now() - since) / 1000);
-    return `… asking ${[...waiting].join(', ')}, ${seconds} s`;
+    return `… checking ${[...waiting].join(', ')}, ${seconds} s`;
   };
   return {
     wait(names) {

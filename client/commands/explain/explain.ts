@@ -10,17 +10,17 @@ import { renderTopic, renderTopics } from './render.ts';
 export const declareExplain: Declare = (parent, withContext) => {
   parent
     .command('explain')
-    .summary('explain a finding, a refusal, an error or a command')
+    .summary('Explain a finding, error or command')
     .description(
-      'Prints what the manual says about a finding, a refusal, an error, a refused vote, a command, or a whole page. Without a topic it lists all topics. Needs neither Temporal nor a cluster.',
+      'Show the documentation for a finding, refusal, error, refused approval or command, or show an entire page. Without a topic, list all topics. Neither Temporal nor a cluster is required.',
     )
-    .argument('[topic...]', 'name of a finding, refusal, error, command or page')
+    .argument('[topic...]', 'Name of a finding, refusal, error, command or page')
     .addHelpText(
       'after',
       examples(
-        ['cpr explain SignerDown', 'what it means, what to do, what not to do'],
-        ['cpr explain configuration', 'a whole page'],
-        ['cpr explain', 'all topics'],
+        ['cpr explain SignerDown', 'Show what a refusal means, what to do and what to avoid'],
+        ['cpr explain configuration', 'Show an entire page'],
+        ['cpr explain', 'List all topics'],
       ),
     )
     .action(
@@ -46,9 +46,9 @@ export const declareExplain: Declare = (parent, withContext) => {
 
 function unknownTopic(manual: readonly Topic[], wanted: string): CommandFailure {
   const near = nearNames(wanted, [...new Set(manual.map(({ name }) => name))]);
-  const similar = near.length === 0 ? '' : `Similar: ${near.join(', ')}. `;
+  const similar = near.length === 0 ? '' : `Similar topics: ${near.join(', ')}. `;
   return failure('BadUsage', {
-    what: `The manual has no topic ${wanted}.`,
-    next: `${similar}\`cpr explain\` lists all topics.`,
+    what: `Unknown topic: ${wanted}.`,
+    next: `${similar}Run \`cpr explain\` to list all topics.`,
   });
 }

@@ -1,6 +1,6 @@
 import { PAGE_WIDTH, type Style, wrapKeepingCode } from '../../render/text.ts';
 
-/** Replaces a link, which nobody can click here, after the text `before` it. Undefined leaves only its words. */
+/** Returns the plain-text replacement for a link that follows `before`, or undefined to keep only the link text. */
 type Link = (target: string, words: string, before: string) => string | undefined;
 
 /** Renders the Markdown of the project's own pages for a terminal. Other Markdown may not work. */
@@ -14,7 +14,7 @@ export function renderMarkdown(text: string, link: Link, style: Style): string {
   return blocks.join('\n\n');
 }
 
-/** Removes the next block: a heading, fenced code, or the lines up to an empty one. */
+/** Removes and returns the next block: a heading, fenced code, or the lines up to a blank line. */
 function takeBlock(lines: string[]): string[] {
   const [first = ''] = lines;
   const isEnd = first.startsWith('```')
@@ -47,13 +47,13 @@ function renderBlock(block: string[], link: Link, style: Style): string {
     .join('\n');
 }
 
-/** Indented, unless it needs the whole width, like an example of a screen. */
+/** Indents code unless it needs the full width, as sample output does. */
 function renderCode(lines: string[]): string {
   const room = PAGE_WIDTH - Math.max(...lines.map((line) => line.length));
   return lines.map((line) => `${room >= 0 && room < 4 ? '' : '    '}${line}`).join('\n');
 }
 
-/** Splits a list into its points. A paragraph is one item. */
+/** Splits a list into items. A paragraph is a single item. */
 function itemsOf(block: string[]): string[] {
   return block
     .map((line) => (/^(?:[*-]|\d+\.) /.test(line) ? `\n${line}` : ` ${line.trim()}`))
@@ -69,7 +69,7 @@ function cellsOf(row: string, link: Link): string[] {
     .map((cell) => inline(cell.trim(), link));
 }
 
-/** A table if the last column gets half of the width; otherwise each row is a paragraph with the names of the columns. */
+/** Renders a table if the last column gets at least half the width; otherwise one labeled paragraph per row. */
 function renderTable([head = [], , ...rows]: string[][], style: Style): string {
   const widths = head
     .slice(0, -1)
@@ -91,7 +91,7 @@ function renderRow(head: string[], [first = '', ...others]: string[]): string {
   return `${wrapKeepingCode(first)}${cells.join('')}`;
 }
 
-/** Code keeps its backticks: they show where a command begins and ends. */
+/** Keeps backticks, which show where a command starts and ends. */
 function inline(text: string, link: Link): string {
   return text
     .replace(

@@ -2,22 +2,22 @@ import { linkFrom, type Topic } from '../../manual.ts';
 import { cut, oneLine, PAGE_WIDTH, plain, type Style } from '../../render/text.ts';
 import { renderMarkdown } from './markdown.ts';
 
-/** Pages whose sections are topics of their own: what one is called, and the title of their list. */
+/** Pages whose sections are separate topics, with the label for one topic and the heading for the list. */
 const kinds: Record<string, [one: string, all: string]> = {
-  findings: ['finding', 'Findings: what cpr diagnose says is wrong'],
-  refusals: ['refusal', 'Refusals: why a recovery does not start'],
+  findings: ['finding', 'Findings: problems reported by cpr diagnose'],
+  refusals: ['refusal', 'Refusals: why a recovery is refused'],
   errors: ['error', 'Errors: why a step is blocked'],
-  approvals: ['vote or command', 'Refused votes and commands'],
+  approvals: ['approval or command', 'Refused approvals and commands'],
   commands: ['command', 'Commands'],
 };
 
-/** The title says what kind of topic it is: a finding and a refusal may have the same name. */
+/** The title includes the kind of topic, because a finding and a refusal can share a name. */
 export function renderTopic(manual: readonly Topic[], topic: Topic, style: Style): string {
   const { name, page, text, isPage } = topic;
   const [kind] = kinds[page] ?? [page];
   const titled = isPage ? text : `## ${name} (${kind})\n\n${text}`;
   const link = linkFrom(manual, page);
-  // What a page says elsewhere on itself is on the screen already.
+  // The target of a link within the page is already on screen.
   const isShown = (target: string) => isPage === true && target.startsWith('#');
   return renderMarkdown(
     titled,
@@ -43,7 +43,7 @@ function renderGroup(title: string, topics: readonly Topic[], style: Style): str
   return [style.bold(title), ...new Set(lines)].join('\n');
 }
 
-/** The first paragraph: of a page its title, of a command what it does. */
+/** The first paragraph: the title of a page, or the description of a command. */
 function summaryOf({ text }: Topic): string {
   const [begins = ''] = renderMarkdown(text, () => undefined, plain).split('\n\n');
   return oneLine(begins.replace(/^`cpr [^`]*`:? /, '').replaceAll('`', ''));

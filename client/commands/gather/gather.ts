@@ -16,28 +16,34 @@ interface Options {
 export const declareGather: Declare = (parent, withContext) => {
   parent
     .command('gather')
-    .summary('write what a look sees to a file, to be diagnosed elsewhere')
+    .summary('Save diagnostics to a file')
     .description(
-      'Looks at a cluster and writes all that was seen in the layout of a must-gather, for a ticket or for somebody without access. It has no secret in it, but names, addresses and the messages of operators. Changes nothing in the cluster, and never overwrites a file.',
+      'Inspect a cluster and save the results in must-gather format, to attach to a ticket or share with someone who has no cluster access.\n\nThe output contains no secrets, but does include names, addresses and operator messages. This command does not change the cluster and never overwrites a file.',
     )
-    .argument('<cluster>', 'cluster of the inventory')
+    .argument('<cluster>', 'Cluster name from the inventory')
     .option(
       '--out <path>',
-      'a new .tar.gz, or a new directory (default: must-gather-<cluster>-<time>.tar.gz)',
+      'New .tar.gz file or directory to write (default: must-gather-<cluster>-<time>.tar.gz)',
     )
-    .option('--check <workflow-id>', 'what this earlier health check has seen, instead of a new look')
-    .addOption(durationOption('--timeout <duration>', 'give up after this time', '60s'))
+    .option(
+      '--check <workflow-id>',
+      'Save the data from an earlier health check instead of inspecting the cluster',
+    )
+    .addOption(durationOption('--timeout <duration>', 'Maximum time to wait', '60s'))
     .addHelpText(
       'after',
       examples(
-        ['cpr gather prod-eu-1', 'a new look'],
-        ['cpr gather prod-eu-1 --check diagnose/prod-eu-1/3f9a0b12', 'the incident as that check saw it'],
+        ['cpr gather prod-eu-1', 'Save the current state of a cluster'],
+        [
+          'cpr gather prod-eu-1 --check diagnose/prod-eu-1/3f9a0b12',
+          'Save the state recorded by an earlier health check',
+        ],
       ),
     )
     .action(
       withContext(async (context, cluster: string, { check, out, timeout }: Options) => {
         const gateway = await connectFor(context, cluster);
-        const look = await showWaiting(context, `Looking at ${cluster}`, () =>
+        const look = await showWaiting(context, `Inspecting ${cluster}`, () =>
           gateway.gather(cluster, { check, timeoutMs: timeout, signal: context.io.signal }),
         );
         const { at } = look.observation;
@@ -48,11 +54,11 @@ export const declareGather: Declare = (parent, withContext) => {
           data: { cluster, at, path },
           text: () =>
             [
-              `Written: ${path}`,
+              `Saved to ${path}`,
               '',
               labelled(
                 'Next',
-                'Attach it to the ticket. Wherever it is, this diagnoses it:',
+                'Attach the output to the ticket. To diagnose it on any machine, run:',
                 styleOf(context),
                 [next],
               ),
@@ -73,9 +79,9 @@ async function write(path: string, look: GatheredLook): Promise<void> {
     throw failure('NotWritten', {
       what:
         code === 'EEXIST'
-          ? `${path} exists already, and nothing is overwritten.`
-          : `${path} cannot be written: ${message.replace(/^\w+: |, \w+ '.*$/g, '')}.`,
-      next: 'Name another place with --out.',
+          ? `${path} already exists and was not overwritten.`
+          : `Cannot write ${path}: ${message.replace(/^\w+: |, \w+ '.*$/g, '')}.`,
+      next: 'Choose a different path with --out.',
       cause: error,
     });
   }

@@ -21,14 +21,14 @@ interface FaultTarget {
 export const declareBreak: Declare = (lab, withContext) => {
   const command = lab
     .command('break')
-    .summary('inject a fault, and wait until it shows')
-    .description('Injects a fault into a node, and waits until its symptom shows.');
-  addTarget(command, 'node to break')
+    .summary('Inject a fault into a node')
+    .description('Inject a fault into a node and wait until its symptom appears.');
+  addTarget(command, 'Node to break')
     .addHelpText(
       'after',
       examples(
-        ['cpr lab break kubelet-anonymous master-1', 'the incident'],
-        ['cpr diagnose lab', 'then see what cpr says'],
+        ['cpr lab break kubelet-anonymous master-1', 'Break the kubelet credentials on master-1'],
+        ['cpr diagnose lab', 'Then diagnose the fault'],
       ),
     )
     .action(
@@ -47,18 +47,21 @@ export const declareBreak: Declare = (lab, withContext) => {
 export const declareHeal: Declare = (lab, withContext) => {
   const command = lab
     .command('heal')
-    .summary('heal a fault by force, without cpr')
+    .summary('Revert a fault without a recovery')
     .description(
-      'Heals a fault by force, with a backup that was kept outside the node. Use it to end an experiment: it is not a recovery.',
+      'Forcibly revert a fault, using a backup stored outside the node. Use this to reset the lab after an experiment; it does not run a recovery.',
     );
-  addTarget(command, 'node to heal')
-    .addHelpText('after', examples(['cpr lab heal kubelet-anonymous master-1', '']))
+  addTarget(command, 'Node to repair')
+    .addHelpText(
+      'after',
+      examples(['cpr lab heal kubelet-anonymous master-1', 'Revert the fault on master-1']),
+    )
     .action(
       withContext(async (context, name: string, given: string | undefined, options: { node?: string }) => {
         const { fault, lab: running, node } = await requireTarget(name, given, options.node);
         const progress = progressOf(context);
         await asLabFailure(context.io, () => fault.healByForce(running, node, { progress }));
-        const text = () => `${node} is healed by force.`;
+        const text = () => `Reverted the fault on ${node}.`;
         await printResult(context, { data: { fault: name, node, healed: true }, text });
         return exitCodes.done;
       }),
@@ -68,11 +71,11 @@ export const declareHeal: Declare = (lab, withContext) => {
 export const declareFaults: Declare = (lab, withContext) => {
   lab
     .command('faults')
-    .summary('list the faults')
+    .summary('List the available faults')
     .description(
-      'Lists the faults and what each breaks; with -o wide also its symptom and how it is healed by force.',
+      'List the available faults and what each one breaks. With -o wide, also show the symptom and how `cpr lab heal` reverts the fault.',
     )
-    .addHelpText('after', examples(['cpr lab faults -o wide', '']))
+    .addHelpText('after', examples(['cpr lab faults -o wide', 'List the faults with all details']))
     .action(
       withContext(async (context) => {
         const { faults } = await import('../../../lab/faults/index.ts');
@@ -86,9 +89,9 @@ export const declareFaults: Declare = (lab, withContext) => {
 
 function addTarget(command: Command, node: string): Command {
   return command
-    .argument('<fault>', 'see cpr lab faults')
-    .argument('[node]', `${node}; default ${DEFAULT_NODE}`)
-    .option('--node <name>', 'the same, as an option');
+    .argument('<fault>', 'Fault name (see `cpr lab faults`)')
+    .argument('[node]', `${node} (default: ${DEFAULT_NODE})`)
+    .option('--node <name>', 'Same as the node argument');
 }
 
 async function requireTarget(name: string, argument?: string, option?: string): Promise<FaultTarget> {
@@ -97,7 +100,7 @@ async function requireTarget(name: string, argument?: string, option?: string): 
   if (!fault) {
     const names = faults.map((each) => each.name);
     throw failure('UnknownFault', {
-      what: `There is no fault ${name}.`,
+      what: `Unknown fault: ${name}.`,
       next: knownNames('faults', name, names),
     });
   }
@@ -108,7 +111,7 @@ async function requireTarget(name: string, argument?: string, option?: string): 
   return { fault, lab, node };
 }
 
-/** A worker has a kubelet, and no control plane that could break. */
+/** A worker node has a kubelet but no control plane components to break. */
 export function requireFit(
   { masters, workers }: Pick<Lab, 'masters' | 'workers'>,
   node: string,
@@ -116,17 +119,17 @@ export function requireFit(
 ): void {
   if (onWorkers || !workers.includes(node)) return;
   throw failure('BadUsage', {
-    what: `${name} is a fault of masters, and ${node} is a worker.`,
-    next: `Name a master: ${masters.join(', ')}.`,
+    what: `${name} applies only to masters, and ${node} is a worker node.`,
+    next: `Specify a master: ${masters.join(', ')}.`,
   });
 }
 
-/** The node can be named as an argument or as an option. */
+/** The node can be given as an argument or as an option. */
 export function chooseNode(argument: string | undefined, option: string | undefined): string {
   if (argument !== undefined && option !== undefined && argument !== option)
     throw failure('BadUsage', {
-      what: `Two nodes are named: ${argument} and ${option}.`,
-      next: 'Name only one.',
+      what: `Two different nodes were specified: ${argument} and ${option}.`,
+      next: 'Specify only one node.',
     });
   return argument ?? option ?? DEFAULT_NODE;
 }
