@@ -1,12 +1,12 @@
-/** One thing that recoveries need, as `cpr doctor` has found it. */
+/** The result of one `cpr doctor` check. */
 export interface Check {
-  /** For programs: `namespace`, `node/master-0`. The same in every version. */
+  /** Machine-readable and stable across versions: `namespace`, `node/master-0`. */
   name: string;
-  /** `warning`: recoveries work, but something will be lost, or will soon be wrong. */
+  /** `warning`: recoveries work, but something will be lost or will soon break. */
   state: CheckState;
-  /** What was found. */
+  /** The result, as shown to the user. */
   sentence: string;
-  /** What mends it, with the command in backticks. Absent if nothing is wrong. */
+  /** The fix, with the command in backticks. Absent if the check passed. */
   remedy?: string;
 }
 

@@ -5,15 +5,15 @@ import { runbooks } from './runbooks.ts';
 
 export interface Choice {
   runbook: Runbook;
-  /** The first finding that it repairs. */
+  /** The first finding that the runbook repairs. */
   finding: Finding;
-  /** Absent: there is none, or more than one; the runbook's decision says what that means. */
+  /** Absent if no node or several nodes are affected; the runbook's decision handles both cases. */
   node?: string;
 }
 
 /**
- * The runbook to run next. `cpr diagnose`, `cpr recover`, the HTTP API, the health check and a run that ends all choose here, so
- * they cannot contradict each other. With `named`, faults of other nodes are left out.
+ * Chooses the next runbook. Shared by `cpr diagnose`, `cpr recover`, the HTTP API, the health check and finishing runs,
+ * so that they always agree. With `named`, faults on other nodes are ignored.
  */
 export function chooseRunbook(findings: Finding[], named?: string): Choice | undefined {
   const relevant = findingsOn(findings, named);
@@ -28,7 +28,7 @@ export function chooseRunbook(findings: Finding[], named?: string): Choice | und
   return choices.find(({ finding }) => finding.repairFirst) ?? choices[0];
 }
 
-/** Those of one node and of the whole cluster. */
+/** The findings for one node, plus the cluster-wide findings. */
 export function findingsOn(findings: Finding[], node: string | undefined): Finding[] {
   return node === undefined ? findings : findings.filter((finding) => (finding.node ?? node) === node);
 }

@@ -9,26 +9,26 @@ import { planCleanup } from './plan.ts';
 import { refuse, refuseFor } from './refusals.ts';
 
 export interface CleanupDecision extends NodeQuestion {
-  /** The watchdog of the cluster's lease is open. */
+  /** The cluster's override watchdog is running. */
   leaseWatched: boolean;
-  /** Only about one kind of leftover, as a step of a clean-up asks. */
+  /** Limits the decision to one kind of leftover. Used by cleanup steps. */
   about?: 'node' | 'pauses';
   /** ISO 8601. */
   now: string;
 }
 
 /**
- * May what a killed run has left be cleaned up, and how? The look must be recent (`EvidenceIncomplete`), and the API must answer
- * (`ApiUnreachable`).
+ * Decides whether and how to clean up after a terminated run. The observation must be recent (`EvidenceIncomplete`) and
+ * the API server must respond (`ApiUnreachable`).
  *
- * A lease that is left is put back whatever the state of the nodes: the guard that it keeps off is needed most when a node is not
- * healthy, and the recovery of etcd refuses to begin before that. If a node cannot be cleaned up (`judgeNode`), the rest still
- * is; only a node that does not exist (`UnknownNode`) is reported before anything is done.
+ * A leftover override is reverted regardless of node health: the quorum guard it disables matters most when a node is
+ * unhealthy, and etcd recovery refuses to start until it is reverted. If a node cannot be cleaned up (`judgeNode`),
+ * everything else still is. Only a nonexistent node (`UnknownNode`) is refused before any change.
  *
- * What was paused is resumed too, but only while every master is healthy (`judgePauses`).
+ * Paused health checks are resumed too, but only while every master is healthy (`judgePauses`).
  *
- * Nothing is called clean while a setting could not be read (`EvidenceIncomplete`), or has a lease and is not as that lease left
- * it (`LeaseForeign`).
+ * The cluster is never reported clean while a setting is unreadable (`EvidenceIncomplete`), or has an override
+ * annotation but was modified afterwards (`LeaseForeign`).
  */
 export function decideCleanup(decision: CleanupDecision, digestOf: (plan: Plan) => string): Verdict {
   const early = ageObjection(decision.observation, decision.now) ?? apiObjection(decision.observation);
@@ -53,7 +53,7 @@ function findLeft(decision: CleanupDecision): Found {
 const noLeases: LeftLeases = { held: [], changed: [], unread: [] };
 
 function nothingPaused(cluster: string): Refuse {
-  return refuse('NothingLeft', `no run that is over has left anything paused on ${cluster}`, []);
+  return refuse('NothingLeft', `no finished run left health checks paused on ${cluster}`, []);
 }
 
 interface Found {
@@ -65,11 +65,11 @@ interface Found {
 function leaseRefusal({ changed, unread }: LeftLeases): Refuse | undefined {
   const [first] = changed;
   if (first) {
-    const because = `${first.target} bears a lease and is not as that lease left it`;
+    const because = `${first.target} has a temporary override but was modified afterwards`;
     return refuse('LeaseForeign', because, changed.flatMap(evidenceOfSetting));
   }
   if (unread.length === 0) return undefined;
-  const because = `whether ${unread.map(({ target }) => target).join(' and ')} is still lent is not known`;
+  const because = `could not determine whether ${unread.map(({ target }) => target).join(' and ')} is still overridden`;
   return refuse('EvidenceIncomplete', because, unread.flatMap(evidenceOfSetting));
 }
 
@@ -113,22 +113,23 @@ function reasonsFor({ leases, pauses, onNode }: Found): string[] {
   if (pauses.due.length > 0) reasons.push(aboutPauses);
   if (onNode.kind === 'tidying')
     reasons.push(
-      `What runs that are over have left on ${onNode.master.name} would be taken for a fault, or become one.`,
+      `Leftovers from finished runs on ${onNode.master.name} could be mistaken for a fault, or cause one.`,
     );
   return reasons;
 }
 
-const aboutLeases = 'A setting that a run had lent still stands, and nobody is left who would put it back.';
+const aboutLeases = 'A temporary override is still set, and no run or watchdog remains to revert it.';
 
 const aboutPauses =
-  'What watches over the health of the masters is still paused by a run that is over, and nobody is left who would resume it.';
+  'Health checks for the masters are still paused by a finished run, and nothing will resume them automatically.';
 
-/** Without the text of errors, which may differ at the next look and make an approval void. */
+/** Omits error text, which could differ in the next observation and invalidate an approval. */
 function staying({ leases: { changed }, pauses: { isLeft }, onNode }: Found): string[] {
   const settings = changed.map(
-    ({ target }) => `${target} bears a lease and is not as that lease left it: it is not touched.`,
+    ({ target }) =>
+      `${target} has a temporary override but was modified afterwards, so it is left unchanged.`,
   );
-  if (isLeft) settings.push('What runs have left paused stays so for now: see the evidence.');
+  if (isLeft) settings.push('Health checks paused by earlier runs stay paused for now: see the evidence.');
   if (onNode.kind === 'tidying' || onNode.reason === 'NothingLeft') return settings;
-  return [...settings, 'Whatever runs have left on nodes stays for now: see the evidence.'];
+  return [...settings, 'Any leftovers on nodes stay for now: see the evidence.'];
 }

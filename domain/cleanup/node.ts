@@ -13,7 +13,7 @@ import { refuse, refuseFor } from './refusals.ts';
 import { cleanupSteps } from './steps/index.ts';
 
 export interface NodeQuestion extends Omit<Question, 'policy' | 'now'> {
-  /** Ids of the recoveries that are open in Temporal, this one or not. */
+  /** IDs of the recoveries that are running in Temporal, possibly including this one. */
   open: string[];
 }
 
@@ -28,14 +28,14 @@ export interface Tidying extends Candidate {
 }
 
 /**
- * May what a killed run has left on a node be cleaned up? Only if all of this is true, checked in this order:
+ * Decides whether a terminated run's leftovers on a node can be cleaned up. Checks, in order:
  *
- * 1. The named node is one of the inventory (`UnknownNode`); or none is named and exactly one has leftovers (`NothingLeft`,
- *    `SeveralNodesWithLeftovers`), with every other one looked at (`EvidenceIncomplete`).
- * 2. Something is left there (`NothingLeft`) that belongs to no open run (`RunStillOpen`); a script at work is waited for.
- * 3. The node is healthy (`RecoveryNeededFirst`): otherwise the next recovery needs what an unfinished one left, or replaces it.
- * 4. For a durable bootstrap file: server and CA are beyond doubt (`EndpointMismatch`), and the secret is there
- *    (`BootstrapSecretMissing`).
+ * 1. The named node is in the inventory (`UnknownNode`). If none is named, exactly one has leftovers (`NothingLeft`,
+ *    `SeveralNodesWithLeftovers`) and all others were inspected (`EvidenceIncomplete`).
+ * 2. The node has leftovers (`NothingLeft`) that belong to no open run (`RunStillOpen`). A running script is awaited.
+ * 3. The node is healthy (`RecoveryNeededFirst`). Otherwise the next recovery needs or replaces the leftovers.
+ * 4. For a long-lived bootstrap kubeconfig: the server and CA are unambiguous (`EndpointMismatch`) and the secret
+ *    exists (`BootstrapSecretMissing`).
  */
 export function judgeNode(decision: NodeQuestion): Tidying | Refuse | Wait {
   const { observation } = decision;
@@ -57,14 +57,15 @@ function chooseNode({ observation, request, open, runId }: NodeQuestion): Candid
   if (first && more.length === 0) return first;
   if (first) {
     const names = [first, ...more].map(({ master }) => master.name).join(' and ');
-    return refuse('SeveralNodesWithLeftovers', `${names} have leftovers of runs; one is cleaned at a time`, [
-      ...evidenceOf(first),
-      ...more.flatMap(evidenceOf),
-    ]);
+    return refuse(
+      'SeveralNodesWithLeftovers',
+      `${names} have leftovers from earlier runs; nodes are cleaned up one at a time`,
+      [...evidenceOf(first), ...more.flatMap(evidenceOf)],
+    );
   }
   const unseen = masters.find(({ kubelet }) => !kubelet.known);
   if (unseen) return unseenRefusal(unseen);
-  return refuse('NothingLeft', `no run has left anything on a master of ${cluster}`, []);
+  return refuse('NothingLeft', `no master of ${cluster} has leftovers from earlier runs`, []);
 }
 
 function namedNode(
@@ -73,13 +74,13 @@ function namedNode(
   candidates: Candidate[],
 ): Candidate | Refuse {
   const master = masters.find((one) => one.name === name);
-  if (!master) return refuse('UnknownNode', `${name} is not among the masters of ${cluster}`, []);
+  if (!master) return refuse('UnknownNode', `${name} is not a master of ${cluster}`, []);
   return candidates.find((one) => one.master === master) ?? unseenRefusal(master);
 }
 
 function unseenRefusal({ name, kubelet }: MasterObservation): Refuse {
   const why = kubelet.known ? '' : kubelet.why;
-  return refuse('EvidenceIncomplete', `${name} could not be looked at: ${why}`, [
+  return refuse('EvidenceIncomplete', `${name} could not be inspected: ${why}`, [
     { fact: `${name}: ${why}`, source: kubelet.source },
   ]);
 }
@@ -90,7 +91,7 @@ function isAny({ runs, credential, lockHeld }: Leftovers): boolean {
 
 export function evidenceOf({ master, left }: Candidate): Evidence[] {
   const facts = left.runs.flatMap(runFacts);
-  if (left.credential) facts.push('the token in the bootstrap file is one that expires');
+  if (left.credential) facts.push('the bootstrap kubeconfig has an expiring token');
   return facts.map((fact) => ({ fact, source: master.kubelet.source }));
 }
 
@@ -98,7 +99,7 @@ function locked(chosen: Candidate): Wait {
   return {
     kind: 'wait',
     reason: 'NodeLocked',
-    because: `A script of ours is running on ${chosen.master.name}, or hangs there.`,
+    because: `A cpr script is running or hung on ${chosen.master.name}.`,
     evidence: evidenceOf(chosen),
   };
 }
@@ -107,10 +108,10 @@ function nothingRefusal({ master, left }: Candidate, { open, runId }: NodeQuesti
   if (isAny(left)) return undefined;
   const traces = valueOf(master.kubelet)?.traces.runs ?? [];
   const going = traces.find((run) => run.runId !== runId && open.includes(run.runId));
-  if (going) return refuse('RunStillOpen', `run ${going.runId} is at work on ${master.name}`, []);
+  if (going) return refuse('RunStillOpen', `run ${going.runId} is still in progress on ${master.name}`, []);
   const kept = traces.filter(({ hasDirectory }) => hasDirectory).map(({ runId: id }) => id);
-  return refuse('NothingLeft', `no run has left anything on ${master.name}`, [
-    { fact: `backups of runs that are over: ${kept.join(', ') || 'none'}`, source: master.kubelet.source },
+  return refuse('NothingLeft', `${master.name} has no leftovers from earlier runs`, [
+    { fact: `backups from finished runs: ${kept.join(', ') || 'none'}`, source: master.kubelet.source },
   ]);
 }
 
@@ -118,7 +119,7 @@ function healthRefusal({ master }: Candidate, observation: Observation): Refuse 
   const { standing, sentence, evidence } = classify(master, observation);
   if (standing === 'healthy') return undefined;
   if (standing === 'unknown') return refuse('EvidenceIncomplete', sentence, evidence);
-  const because = `${sentence}: ${master.name} needs KubeletAuthRecovery, or a person, before it is tidied`;
+  const because = `${sentence}: ${master.name} needs KubeletAuthRecovery or manual repair before cleanup`;
   return refuse('RecoveryNeededFirst', because, evidence);
 }
 
@@ -130,7 +131,7 @@ function tidying(chosen: Candidate, { observation, scripts, runId }: NodeQuestio
   return { kind: 'tidying', ...chosen, ...(bootstrap ? { bootstrap } : {}) };
 }
 
-/** Undefined when there is no credential of ours to replace: one that no run has installed belongs to a person. */
+/** Undefined if there is no cpr credential to replace. A credential that no run installed is left alone. */
 function credentialPins(
   { master, left }: Candidate,
   observation: Observation,

@@ -6,27 +6,27 @@ import type { Refuse } from '../run/verdict.ts';
 import { refuse } from './refusals.ts';
 
 export interface PausesFound {
-  /** May be resumed. */
+  /** Pauses that can be lifted now. */
   due: LeftPause[];
   evidence: Evidence[];
-  /** Why nothing is resumed now, although something is or may be left. */
+  /** Why nothing is resumed now, although health checks are or may be paused. */
   barred?: Refuse;
-  /** Something is known to be left that is not due. */
+  /** Health checks are known to be paused but cannot be resumed yet. */
   isLeft?: true;
 }
 
 /**
- * What runs that are over have left paused. It is resumed only while every master is healthy, because it might replace or reboot
- * at once the one that a recovery should mend.
+ * Finds health checks that finished runs left paused. They are resumed only while every master is healthy, because they
+ * could immediately replace or reboot the master that needs recovery.
  */
 export function judgePauses(observation: Observation, open: readonly string[]): PausesFound {
   const { remediators } = observation.platform;
   const { source } = remediators;
   if (!remediators.known) {
-    // If we may not read them, we have not paused any either.
+    // Without permission to read them, cpr cannot have paused any.
     if (remediators.cause === 'ApiForbidden') return { due: [], evidence: [] };
-    const evidence = [{ fact: `what is paused could not be read: ${remediators.why}`, source }];
-    const because = 'whether a run has left something paused is not known';
+    const evidence = [{ fact: `could not read the health checks: ${remediators.why}`, source }];
+    const because = 'could not determine whether a run left health checks paused';
     return { due: [], evidence, barred: refuse('EvidenceIncomplete', because, evidence) };
   }
   const due = leftPauses(remediators.value, open);
@@ -39,7 +39,7 @@ function healthRefusal(observation: Observation, evidence: Evidence[]): Refuse |
   const classes = observation.masters.map((master) => classify(master, observation));
   const ill = classes.find(({ standing }) => standing !== 'healthy');
   if (!ill) return undefined;
-  const because = `${ill.sentence}: what is paused would act on it, so it is resumed only when every master is healthy`;
+  const because = `${ill.sentence}: the paused health checks would remediate this node, so they are resumed only when every master is healthy`;
   const reason = ill.standing === 'unknown' ? 'EvidenceIncomplete' : 'RecoveryNeededFirst';
   return refuse(reason, because, [...evidence, ...ill.evidence]);
 }

@@ -4,22 +4,22 @@ import type { LeftPause } from '../run/remediators/left.ts';
 
 export type CleanupPlan = Plan<'Cleanup', CleanupPins>;
 
-/** The facts to which the steps of Cleanup are pinned. `scripts` is empty where nothing is done on a node. */
+/** The plan parameters of Cleanup. `scripts` is empty if the plan changes nothing on a node. */
 export interface CleanupPins extends RunPins {
-  /** The temporary credential to replace; undefined: there is none. */
+  /** The temporary credential to replace, if any. */
   bootstrap?: LeftBootstrap;
-  /** The leases to put back, as they were read. */
+  /** The overrides to revert, as observed. */
   leases: LeftLease[];
-  /** What to resume; undefined: nothing. */
+  /** The health checks to resume, if any. */
   pauses?: LeftPause[];
 }
 
 export interface LeftBootstrap {
-  /** The run that put it there. */
+  /** The run that installed the credential. */
   runId: string;
-  /** That run had been aborted: the file from before it is put back, and no durable one is installed. */
+  /** That run was aborted: the previous file is restored instead of installing a long-lived one. */
   aborted: boolean;
-  /** Server and certificate authority of the durable file: those of the node's own kubeconfig. */
+  /** Server and CA for the long-lived file, taken from the node's own kubeconfig. */
   server: string;
   caSha256: string;
 }

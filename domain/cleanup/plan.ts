@@ -21,16 +21,18 @@ export function planCleanup(found: CleanupCase): CleanupPlan {
 
 function proofOfCluster({ leases, pauses = [] }: CleanupPins): string[] {
   return [
-    ...(leases.length > 0 ? ['no setting of this plan is lent any more, nor bears the note of a lease'] : []),
-    ...(pauses.length > 0 ? ['nothing of this plan is paused by a run that is over any more'] : []),
+    ...(leases.length > 0
+      ? ['no setting in this plan is still overridden or has an override annotation']
+      : []),
+    ...(pauses.length > 0 ? ['no health check in this plan is still paused by a finished run'] : []),
   ];
 }
 
 function proofOfNode(node: string): string[] {
   return [
     `the kubelet on ${node} is as healthy as before`,
-    'every directory of a run that is over says how it ended',
-    'no temporary credential and no half-written file of ours is left',
+    'every finished run has its outcome recorded in its directory',
+    'no temporary credential or partially written cpr file remains',
   ];
 }
 
@@ -39,5 +41,5 @@ function keptOn({ node, runs, etcd }: NonNullable<CleanupCase['onNode']>): strin
   return [
     ...backups.map(({ runId }) => `The backup ${backupDirectory(runId)}`),
     ...etcd.map(({ path }) => path),
-  ].map((what) => `${what} stays on ${node} until a person deletes it.`);
+  ].map((what) => `${what} stays on ${node} until you delete it.`);
 }

@@ -1,16 +1,17 @@
 import { commonRefusals, type Refusal, refusing } from '../run/refusals.ts';
 
-/** Why nothing is cleaned up. */
 export const cleanupRefusals = {
   ...commonRefusals,
   NothingLeft: { handOver: 'Nothing to do here.' },
   LeaseForeign: {
     handOver:
-      'Find out who changed it, and undo by hand what the annotation says: `cpr explain lease` shows how.',
+      'Find out who changed the setting, then manually revert the override recorded in the annotation. `cpr explain lease` shows how.',
   },
-  RecoveryNeededFirst: { handOver: 'Run `cpr recover` first; what is left then is cleaned up afterwards.' },
-  RunStillOpen: { handOver: 'Wait for that run, or abort it: `cpr status` shows it.' },
-  SeveralNodesWithLeftovers: { handOver: 'Name one of them with `--node`; the others follow.' },
+  RecoveryNeededFirst: {
+    handOver: 'Run `cpr recover` first; any remaining leftovers are cleaned up afterwards.',
+  },
+  RunStillOpen: { handOver: 'Wait for that run to finish, or abort it. `cpr status` shows it.' },
+  SeveralNodesWithLeftovers: { handOver: 'Select one node with `--node`; the others are cleaned up next.' },
 } satisfies Record<string, Refusal>;
 
 export const { refuse, refuseFor } = refusing(cleanupRefusals);

@@ -5,37 +5,36 @@ import { cleanupRefusals } from './refusals.ts';
 import { cleanupSteps } from './steps/index.ts';
 
 /**
- * Cleans up after a run that somebody terminated: a setting that it had lent, what it had paused, its temporary credential, its
- * half-written files, and a directory that does not say how the run ended. It does not replace a recovery: a node that is not
- * healthy is not touched.
+ * Cleans up after a terminated run: its temporary override, paused health checks, temporary credential, partially
+ * written files and run directory with no recorded outcome. This is not a recovery: unhealthy nodes are left unchanged.
  */
 export const cleanup = {
   name: 'Cleanup',
   command: 'clean',
   title: 'Clean up after a terminated run',
-  does: 'clears away what an earlier run has left',
+  does: 'removes the leftovers of an earlier run',
   refusals: cleanupRefusals,
   healthy: 'NothingLeft',
   decide: decideCleanup,
   steps: cleanupSteps,
   advice: {
     LeaseForeign:
-      'Somebody changed it since it was approved, so it is not overwritten: ask who, and either undo it by hand as `cpr explain lease` shows and retry, or skip this step.',
+      'The setting was modified after approval, so it was not overwritten. Find out who changed it, then either revert it manually (see `cpr explain lease`) and retry, or skip this step.',
   },
   summary: ({ target, because, steps }: CleanupPlan) => ({
-    title: `terminated runs had left something on ${target}`,
+    title: `leftovers from terminated runs on ${target}`,
     problem: because,
-    plan: 'Put back or remove what those runs have left, one step for each. Backups stay.',
-    done: `${steps.length - 1} ${steps.length === 2 ? 'thing was' : 'things were'} put back or removed. Backups stay.`,
-    impact: 'No node and no kubelet restarts.',
-    success: 'Done when a new look finds nothing of those runs.',
+    plan: 'Revert or remove the leftovers, one per step. Backups are kept.',
+    done: `${steps.length - 1} ${steps.length === 2 ? 'leftover was' : 'leftovers were'} reverted or removed. Backups were kept.`,
+    impact: 'No nodes or kubelets are restarted.',
+    success: 'Done when a recheck finds no leftovers from those runs.',
     afterwards: 'Nothing.',
   }),
   achieved: ({ cluster, target }: CleanupPlan) => ({
     sentence:
       target === cluster
-        ? `Everything that terminated runs had left lent or paused on ${target} is put back.`
-        : `Nothing of terminated runs is left on ${target} but their backups.`,
+        ? `All overrides and pauses that terminated runs left on ${target} are reverted.`
+        : `Leftovers from terminated runs on ${target} are cleaned up; only their backups remain.`,
   }),
   question: (asked: Question, { leaseWatched }: AlsoSeen) => ({ ...asked, leaseWatched, open: [] }),
   oneAfterAnother: true,

@@ -10,23 +10,22 @@ import type { CleanupPins, CleanupPlan } from './pins.ts';
 
 export type CleanupStep = Step<CleanupCase, CleanupStage>;
 
-/** What a plan is made from. */
 export interface CleanupCase {
   cluster: string;
   because: string;
-  /** Undefined: nothing is done on a node. */
+  /** Undefined if the plan changes nothing on a node. */
   onNode?: { node: string; runs: RunOnNode[]; etcd: KeptOfEtcd[] };
-  /** What is not cleaned up, and why; a sentence each. */
+  /** What is not cleaned up and why, one sentence per item. */
   stays: string[];
   pins: CleanupPins;
 }
 
-/** All that a step of Cleanup may do. */
+/** The operations available to Cleanup steps. */
 export interface CleanupStage extends Stage<CleanupPlan, KubeletActs & RemediatorActs> {
-  /** Puts back what was there before exactly this lease. If somebody else has changed it, it says so and does not throw. */
+  /** Reverts exactly this override. If the setting was modified externally, reports that instead of throwing. */
   restoreLease(lease: Lease): Promise<LeaseEnd>;
-  /** Checks, directly before anything is resumed, that every master is still healthy. */
+  /** Checks that every master is still healthy, immediately before health checks are resumed. */
   provePausesDue(): Promise<void>;
-  /** Checks that nothing is left except what a person chose to skip. */
+  /** Checks that no leftovers remain, other than those the user skipped. */
   proveClean(): Promise<ActResult>;
 }

@@ -6,16 +6,16 @@ import { resumeRemediators } from './pauses.ts';
 
 const verify: CleanupStep = {
   id: 'verify',
-  title: 'Check that nothing of those runs is left',
+  title: 'Verify that no leftovers remain',
   text: ({ cluster, onNode, pins }) =>
     onNode === undefined
       ? {
-          sentence: `Prove that ${cluster} bears no trace of ${tracesOf(pins)} any more`,
-          proof: 'what the plan names is read again, and bears no word of such a run',
+          sentence: `Verify that no leftovers remain on ${cluster} from ${tracesOf(pins)}`,
+          proof: 'the objects in the plan are read again and no longer reference a finished run',
         }
       : {
-          sentence: `Prove that nothing of these runs is left on ${onNode.node}, and that it is well`,
-          proof: 'the same look as before finds nothing but what was skipped',
+          sentence: `Verify that no leftovers remain on ${onNode.node} and that the node is healthy`,
+          proof: 'a recheck finds only the leftovers that were skipped',
         },
   script: 'observe-kubelet.sh',
   verifies: true,
@@ -23,14 +23,14 @@ const verify: CleanupStep = {
 };
 
 function tracesOf({ leases, pauses = [] }: CleanupPins): string {
-  if (pauses.length === 0) return 'these leases';
-  return leases.length === 0 ? 'these pauses' : 'these leases and pauses';
+  if (pauses.length === 0) return 'these overrides';
+  return leases.length === 0 ? 'these pauses' : 'these overrides and pauses';
 }
 
 /**
- * One step for each leftover, so that a person may skip any of them. First the leases: they may keep a guard off that the cluster
- * needs at the next fault. Then what is paused: nothing else watches the nodes. A run is noted as over only after its credential
- * is replaced.
+ * One step per leftover, so that each can be skipped. Overrides come first: they may disable a guard that the cluster
+ * needs at the next fault. Paused health checks are next, because nothing else monitors the nodes. A run is marked
+ * finished only after its credential is replaced.
  */
 export const cleanupSteps: readonly CleanupStep[] = [
   putBackLease,

@@ -8,36 +8,36 @@ import type { CleanupStep } from '../stage.ts';
 export const putBackLease: CleanupStep = {
   id: 'lease',
   each: ({ pins }) => pins.leases.map(({ lease }) => lease.target),
-  title: (_, target) => `Put back the setting ${target}`,
+  title: (_, target) => `Revert the override ${target}`,
   text: ({ cluster, pins }, name) => {
     const { lease, back } = leaseNamed(pins, name)!;
     const { target, id, owner, deadline } = lease;
     const { object, parent, key, value, meaning } = leaseTargets[target];
     const holder = `${excerpt(owner.workflow, 120)} (run ${excerpt(owner.run, 60)})`;
     return {
-      sentence: `Put back ${key}, which a run had lent on ${cluster}`,
+      sentence: `Revert the override of ${key} that a run left on ${cluster}`,
       target: cluster,
       changes: [
         {
           what: `${pointer([...parent, key])} of ${object}`,
-          from: `${value}, lent to ${holder} until ${excerpt(deadline)}`,
-          to: `as before that lease: ${back}`,
+          from: `${value}, overridden by ${holder} until ${excerpt(deadline)}`,
+          to: `the state before the override: ${back}`,
         },
         {
-          what: `annotation ${leaseAnnotation} of the same object`,
-          from: `note of lease ${excerpt(id, 60)}`,
+          what: `annotation ${leaseAnnotation} on the same object`,
+          from: `record of override ${excerpt(id, 60)}`,
           to: 'removed',
         },
       ],
-      undo: 'not needed: it only makes things as they were',
-      proof: 'the key is absent, and no lease is noted',
-      skipMeans: `the setting stays as the run left it: ${meaning}`,
+      undo: 'not needed: the step only restores the previous state',
+      proof: 'the key and the override annotation are absent',
+      skipMeans: `the override stays in place: ${meaning}`,
     };
   },
-  /** Only for the lease that was approved: what another lease or a person has set is not touched. */
+  /** Reverts only the approved override. A value set by another override or manually is left unchanged. */
   act: async (stage, target) => {
     const left = leaseNamed(stage.plan.pins, target);
-    if (!left) throw stage.fail(`the plan pins no lease of ${target}`);
+    if (!left) throw stage.fail(`the plan has no override for ${target}`);
     const { changed, keyRemains, sentence, evidence } = await stage.restoreLease(left.lease);
     if (!keyRemains) return { changed, sentence };
     throw stage.fail([sentence, ...evidence].join('; '), 'LeaseForeign');

@@ -9,27 +9,27 @@ import type { RunOnNode } from '../../cluster/observation.ts';
 import type { RunRef } from '../../run/acts.ts';
 import type { CleanupCase, CleanupStage, CleanupStep } from '../stage.ts';
 
-/** What runs have left on a node. Each script gets the id of the run that left it, to find its backup. */
+/** Steps for leftovers on a node. Each script gets the ID of the original run, to locate that run's backup. */
 
 const bootstrapFile = {
   id: 'bootstrap',
   undo: 'not needed: the running kubelet does not read this file',
 };
 
-/** For a run that had been aborted and did not finish putting things back. */
+/** For an aborted run that did not finish its rollback. */
 export const restoreBootstrap: CleanupStep = {
   id: bootstrapFile.id,
   title: ({ pins }) =>
     pins.bootstrap?.aborted
-      ? 'Put the bootstrap file from before back'
-      : 'Replace the temporary bootstrap credential by a durable one',
+      ? 'Restore the previous bootstrap kubeconfig'
+      : 'Replace the temporary bootstrap credential',
   needed: ({ pins }) => pins.bootstrap?.aborted === true,
   text: (found) => {
     const { runId = '' } = found.pins.bootstrap ?? {};
     return {
       ...credential(found, `the file from ${backupDirectory(runId)}`),
-      sentence: `Finish what the aborted run ${runId} began on ${nodeOf(found)}: put the bootstrap file from before back`,
-      proof: 'the file has the hash that it had before that run',
+      sentence: `Restore the previous bootstrap kubeconfig on ${nodeOf(found)} to finish the rollback of aborted run ${runId}`,
+      proof: "the file's hash is the same as before that run",
     };
   },
   script: 'restore-kubelet.sh',
@@ -41,11 +41,11 @@ export const replaceBootstrap: CleanupStep = {
   needed: ({ pins }) => pins.bootstrap?.aborted === false,
   text: (found) => {
     const { server = '', caSha256 = '' } = found.pins.bootstrap ?? {};
-    const durable = `token of the secret ${bootstrapNamespace}/${bootstrapSecretName}, which does not expire, server ${server}, CA SHA-256 ${caSha256}`;
+    const durable = `non-expiring token from secret ${bootstrapNamespace}/${bootstrapSecretName}, server ${server}, CA SHA-256 ${caSha256}`;
     return {
       ...credential(found, durable),
-      sentence: `Replace the temporary bootstrap credential on ${nodeOf(found)} by a durable one`,
-      proof: 'the API server accepts the new file, asked from the node, and its token has no expiry',
+      sentence: `Replace the temporary bootstrap credential on ${nodeOf(found)} with a long-lived one`,
+      proof: 'the API server accepts the new kubeconfig from the node, and its token does not expire',
     };
   },
   script: 'install-bootstrap.sh',
@@ -53,17 +53,17 @@ export const replaceBootstrap: CleanupStep = {
 };
 
 function credential(found: CleanupCase, to: string) {
-  const from = `token of ${bootstrapRequester} that expires, put there by run ${found.pins.bootstrap?.runId}`;
+  const from = `expiring token for ${bootstrapRequester}, installed by run ${found.pins.bootstrap?.runId}`;
   return {
     changes: [{ what: bootstrapPath, from, to }],
     undo: bootstrapFile.undo,
-    skipMeans: `once its token has expired, ${nodeOf(found)} cannot get a certificate by itself any more`,
+    skipMeans: `after the token expires, ${nodeOf(found)} can no longer request a certificate automatically`,
   };
 }
 
 function replaceCredential(stage: CleanupStage) {
   const { bootstrap } = stage.plan.pins;
-  if (!bootstrap) throw stage.fail('the plan pins no credential');
+  if (!bootstrap) throw stage.fail('the plan specifies no credential');
   const { runId, aborted, server, caSha256 } = bootstrap;
   const left = inNameOf(stage, runId);
   if (aborted) return stage.do.restoreKubeletBackup(left);
@@ -73,7 +73,7 @@ function replaceCredential(stage: CleanupStage) {
 export const concludeRun: CleanupStep = {
   id: 'conclude',
   each: ({ onNode }) => (onNode?.runs ?? []).map(({ runId }) => runId),
-  title: (_, runId) => `Finish what run ${runId} left`,
+  title: (_, runId) => `Clean up run ${runId}`,
   text: (found, name) => {
     const run = found.onNode?.runs.find(({ runId }) => runId === name);
     return concluding(nodeOf(found), run!);
@@ -84,22 +84,22 @@ export const concludeRun: CleanupStep = {
 
 function concluding(node: string, { runId, hasDirectory, concluded, halfWritten }: RunOnNode) {
   const directory = backupDirectory(runId);
-  const swept = halfWritten.map((path) => ({ what: path, from: 'half-written', to: 'removed' }));
+  const swept = halfWritten.map((path) => ({ what: path, from: 'partially written', to: 'removed' }));
   const marked = {
     what: `${directory}/concluded`,
     from: concluded === undefined ? 'absent' : `\`${concluded}\``,
-    to: `${concluded === undefined ? '`cleaned up`' : 'as it is'}; the backup stays, but for a copy of a token that expires`,
+    to: `${concluded === undefined ? '`cleaned up`' : 'unchanged'}; the backup is kept, except for any copy of an expiring token`,
   };
   return {
     sentence: hasDirectory
-      ? `Call run ${runId} over on ${node}, and keep its backup`
-      : `Remove what run ${runId} was writing on ${node} when it was killed`,
+      ? `Clean up run ${runId} on ${node}: mark it finished and keep its backup`
+      : `Clean up run ${runId} on ${node}: remove the files it was writing when it was killed`,
     changes: [...swept, ...(hasDirectory ? [marked] : [])],
     ...(swept.length > 0
       ? { risk: 'irreversible' as const }
-      : { undo: 'not needed: it only says how that run ended' }),
-    proof: 'the directory says how its run ended',
-    skipMeans: 'it goes on being reported as unfinished',
+      : { undo: 'not needed: the step only records the outcome of that run' }),
+    proof: 'the run directory records the outcome',
+    skipMeans: 'the run is still reported as unfinished',
   };
 }
 

@@ -4,25 +4,25 @@ import type { CleanupStep } from '../stage.ts';
 
 export const resumeRemediators: CleanupStep = {
   id: 'resume-remediators',
-  title: 'Resume what those runs had paused',
+  title: 'Resume health checks',
   needed: ({ pins }) => pins.pauses !== undefined,
   text: ({ cluster, pins: { pauses = [] } }) => ({
-    sentence: `Resume what runs that are over have left paused on ${cluster}`,
+    sentence: `Resume health checks that finished runs left paused on ${cluster}`,
     target: cluster,
     changes: pauses.map(({ runs, ...remediator }) => ({
       what: remediatorName(remediator),
       from: `paused by run ${runs.join(' and ')}`,
-      to: 'without the word of that run; what somebody else has written there stays',
+      to: 'no longer paused by that run; pauses set by others are kept',
     })),
-    undo: 'not needed: it only takes back what those runs have put there',
-    proof: 'none of them bears the name of such a run',
-    skipMeans: 'nothing watches over the health of the masters until a person resumes what the plan names',
+    undo: 'not needed: the step only removes the pauses that those runs set',
+    proof: 'none of the health checks references a finished run',
+    skipMeans: 'the masters have no health monitoring until you resume the health checks listed in the plan',
   }),
   act: async (stage) => {
     await stage.provePausesDue();
     const { cluster, pins } = stage.plan;
     const reports: ActResult[] = [];
-    // With the id of each of those runs, since only a run's own pause is removed.
+    // The activity removes only the given run's pause, so call it once per run ID.
     for (const { runs, ...remediator } of pins.pauses ?? [])
       for (const runId of runs)
         reports.push(

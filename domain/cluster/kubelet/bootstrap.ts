@@ -1,15 +1,15 @@
 import type { BootstrapFile, KubeletEvidence } from '../observation.ts';
 import { bootstrapRequester } from './names.ts';
 
-/** Whose bootstrap credential it is. A token says so; newer installations have a client certificate instead. */
+/** The bootstrap credential's subject: from the token or, on newer installations, from the client certificate. */
 export function bootstrapOwner({ file, tokenSubject }: BootstrapFile): string | undefined {
   return tokenSubject ?? (file.state === 'present' ? file.embeddedCommonName : undefined);
 }
 
-/** A client certificate counts as durable if it is valid for this long. Old installations have some for one day. */
+/** Minimum remaining validity of a long-lived client certificate. Some old installations use one-day certificates. */
 const durableForMs = 90 * 86_400_000;
 
-/** It outlives this incident, so the node can get a certificate by itself next time. Whether it is accepted is another question. */
+/** Whether the credential outlives this incident. Does not check that the API server accepts it. */
 export function isLongLived({
   bootstrap,
   nodeTime,
@@ -20,7 +20,7 @@ export function isLongLived({
   return ends === undefined || Date.parse(ends) - Date.parse(nodeTime) > durableForMs;
 }
 
-/** With it the node can get a certificate by itself next time: long-lived, accepted, node-bootstrapper's own, and for that server. */
+/** Whether the node can bootstrap unaided next time: long-lived, accepted, node-bootstrapper's, and for this server. */
 export function isDurable(kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>, server: string): boolean {
   const { file, accepted } = kubelet.bootstrap;
   return (

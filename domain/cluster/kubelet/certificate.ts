@@ -2,34 +2,34 @@ import type { ClientFile, KubeletEvidence } from '../observation.ts';
 import { isOwnSubject } from './identity.ts';
 import { clientCertificatePath } from './names.ts';
 
-/** What is wrong with the client certificate's file, whoever it names. */
+/** The fault in the client certificate file, regardless of its subject. */
 export function clientFileFault(kubelet: KubeletEvidence): ClientFileFault | undefined {
   const { clientCertificate: certificate, nodeTime } = kubelet;
-  if (certificate.state === 'dangling') return 'missing (its link points at nothing)';
+  if (certificate.state === 'dangling') return 'missing (dangling symlink)';
   if (certificate.state !== 'present') return certificate.state;
-  if (!certificate.isSymlink) return 'a regular file instead of a link';
+  if (!certificate.isSymlink) return 'a regular file instead of a symlink';
   if (!(Date.parse(nodeTime) < Date.parse(certificate.notAfter))) return 'expired';
-  return isRefused(kubelet) ? 'refused by the API server' : undefined;
+  return isRefused(kubelet) ? 'rejected by the API server' : undefined;
 }
 
 type ClientFileFault =
   | 'missing'
-  | 'missing (its link points at nothing)'
+  | 'missing (dangling symlink)'
   | 'corrupt'
-  | 'a regular file instead of a link'
+  | 'a regular file instead of a symlink'
   | 'expired'
-  | 'refused by the API server';
+  | 'rejected by the API server';
 
-/** The kubelet cannot recover from these by itself: it exits, cannot store a renewal, or keeps using the file. */
+/** The kubelet cannot recover from these faults: it exits, cannot store a renewal, or keeps using the file. */
 export function isUnusableAsItStands(fault: ClientFileFault): boolean {
   return (
     fault === 'corrupt' ||
-    fault === 'a regular file instead of a link' ||
-    fault === 'refused by the API server'
+    fault === 'a regular file instead of a symlink' ||
+    fault === 'rejected by the API server'
   );
 }
 
-/** Issued by an unknown authority: only the API server's answer shows it, neither the file nor the kubelet's log. */
+/** A certificate from an unknown CA shows only in the API server's response, not in the file or the kubelet log. */
 function isRefused({ identity, kubeconfig }: KubeletEvidence): boolean {
   return (
     identity.accepted === 'rejected' &&
@@ -42,8 +42,8 @@ function isRefused({ identity, kubeconfig }: KubeletEvidence): boolean {
 const validForAtLeastMs = 3_600_000;
 
 /**
- * Certificates with which the node can authenticate again at once, newest first: its own subject, with the key, valid for at least an
- * hour, and accepted by the API server. The current file counts too: its link may be all that is missing.
+ * Certificates the node can authenticate with immediately, newest first: correct subject, matching key, valid for at
+ * least an hour, and accepted by the API server. Includes the current file, since only its symlink may be missing.
  */
 export function reusableFiles(kubelet: KubeletEvidence, node: string): ClientFile[] {
   const reusable = kubelet.clientFiles.filter((file) => isReusable(file, node, Date.parse(kubelet.nodeTime)));

@@ -1,14 +1,15 @@
 import type { KubeletEvidence } from '../observation.ts';
 
-/** Times in an object are the API server's, those of a kubelet its node's: they are compared by one clock, the API server's. */
+/** Object timestamps use the API server's clock, kubelet timestamps the node's. Both are compared on the former. */
 
-/** Both times are cut to whole seconds, so each may be off by nearly one. */
+/** Both timestamps are truncated to seconds, so each may be off by almost one. */
 const toleranceMs = 1000;
 
 /**
- * The earliest time at which the running kubelet can have filed a request, in ms by the API server's clock; NaN if it does not
- * run. `apiNowMs`: that clock when the look at the node began. The node told its time a little later, so this may be some seconds
- * too early, but never too late. A request of the previous process may then count too, and of two requests none is approved.
+ * The earliest time the running kubelet could have submitted a CSR, in ms on the API server's clock; NaN if it is not
+ * running. `apiNowMs` is that clock when the node inspection started. The node reported its time slightly later, so the
+ * result may be a few seconds early, but never late. A CSR from the previous process may then match too; if two match,
+ * neither is approved.
  */
 export function startByApi(
   { unit, nodeTime }: Pick<KubeletEvidence, 'unit' | 'nodeTime'>,

@@ -1,21 +1,21 @@
 import type { ClientCsr } from '../observation.ts';
 import { clientSigner, type CsrPredicate } from './names.ts';
 
-/** Which request the kubelet filed after our restart. Of several candidates none is approved. */
+/** The CSR that the kubelet submitted after the restart. If there are several candidates, none is approved. */
 export type CsrMatch =
   | { match: 'none'; closed: ClientCsr[] }
   | { match: 'one'; csr: ClientCsr }
   | { match: 'several'; csrs: ClientCsr[] };
 
-/** What the request must be like, and the UIDs of all requests from before the restart. */
+/** The criteria the CSR must match, plus the UIDs of all CSRs that existed before the restart. */
 export type CsrQuestion = CsrPredicate & { before: string[] };
 
 /**
- * A request is newer than the restart if its UID was not there before. A creation time proves nothing: the kubelet waits only for
- * its newest request, and a certificate for an older one is useless.
+ * A CSR is newer than the restart if its UID did not exist before. Creation time is not enough: the kubelet waits only
+ * for its newest CSR, so a certificate for an older one is useless.
  *
- * One that is approved already counts: we approved it, and the answer was lost. One that was denied or has failed does not; it is
- * returned as `closed`, so that the caller can say why the kubelet waits in vain.
+ * An already approved CSR matches, because the response to cpr's own approval may have been lost. A denied or failed
+ * CSR is returned in `closed`, so that the caller can report why the kubelet is still waiting.
  */
 export function matchCsr(csrs: ClientCsr[], question: CsrQuestion): CsrMatch {
   const matching = csrs.filter(
@@ -28,7 +28,7 @@ export function matchCsr(csrs: ClientCsr[], question: CsrQuestion): CsrMatch {
   return { match: 'one', csr: first };
 }
 
-/** How a request differs from what was approved, in words; empty: it does not. */
+/** Describes how a CSR differs from the approved criteria. Empty if it matches. */
 export function mismatchesOf(csr: ClientCsr, predicate: CsrPredicate): string[] {
   const mismatches: string[] = [];
   if (csr.signerName !== clientSigner) mismatches.push(`signer ${csr.signerName}`);
@@ -41,7 +41,7 @@ export function mismatchesOf(csr: ClientCsr, predicate: CsrPredicate): string[] 
   const usages = csr.usages.filter((usage) => !predicate.usages.includes(usage));
   if (usages.length > 0) mismatches.push(`usages ${usages.join(', ')}`);
   const absent = requiredUsages.filter((usage) => !csr.usages.includes(usage));
-  if (absent.length > 0) mismatches.push(`without usage ${absent.join(', ')}`);
+  if (absent.length > 0) mismatches.push(`missing usage ${absent.join(', ')}`);
   return mismatches;
 }
 

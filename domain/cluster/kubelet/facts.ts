@@ -3,13 +3,13 @@ import { type Evidence, evidenceFrom, factOf } from '../reading.ts';
 import { mirrorGaps } from './mirror-pods.ts';
 import { bootstrapPath, clientCertificatePath } from './names.ts';
 
-/** Everything about one master's kubelet that a person would ask next, one line each. */
+/** The evidence about one master's kubelet, one fact per line. */
 export function kubeletFacts(master: MasterObservation): Evidence[] {
   const { node, kubelet, mirrorPods } = master;
   const facts: Evidence[] = [
     factOf(node, `Node ${master.name}`, ({ ready, readyReason, readyMessage, leaseRenewedAt }) => {
       const why = [readyReason, readyMessage].filter((part) => part !== '').join(': ');
-      return `Ready=${ready}${why === '' ? '' : ` (${why})`}, lease renewed ${leaseRenewedAt ?? 'never'}`;
+      return `Ready=${ready}${why === '' ? '' : ` (${why})`}, Lease renewed ${leaseRenewedAt ?? 'never'}`;
     }),
   ];
   if (!kubelet.known)
@@ -39,8 +39,8 @@ function nodeFacts(kubelet: KubeletEvidence): string[] {
     `kubelet.service: ${unit.activeState}/${unit.subState}, started ${unit.startedAt ?? 'never'}, restarts ${unit.restarts}, node time ${nodeTime}`,
     `client certificate ${clientCertificatePath}: ${certificateFact(kubelet)}`,
     `bootstrap credential ${bootstrapPath}: ${bootstrapFact(kubelet)}`,
-    healthz === undefined || healthz === 'answers' ? '' : `its health port 10248: ${healthz}`,
-    runtime === 'silent' ? 'its container runtime does not answer' : '',
+    healthz === undefined || healthz === 'answers' ? '' : `health port 10248: ${healthz}`,
+    runtime === 'silent' ? 'the container runtime is unresponsive' : '',
     journalFact(kubelet.journal),
     apiFact(kubelet.apiFaults),
   ].filter((fact) => fact !== '');
@@ -51,11 +51,11 @@ function certificateFact({ clientCertificate: certificate }: KubeletEvidence): s
     case 'missing':
       return 'missing';
     case 'dangling':
-      return `a link to ${certificate.target}, which is missing`;
+      return `a symlink to ${certificate.target}, which is missing`;
     case 'corrupt':
       return `corrupt (${certificate.detail})`;
     case 'present':
-      return `O=${certificate.organizations.join('+')}, CN=${certificate.commonName}, issued by ${certificate.issuer}, valid until ${certificate.notAfter}${certificate.isSymlink ? '' : ', a regular file instead of a link'}`;
+      return `O=${certificate.organizations.join('+')}, CN=${certificate.commonName}, issued by ${certificate.issuer}, valid until ${certificate.notAfter}${certificate.isSymlink ? '' : ', a regular file instead of a symlink'}`;
   }
 }
 
@@ -66,12 +66,12 @@ function bootstrapFact({ bootstrap }: KubeletEvidence): string {
   const token =
     tokenSubject === undefined
       ? ''
-      : `, token of ${tokenSubject}, ${tokenExpiresAt === undefined ? 'without expiry' : `expires ${tokenExpiresAt}`}`;
+      : `, token for ${tokenSubject}, ${tokenExpiresAt === undefined ? 'no expiry' : `expires ${tokenExpiresAt}`}`;
   const answer = accepted === 'yes' ? 'accepted' : `${accepted} (${detail})`;
   return `${answer}${token}, server ${file.server}`;
 }
 
-/** In the words of the log, so that a person can search for them. */
+/** Quoted from the log, so that users can search for them. */
 const lines: [keyof Omit<JournalCounts, 'incomplete'>, string][] = [
   ['anonymousForbidden', '\'User "system:anonymous" cannot …\''],
   ['clientCertificateUnreadable', "'unable to read existing bootstrap client config'"],
@@ -81,32 +81,32 @@ const lines: [keyof Omit<JournalCounts, 'incomplete'>, string][] = [
   ['exitingServerResponsive', "'… the server is responsive, exiting'"],
   ['waitingServerNotResponsive', "'… but the server is not responsive'"],
   ['corruptPem', "'could not convert data … into cert/key pair'"],
-  ['apiUnreachable', 'API server not reached'],
-  ['serverCertificateUntrusted', "API server's certificate not trusted"],
+  ['apiUnreachable', 'API server unreachable'],
+  ['serverCertificateUntrusted', 'API server certificate not trusted'],
 ];
 
 const faults: Record<keyof ApiFaults, string> = {
-  dns: 'its name was not resolved',
-  timedOut: 'no answer in time',
+  dns: 'DNS lookup failed',
+  timedOut: 'timed out',
   refused: 'connection refused',
-  unroutable: 'no route to it',
-  certificate: 'its certificate was not trusted',
-  deadConnection: 'a closed connection was used',
+  unroutable: 'no route to host',
+  certificate: 'server certificate not trusted',
+  deadConnection: 'closed connection used',
 };
 
 function apiFact(apiFaults?: ApiFaults): string {
   const counted = Object.entries(apiFaults ?? {}).filter(([, times]) => times > 0);
   const said = counted.map(([fault, times]) => `${faults[fault as keyof ApiFaults]} ${times} times`);
-  return said.length === 0 ? '' : `the kubelet's log about the API server: ${said.join(', ')}`;
+  return said.length === 0 ? '' : `API server errors in the kubelet log: ${said.join(', ')}`;
 }
 
 function journalFact(journal: JournalCounts): string {
   const counted = lines
     .filter(([name]) => journal[name] > 0)
     .map(([name, words]) => `${words} ${journal[name]} times`);
-  const unread = journal.incomplete ? ['could not be read to its end, there may be more'] : [];
+  const unread = journal.incomplete ? ['only partially read, so there may be more'] : [];
   const said = [...counted, ...unread];
   return said.length === 0
     ? ''
-    : `kubelet's journal, last ${journal.windowMinutes} minutes: ${said.join(', ')}`;
+    : `kubelet journal, last ${journal.windowMinutes} minutes: ${said.join(', ')}`;
 }

@@ -1,12 +1,12 @@
 import type { ClientCertificate } from '../observation.ts';
 import { nodeCommonName, nodesOrganization } from './names.ts';
 
-/** A kubelet renews its lease every 10 s. After 40 s without that the node controller sets the Node to Unknown. */
+/** A kubelet renews its Lease every 10 s. After 40 s without a renewal, the node controller marks the Node Unknown. */
 const leaseLifetimeMs = 40_000;
 
 /**
- * Both times are by the node's own clock, so it need not be right. A renewal from before `since`, the start of the running
- * kubelet, was made by the process before it.
+ * Both times come from the node's clock, so skew does not matter. A renewal before `since` (the running kubelet's
+ * start) came from the previous process.
  */
 export function isLeaseFresh(renewedAt: string | undefined, nodeTime: string, since?: string): boolean {
   const renewed = Date.parse(renewedAt ?? '');
@@ -16,7 +16,7 @@ export function isLeaseFresh(renewedAt: string | undefined, nodeTime: string, si
 
 export const mastersGroup = 'system:masters';
 
-/** This node and only one organization: `system:masters` as a second one would make it cluster-admin. */
+/** Requires exactly one organization: adding `system:masters` would make the subject cluster-admin. */
 export function isOwnSubject(
   {
     commonName,

@@ -1,21 +1,21 @@
 import type { BootstrapFile, KeptOfEtcd, KubeletEvidence, RunOnNode } from '../observation.ts';
 import { backupDirectory, bootstrapRequester } from './names.ts';
 
-/** What terminated runs have left on a node. If a run's directory says how the run ended, it is a backup and not a leftover. */
+/** What terminated runs left on a node. A run directory with a recorded outcome is a backup, not a leftover. */
 export interface Leftovers {
   runs: RunOnNode[];
   /**
-   * The bootstrap file has a token that expires, after which the node cannot get a certificate by itself. `by`: the run that put
-   * it there.
+   * The bootstrap kubeconfig has an expiring token; after it expires, the node cannot request a certificate
+   * automatically. `by` is the run that installed it.
    */
   credential?: { by?: RunOnNode };
-  /** A script of ours is running on the node, or hangs. */
+  /** A cpr script is running or hung on the node. */
   lockHeld: boolean;
-  /** Data that recoveries of etcd have kept there, and files that a killed one has left half-written. */
+  /** Data that etcd recoveries kept on the node, and files that a killed one left partially written. */
   etcd: KeptOfEtcd[];
 }
 
-/** `open`: ids of the open runs, whose files are not leftovers. */
+/** `open`: IDs of the open runs, whose files are not leftovers. */
 export function leftoversOn(kubelet: KubeletEvidence, open: readonly string[]): Leftovers {
   const { traces, bootstrap } = kubelet;
   const by = traces.runs.find(({ holdsBootstrap }) => holdsBootstrap);
@@ -24,14 +24,14 @@ export function leftoversOn(kubelet: KubeletEvidence, open: readonly string[]): 
     runs: traces.runs.filter((run) => !open.includes(run.runId) && isLeft(run, kubelet)),
     ...(isTemporary(bootstrap) && !isTheirs ? { credential: by ? { by } : {} } : {}),
     lockHeld: traces.lockHeld && open.length === 0,
-    // While a run is open, what the etcd pod has set aside may be needed by it.
+    // An open run may still need the data that the etcd pod quarantined.
     etcd: (traces.etcd ?? []).filter(({ runId }) =>
       runId === undefined ? open.length === 0 : !open.includes(runId),
     ),
   };
 }
 
-/** A bootstrap credential from a recovery: a token of node-bootstrapper that expires, or has expired. */
+/** Whether a recovery installed this credential: a node-bootstrapper token with an expiry, past or future. */
 export function isTemporary({ tokenSubject, tokenExpiresAt }: BootstrapFile): boolean {
   return tokenSubject === bootstrapRequester && tokenExpiresAt !== undefined;
 }
@@ -48,14 +48,16 @@ function isLeft(run: RunOnNode, { temporaryCredentials }: KubeletEvidence): bool
 export function runFacts(run: RunOnNode): string[] {
   const { runId, hasDirectory, concluded, restarts, quarantined, halfWritten } = run;
   const directory = backupDirectory(runId);
-  const state = concluded === undefined ? 'does not say how its run ended' : `its run was ${concluded}`;
+  const state = concluded === undefined ? 'no outcome recorded' : `recorded outcome "${concluded}"`;
   const more = [
-    restarts === 0 ? 'it had not restarted the kubelet' : `it had restarted the kubelet ${times(restarts)}`,
-    ...(quarantined === 0 ? [] : [`${quarantined} files moved aside are in ${directory}/quarantine`]),
+    restarts === 0
+      ? 'the run did not restart the kubelet'
+      : `the run restarted the kubelet ${times(restarts)}`,
+    ...(quarantined === 0 ? [] : [`${quarantined} files are quarantined in ${directory}/quarantine`]),
   ];
   return [
     ...(hasDirectory ? [`${directory}: ${state}; ${more.join('; ')}`] : []),
-    ...halfWritten.map((path) => `${path}: half-written by run ${runId}`),
+    ...halfWritten.map((path) => `${path}: partially written by run ${runId}`),
   ];
 }
 

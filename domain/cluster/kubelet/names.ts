@@ -1,4 +1,4 @@
-/** The platform's own names and paths. With a wrong path here, a wrong file on a master would be replaced. */
+/** Platform names and paths. A wrong path here would overwrite the wrong file on a master. */
 
 export const kubeconfigPath = '/var/lib/kubelet/kubeconfig';
 export const clientCertificatePath = '/var/lib/kubelet/pki/kubelet-client-current.pem';
@@ -10,21 +10,21 @@ export const bootstrapSecretName = 'node-bootstrapper-token';
 export const bootstrapRequester = `system:serviceaccount:${bootstrapNamespace}:node-bootstrapper`;
 
 export const clientSigner = 'kubernetes.io/kube-apiserver-client-kubelet';
-/** Of the certificates with which kubelets answer `oc logs` and `oc exec`. */
+/** Signs the kubelet serving certificates that `oc logs` and `oc exec` depend on. */
 export const servingSigner = 'kubernetes.io/kubelet-serving';
 export const nodesOrganization = 'system:nodes';
-/** Key encipherment is optional since Kubernetes 1.22: a kubelet with an elliptic-curve key does not ask for it. */
+/** Key encipherment is optional since Kubernetes 1.22: a kubelet with an elliptic-curve key does not request it. */
 const clientUsages = ['digital signature', 'client auth', 'key encipherment'];
 
 /**
- * The only places from which a run takes an admin credential away: where the kubelet keeps its own. Anything else that was
- * found, and a certificate that could not be read, is for a person to judge.
+ * A run removes admin credentials only from the kubelet's own credential paths. Credentials found elsewhere, and
+ * unreadable certificates, need manual review.
  */
 export function isRemovable(path: string): boolean {
   return (
     path === kubeconfigPath ||
     path === bootstrapPath ||
-    // Written by half when an install was killed.
+    // Partially written by an install that was killed.
     /^\/(var\/lib\/kubelet|etc\/kubernetes)\/kubeconfig\.cpr-[A-Za-z0-9.-]+$/.test(path) ||
     /^\/var\/lib\/kubelet\/pki\/kubelet-client-[\w-]+\.pem$/.test(path)
   );
@@ -39,21 +39,21 @@ export function backupDirectory(runId: string): string {
   return `${backupRoot}/${runId}`;
 }
 
-/** The request that a run files for a node. Every attempt uses the same name, so a request whose answer was lost is found again. */
+/** The name of the CSR that a run submits. Stable across attempts, so that it is found again after a lost response. */
 export function ownRequestName(runId: string, node: string): string {
   return `kar-${runId}-${node}`.toLowerCase();
 }
 
-/** The request does not exist yet when people approve it, so they approve what it must be like. */
+/** The CSR does not exist yet at approval time, so approvers approve these criteria instead. */
 export interface CsrPredicate {
   requester: string;
   commonName: string;
   organizations: string[];
-  /** The request may name only these. The two that every kubelet needs must be among them. */
+  /** The allowed usages. The CSR must also include the two that every kubelet needs. */
   usages: string[];
 }
 
-/** The request that the kubelet of `node` files with the bootstrap credential, and no other. */
+/** Matches only the CSR that the kubelet on `node` submits with its bootstrap credential. */
 export function csrPredicate(node: string): CsrPredicate {
   return {
     requester: bootstrapRequester,

@@ -5,18 +5,18 @@ import { startByApi } from './clocks.ts';
 import { mismatchesOf } from './csr.ts';
 import { csrPredicate } from './names.ts';
 
-/** Requests that the running kubelet may have filed: they are newer than its start. */
+/** CSRs that the running kubelet may have submitted: those created after it started. */
 export function ownRequests({ master, kubelet, observation }: Seen): ClientCsr[] {
   const since = startByApi(kubelet, Date.parse(observation.at) + apiAheadMs(observation));
   return matchingCsrs(observation, master.name).filter((csr) => Date.parse(csr.createdAt) >= since);
 }
 
-/** The API server's clock minus the worker's. */
+/** The API server's clock minus the cpr worker's. */
 export function apiAheadMs({ api }: Pick<Observation, 'api'>): number {
   return valueOf(api)?.clockAheadMs ?? 0;
 }
 
-/** Every request that a kubelet of this name could have filed with the bootstrap credential, whatever its state. */
+/** Every CSR, in any state, that this node's kubelet could have submitted with its bootstrap credential. */
 export function matchingCsrs(observation: Observation, node: string): ClientCsr[] {
   return (valueOf(observation.csrs) ?? []).filter(
     (csr) => mismatchesOf(csr, csrPredicate(node)).length === 0,

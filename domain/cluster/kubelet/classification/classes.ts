@@ -2,26 +2,39 @@ import type { KubeletEvidence, MasterObservation, Observation } from '../../obse
 import type { Evidence } from '../../reading.ts';
 
 /**
- * What is wrong with one kubelet, by the classes of the operating procedure; docs/runbooks/kubelet-auth-recovery.md has the
- * table. C9, several masters at once, is not a class of one kubelet.
+ * The kubelet fault classes from the operating procedure; see the table in docs/runbooks/kubelet-auth-recovery.md.
+ * C9 (several masters at once) is omitted because it does not describe a single kubelet.
  */
 export const kubeletClasses = {
   C0: 'not an authentication fault',
-  C1: 'its request waits for approval',
-  C2: 'its request is approved and not issued, denied or failed',
-  C3: 'the certificate is gone, and a valid one lies beside it; or it is gone while the kubelet still authenticates with the one in its memory',
-  C4: 'no usable certificate, bootstrap credential good',
-  C5: 'no usable certificate, bootstrap credential rejected or missing',
-  C6: 'the certificate file is corrupt, no link, or refused by the API server',
-  C7: 'the identity is not this node’s, or cluster-admin is left beside it',
-  C8: 'clock, disk, or the way to the API',
+  C1: 'the CSR is pending approval',
+  C2: 'the CSR is approved but not issued, denied, or failed',
+  C3: 'the certificate is missing, but a valid one is in the same directory or the kubelet still authenticates with the one in memory',
+  C4: 'no usable certificate; the bootstrap credential is valid',
+  C5: 'no usable certificate; the bootstrap credential is rejected or missing',
+  C6: 'the certificate file is corrupt, not a symlink, or rejected by the API server',
+  C7: 'the kubelet has the wrong identity or a leftover cluster-admin credential',
+  C8: 'a fault in the clock, the disk, or the network path to the API server',
 } as const;
 
 export type KubeletClass = keyof typeof kubeletClasses;
 
+/** Display names. The codes are stored, but never shown to users. */
+export const kubeletClassNames: Record<KubeletClass, string> = {
+  C0: 'not an authentication fault',
+  C1: 'CSR pending',
+  C2: 'CSR not issued',
+  C3: 'certificate link missing',
+  C4: 'certificate unusable',
+  C5: 'bootstrap credential rejected',
+  C6: 'certificate corrupt or rejected',
+  C7: 'wrong identity',
+  C8: 'clock, disk or network fault',
+};
+
 /**
- * `lost`: it cannot authenticate. `latent`: it can, but not after its next start. `stopped`: it does not run. `ailing`: it has
- * another fault. `unknown`: not enough was seen to decide anything.
+ * `lost`: the kubelet cannot authenticate. `latent`: it can, but will not after its next start. `stopped`: it is not
+ * running. `ailing`: it has another fault. `unknown`: there is not enough evidence.
  */
 export type Standing = 'healthy' | 'lost' | 'latent' | 'stopped' | 'ailing' | 'unknown';
 
@@ -29,12 +42,12 @@ export interface Classification {
   node: string;
   standing: Standing;
   class?: KubeletClass;
-  /** With `ailing`, if it is one of these: it hangs, its container runtime does, or it does not reach the API server. */
+  /** For `ailing`, if known: the kubelet is hung, its container runtime is hung, or it cannot reach the API server. */
   fault?: 'hung' | 'runtime-hung' | 'cut-off';
-  /** One sentence, without anything that changes while the fault stays the same. */
+  /** One sentence that stays the same as long as the fault does. */
   sentence: string;
   evidence: Evidence[];
-  /** The classes that it might have been, and the fact that excludes each; only if it cannot authenticate, or soon cannot. */
+  /** The excluded fault classes, each with the reason. Only set if authentication fails or soon will. */
   ruledOut: string[];
 }
 

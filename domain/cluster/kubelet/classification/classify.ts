@@ -20,7 +20,9 @@ export function classify(master: MasterObservation, observation: Observation): C
   if (!kubelet && observation.origin === 'must-gather')
     return { node: master.name, evidence, ...judgeFromFiles(master), ruledOut: [] };
   if (!kubelet) {
-    const how = isReached(master) ? 'answers ssh, but could not be looked at' : 'cannot be reached over ssh';
+    const how = isReached(master)
+      ? 'is reachable over SSH but could not be inspected'
+      : 'is unreachable over SSH';
     return { node: master.name, evidence, ...unknownBecause(`${master.name} ${how}`), ruledOut: [] };
   }
   const seen = { master, kubelet, observation };
@@ -35,19 +37,19 @@ export function classify(master: MasterObservation, observation: Observation): C
   };
 }
 
-/** Whether ssh reached it. A script that failed did run; a reading without a cause means that the network failed. */
+/** Whether SSH connected. A failed script did run; a reading without a cause means a network failure. */
 export function isReached({ kubelet }: MasterObservation): boolean {
   return kubelet.known || (kubelet.cause !== undefined && kubelet.cause !== 'NodeUnreachable');
 }
 
-/** The order matters: each rule relies on those before it having found nothing. */
+/** Order matters: each rule assumes that the earlier ones found nothing. */
 function judge(seen: Seen): Judged {
   const { master, kubelet } = seen;
   if (['inactive', 'failed', 'deactivating'].includes(kubelet.unit.activeState))
-    return judged('stopped', 'C0', `the kubelet on ${master.name} does not run`);
+    return judged('stopped', 'C0', `the kubelet on ${master.name} is not running`);
   const node = valueOf(master.node);
-  if (!node) return unknownBecause(`the Node ${master.name} could not be read`);
-  // With a good file, a kubelet that started a second ago and has not renewed yet is no fault.
+  if (!node) return unknownBecause(`could not read Node ${master.name}`);
+  // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
   const isGood = clientFileFault(kubelet) === undefined && foreignSubject(seen) === undefined;
   const since = isGood ? undefined : kubelet.unit.startedAt;
   const authenticates = isLeaseFresh(node.leaseRenewedAt, kubelet.nodeTime, since);
@@ -61,11 +63,11 @@ function judged(standing: Standing, kind: KubeletClass, sentence: string): Judge
   return { standing, class: kind, sentence };
 }
 
-/** A cluster-admin certificate in its kubeconfig counts too: the kubelet would ask for every renewal with it. */
+/** Includes a cluster-admin certificate in the kubeconfig: the kubelet would use it for every renewal. */
 function foreignIdentity(seen: Seen, authenticates: boolean): Judged | undefined {
   const subject = foreignSubject(seen);
   if (subject === undefined) return undefined;
-  const sentence = `the kubelet on ${seen.master.name} has the identity of another: ${subject}`;
+  const sentence = `the kubelet on ${seen.master.name} has the wrong identity: ${subject}`;
   return judged(authenticates ? 'latent' : 'lost', 'C7', sentence);
 }
 
@@ -75,21 +77,21 @@ function foreignSubject({ master, kubelet }: Seen): string | undefined {
     return `O=${certificate.organizations.join('+')}, CN=${certificate.commonName}`;
   const embedded = kubeconfig.state === 'present' ? (kubeconfig.embeddedOrganizations ?? []) : [];
   return embedded.includes(mastersGroup)
-    ? `its kubeconfig holds a certificate of ${mastersGroup}`
+    ? `its kubeconfig contains a ${mastersGroup} certificate`
     : undefined;
 }
 
-/** What a person's fix, or a break-glass rung that was never finished, leaves behind. */
+/** Left behind by a manual fix or an unfinished break-glass strategy. */
 function leftAdmin({ master, kubelet }: Seen): Judged | undefined {
   const left = kubelet.adminCredentials.filter((path) => isRemovable(path));
   if (left.length === 0) return undefined;
-  const sentence = `the kubelet on ${master.name} is itself, but cluster-admin is left beside it (${left.join(', ')})`;
+  const sentence = `the kubelet on ${master.name} has the correct identity but also a leftover cluster-admin credential (${left.join(', ')})`;
   return judged('latent', 'C7', sentence);
 }
 
 /**
- * The kubelet still works with the certificate in its memory. It reads the file again at the next start or renewal, so nobody may
- * restart it.
+ * The kubelet still works with the certificate in memory. It rereads the file at the next start or renewal, so it must
+ * not be restarted.
  */
 function latentFault({ master, kubelet }: Seen): Judged | undefined {
   const wrong = clientFileFault(kubelet);
@@ -109,34 +111,38 @@ function servingFault({ master, kubelet }: Seen): Judged {
   return judged('ailing', 'C0', sentence);
 }
 
-/** The signer dates certificates back by five minutes, so a clock that is less wrong than that explains nothing. */
+/** The signer backdates certificates by five minutes, so a smaller clock skew cannot be the cause. */
 const clockToleranceMs = 5 * 60_000;
 
-/** C8: no new certificate would repair these; and with a wrong clock a valid one looks expired. */
+/** C8: a new certificate would not fix these faults, and clock skew makes a valid one look expired. */
 function hostFault({ master, kubelet, observation }: Seen): Judged | undefined {
   const skew = Math.abs(Date.parse(kubelet.nodeTime) - Date.parse(observation.at));
   if (!(skew <= clockToleranceMs))
-    return judged('ailing', 'C8', `the clock of ${master.name} differs from ours by more than five minutes`);
+    return judged(
+      'ailing',
+      'C8',
+      `the clock on ${master.name} differs from the cpr worker's by more than five minutes`,
+    );
   if (kubelet.disk.writable) return undefined;
-  return judged('ailing', 'C8', `/var/lib/kubelet on ${master.name} cannot be written`);
+  return judged('ailing', 'C8', `/var/lib/kubelet on ${master.name} is not writable`);
 }
 
-/** C8 too, but only if nothing else explains it: the log covers a quarter of an hour, and its fault may be over. */
+/** Also C8, but only as a last explanation: the log covers 15 minutes, so the fault may have cleared. */
 function pathFault({ master, kubelet }: Seen): Judged | undefined {
   const why = whyCutOff(kubelet, kubelet.identity.accepted === 'yes');
   if (why === undefined) return undefined;
-  const sentence = `the kubelet on ${master.name} does not reach the API server: ${why}`;
+  const sentence = `the kubelet on ${master.name} cannot reach the API server: ${why}`;
   return { ...judged('ailing', 'C8', sentence), fault: 'cut-off' };
 }
 
-/** The unit is active either way: only asking shows it. */
+/** A hung unit is still active, so only a probe detects this. */
 function hungFault({ master, kubelet }: Seen): Judged | undefined {
   if (kubelet.healthz === 'silent') {
-    const sentence = `the kubelet on ${master.name} hangs: it runs, but does not answer on its health port`;
+    const sentence = `the kubelet on ${master.name} is hung: it is running but does not respond on its health port`;
     return { ...judged('ailing', 'C0', sentence), fault: 'hung' };
   }
   if (kubelet.runtime !== 'silent') return undefined;
-  const sentence = `the container runtime on ${master.name} hangs, so its kubelet can start and stop nothing`;
+  const sentence = `the container runtime on ${master.name} is hung, so the kubelet cannot start or stop containers`;
   return { ...judged('ailing', 'C0', sentence), fault: 'runtime-hung' };
 }
 
@@ -146,32 +152,32 @@ function lostFault(seen: Seen): Judged {
   if (!wrong) return hungFault(seen) ?? pathFault(seen) ?? unexplained(master.name);
   const sentence = `the client certificate of the kubelet on ${master.name} is ${wrong}`;
   if (isUnusableAsItStands(wrong)) return judged('lost', 'C6', sentence);
-  // Nothing has to be issued where a valid certificate still lies there.
+  // No new certificate is needed if a valid one is still on disk.
   const [reusable] = reusableFiles(kubelet, master.name);
   return reusable
-    ? judged('lost', 'C3', `${sentence}, and a valid one lies beside it (${reusable.path})`)
+    ? judged('lost', 'C3', `${sentence}, but a valid one is in the same directory (${reusable.path})`)
     : (requestFault(seen) ?? bootstrapFault(seen, sentence));
 }
 
-/** A certificate of an unknown authority can look like this, too: only the API server's own log shows it. */
+/** A certificate from an unknown CA can also cause this. Only the API server log shows that. */
 function unexplained(node: string): Judged {
-  const sentence = `the kubelet on ${node} does not renew its lease, though its client certificate is its own and not expired`;
+  const sentence = `the kubelet on ${node} is not renewing its Lease, although its client certificate has the correct subject and has not expired`;
   return judged('ailing', 'C0', sentence);
 }
 
-/** C1, C2: the running kubelet has filed a request. */
+/** C1, C2: the running kubelet has submitted a CSR. */
 function requestFault(seen: Seen): Judged | undefined {
   const own = ownRequests(seen);
-  const without = `the kubelet on ${seen.master.name} has no client certificate, and its request`;
+  const without = `the kubelet on ${seen.master.name} has no client certificate, and its CSR`;
   const lost = (kind: KubeletClass, what: string) => judged('lost', kind, `${without} ${what}`);
   if (own.some((csr) => csr.state === 'Approved' && !csr.issued))
     return lost('C2', 'is approved but not issued');
-  if (own.some((csr) => csr.state === 'Pending')) return lost('C1', 'waits for approval');
+  if (own.some((csr) => csr.state === 'Pending')) return lost('C1', 'is pending approval');
   const closed = own.find((csr) => csr.state === 'Denied' || csr.state === 'Failed');
-  return closed ? lost('C2', `is ${closed.state === 'Denied' ? 'denied' : 'failed'}`) : undefined;
+  return closed ? lost('C2', closed.state === 'Denied' ? 'was denied' : 'failed') : undefined;
 }
 
-/** C4, C5: the way to a new certificate. `because`: what is wrong with the old one. */
+/** C4, C5: whether the kubelet can bootstrap a new certificate. `because` describes the fault in the old one. */
 function bootstrapFault(seen: Seen, because: string): Judged {
   const { master, kubelet } = seen;
   const { file, accepted, tokenSubject } = kubelet.bootstrap;
@@ -180,15 +186,18 @@ function bootstrapFault(seen: Seen, because: string): Judged {
   if (file.state === 'missing') return lost('C5', 'is missing');
   if (file.state === 'unreadable') return lost('C5', 'cannot be parsed');
   if (file.embeddedOrganizations?.includes(mastersGroup)) return lost('C5', 'is cluster-admin');
-  if (accepted === 'yes') return lost('C4', 'is good');
+  if (accepted === 'yes') return lost('C4', 'is valid');
   if (accepted === 'rejected') return lost('C5', 'is rejected');
   if (accepted === 'forbidden') {
     const isOwn = tokenSubject === bootstrapRequester;
-    return lost('C5', isOwn ? 'is known but may not file requests' : 'is that of another');
+    return lost(
+      'C5',
+      isOwn ? 'is authenticated but not allowed to create CSRs' : 'belongs to another identity',
+    );
   }
   return (
     pathFault(seen) ??
-    unknownBecause(`whether the bootstrap credential of ${master.name} is accepted could not be learnt`)
+    unknownBecause(`could not determine whether the bootstrap credential of ${master.name} is accepted`)
   );
 }
 

@@ -2,31 +2,31 @@ import type { MasterObservation, Observation } from '../../observation.ts';
 import { type Evidence, evidenceFrom, valueOf } from '../../reading.ts';
 
 /**
- * What follows elsewhere when a kubelet cannot authenticate, in the order in which people notice it. None of it is a fault of its
- * own: all of it ends once the kubelet is back.
+ * Downstream symptoms of a kubelet that cannot authenticate, in the order users notice them. They are not separate
+ * faults: all of them clear once the kubelet recovers.
  */
 export function consequencesOf(master: MasterObservation, { platform }: Observation): Evidence[] {
   return [...installers(master), ...degraded(master, platform), ...metal3(master, platform)].map(
-    ({ fact, source }) => ({ fact: `follows from it: ${fact}`, source }),
+    ({ fact, source }) => ({ fact: `consequence: ${fact}`, source }),
   );
 }
 
-/** No operator has a condition for these: theirs start with the pod's startTime, which the kubelet sets. */
+/** No operator condition reports these pods: the conditions depend on startTime, which the kubelet sets. */
 function installers({ name, operatorPods }: MasterObservation): Evidence[] {
   return (valueOf(operatorPods)?.unacknowledged ?? []).map((pod) => ({
-    fact: `pod ${pod.namespace}/${pod.name} waits for the kubelet of ${name}, which has not taken it up (Pending, no startTime)`,
+    fact: `pod ${pod.namespace}/${pod.name} has not been picked up by the kubelet on ${name} (Pending, no startTime)`,
     source: operatorPods.source,
   }));
 }
 
 function degraded({ name }: MasterObservation, { operators }: Observation['platform']): Evidence[] {
   const facts = complaintsAbout(name, operators).map(
-    ({ kind, type, message }) => `operator ${kind} says ${type}: ${message}`,
+    ({ kind, type, message }) => `operator ${kind} reports ${type}: ${message}`,
   );
   return evidenceFrom(operators.source, facts);
 }
 
-/** Only conditions that name this node: an operator may be degraded for reasons of its own. */
+/** Only conditions that mention this node: an operator may be degraded for unrelated reasons. */
 export function complaintsAbout(node: string, operators: Observation['platform']['operators']) {
   const known = valueOf(operators) ?? 'none';
   if (known === 'none') return [];
@@ -42,7 +42,7 @@ function metal3({ name }: MasterObservation, { metal3: reading }: Observation['p
   if (seen === 'none') return [];
   const stuck = seen.pods.filter(({ node, terminating }) => node === name && terminating);
   return stuck.map((pod) => ({
-    fact: `metal3's pod ${pod.name} does not end on ${name}, and until it does the deployment makes no other (${seen.available} of ${seen.desired} available)`,
+    fact: `metal3 pod ${pod.name} is stuck terminating on ${name}, which blocks its replacement (${seen.available} of ${seen.desired} available)`,
     source: reading.source,
   }));
 }

@@ -1,33 +1,33 @@
 import type { ApiFaults, JournalCounts } from '../../observation.ts';
 
-/** In this order: a name that cannot be resolved also ends in a time-out, and so on. */
+/** In priority order: a DNS failure also causes timeouts, and so on. */
 const reasons: [keyof ApiFaults, string][] = [
-  ['dns', 'its name cannot be resolved (DNS)'],
-  ['certificate', "it does not trust the server's certificate"],
-  ['unroutable', 'there is no route to it'],
+  ['dns', 'DNS resolution fails'],
+  ['certificate', 'the server certificate is not trusted'],
+  ['unroutable', 'there is no route to the server'],
   ['refused', 'the connection is refused'],
-  ['timedOut', 'it does not answer in time'],
-  ['deadConnection', 'the kubelet holds on to a connection that is dead'],
+  ['timedOut', 'requests time out'],
+  ['deadConnection', 'the kubelet is stuck on a dead connection'],
 ];
 
 /**
- * Why a kubelet does not reach the API server, by its log; undefined: that does not say so. A log of an older look also counts
- * lines about other servers, such as image registries.
+ * Why a kubelet cannot reach the API server, according to its log; undefined if the log shows no such fault. Older
+ * observations also count log lines about other servers, such as image registries.
  *
- * `isOpen`: the node itself has just reached the API server with the kubelet's credential, so only the kubelet's own connection can
- * be the reason.
+ * `nodeReachesApi`: the node just reached the API server with the kubelet's credential, so only the kubelet's own
+ * connection can be at fault.
  */
 export function whyCutOff(
   { journal, apiFaults }: { journal: JournalCounts; apiFaults?: ApiFaults },
   isOpen: boolean,
 ): string | undefined {
   if (!apiFaults) {
-    if (journal.serverCertificateUntrusted > 0) return "it does not trust the server's certificate";
-    return journal.apiUnreachable > 0 ? 'its log does not say why' : undefined;
+    if (journal.serverCertificateUntrusted > 0) return 'the server certificate is not trusted';
+    return journal.apiUnreachable > 0 ? 'the kubelet log shows no cause' : undefined;
   }
   if (isOpen)
     return apiFaults.deadConnection + apiFaults.timedOut > 0
-      ? 'the node does, so the kubelet holds on to a connection that is dead'
+      ? 'the node can, so the kubelet is stuck on a dead connection'
       : undefined;
   return reasons.find(([fault]) => apiFaults[fault] > 0)?.[1];
 }

@@ -6,13 +6,13 @@ import { whyCutOff } from './cut-off.ts';
 type Judged = Pick<Classification, 'standing' | 'fault' | 'sentence'>;
 
 /**
- * What a must-gather shows of a kubelet: its Node, and its log if it was gathered. A log tells of the past too, so it only explains a
- * Node that is not Ready.
+ * Classifies a kubelet from a must-gather: its Node and, if collected, its log. The log includes past errors, so it is
+ * only used to explain a Node that is not Ready.
  */
 export function judgeFromFiles({ name, node, kubeletLog }: MasterObservation): Judged {
   const ready = valueOf(node)?.ready;
   if (ready === undefined || ready === 'True')
-    return { standing: 'unknown', sentence: `nobody looked at the kubelet on ${name}` };
+    return { standing: 'unknown', sentence: `the kubelet on ${name} was not inspected` };
   const log = kubeletLog && valueOf(kubeletLog);
   if (log && log.journal.anonymousForbidden + log.journal.csrRejected > 0) {
     const sentence = `the API server does not accept the credential of the kubelet on ${name}`;
@@ -20,16 +20,16 @@ export function judgeFromFiles({ name, node, kubeletLog }: MasterObservation): J
   }
   const why = log && whyCutOff(log, false);
   if (why !== undefined) {
-    const sentence = `the kubelet on ${name} does not reach the API server: ${why}`;
+    const sentence = `the kubelet on ${name} cannot reach the API server: ${why}`;
     return { standing: 'ailing', fault: 'cut-off', sentence };
   }
-  const said = ready === 'Unknown' ? 'has stopped reporting' : 'says that its Node is not Ready';
+  const said = ready === 'Unknown' ? 'stopped posting node status' : 'reports that its Node is not Ready';
   return { standing: 'ailing', sentence: `the kubelet on ${name} ${said}` };
 }
 
 /**
- * Nodes that an operator says are not Ready, with the kubelet's own reason: `node "a" not ready since 2023-11-03 16:28:43 +0000 UTC because
- * KubeletNotReady (no CNI configuration file …)`.
+ * The nodes that an operator reports as not Ready, with the kubelet's reason. Parses messages such as
+ * `node "a" not ready since 2023-11-03 16:28:43 +0000 UTC because KubeletNotReady (no CNI configuration file …)`.
  */
 export function notReadyBy(message: string): { node: string; because: string }[] {
   const told = message.matchAll(
