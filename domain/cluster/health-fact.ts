@@ -1,7 +1,7 @@
 import type { Health } from './observation.ts';
 import { type Evidence, factOf, type Reading } from './reading.ts';
 
-/** The health of one part of a master, as findings and refusals show it. */
+/** The health of one component of a master, as shown in findings and refusals. */
 export function healthFact(what: string, reading: Reading<Health>): Evidence {
-  return factOf(reading, what, ({ healthy, detail }) => `${healthy ? 'healthy' : 'not healthy'} (${detail})`);
+  return factOf(reading, what, ({ healthy, detail }) => `${healthy ? 'healthy' : 'unhealthy'} (${detail})`);
 }

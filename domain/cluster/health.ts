@@ -1,5 +1,5 @@
 export interface Health {
   healthy: boolean;
-  /** What was answered, shortened: `ok`, `connection refused`. */
+  /** The response, shortened: `ok`, `connection refused`. */
   detail: string;
 }

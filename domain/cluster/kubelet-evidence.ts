@@ -1,42 +1,42 @@
-/** What a look at the node shows of its kubelet. Source: `activities/node-scripts/observe-kubelet.sh`. */
+/** The state of the kubelet, read on its node. Source: `activities/node-scripts/observe-kubelet.sh`. */
 export interface KubeletEvidence {
   nodeName: string;
-  /** The node's own clock when it was asked, ISO 8601. */
+  /** The node's clock at the time of the observation, ISO 8601. */
   nodeTime: string;
   unit: KubeletUnit;
   clientCertificate: ClientCertificate;
-  /** As whom the API server authenticates the kubelet, asked on the node with the kubelet's own kubeconfig. */
+  /** The identity that the API server assigns to the kubelet, checked on the node with the kubelet's kubeconfig. */
   identity: KubeletIdentity;
-  /** Every `kubelet-client-*.pem` that is a file, in the kubelet's directory. */
+  /** Every regular `kubelet-client-*.pem` file in the kubelet's directory. */
   clientFiles: ClientFile[];
   kubeconfig: Kubeconfig;
   bootstrap: BootstrapFile;
   journal: JournalCounts;
-  /** Static pod manifests on disk, with the hash that the running sandbox carries (`kubernetes.io/config.hash`). */
+  /** Static pod manifests on disk, with the hash of the running sandbox (`kubernetes.io/config.hash`). */
   manifests: StaticPodManifest[];
-  /** Certificates with `O=system:masters` found under the kubelet's directories or our backups: paths only. */
+  /** Paths of certificates with `O=system:masters` in the kubelet's directories or in cpr backups. */
   adminCredentials: string[];
-  /** The platform's admin kubeconfigs on the node, for break-glass. No look tries whether one works. */
+  /** The platform's admin kubeconfigs on the node, for break-glass. Observations never test them. */
   adminKubeconfigs: AdminKubeconfig[];
   /**
-   * Files other than the bootstrap file that hold a token of node-bootstrapper which still works and will expire: what a
-   * recovery left behind. Paths only.
+   * Paths of files, other than the bootstrap kubeconfig, that contain a valid, expiring node-bootstrapper token.
+   * These are leftovers from a recovery.
    */
   temporaryCredentials: string[];
-  /** What our runs have left here, finished or not. */
+  /** What cpr runs, finished or not, have left on the node. */
   traces: Traces;
   /** Static pods that run without a manifest on disk. */
   orphanPods: { namespace: string; name: string }[];
-  /** Free bytes under /var/lib/kubelet, and whether it can be written. */
+  /** Free bytes under /var/lib/kubelet, and whether it is writable. */
   disk: { freeBytes: number; writable: boolean };
   /**
-   * Whether it answers on port 10248, asked twice if it did not. One that is active and `silent` hangs. Absent, like all below: seen by
-   * an older script.
+   * Whether the kubelet responds on port 10248, with one retry. An active but `silent` kubelet is hung. This field and
+   * those below are absent in results from older scripts.
    */
   healthz?: 'answers' | 'refused' | 'silent';
-  /** Why it does not reach the API server, by the lines of its log that are about that server: how many of each. */
+  /** Counts of API server connection errors in the kubelet log, by type. */
   apiFaults?: ApiFaults;
-  /** Whether the container runtime answers. */
+  /** Whether the container runtime responds. */
   runtime?: 'answers' | 'silent';
   /** `kubelet-server-current.pem`. Without it `oc logs` and `oc exec` fail. */
   servingCertificate?: { state: 'missing' | 'unreadable' } | ({ state: 'present' } & CertificateFacts);
@@ -69,15 +69,15 @@ export type ClientCertificate =
   | { state: 'missing' }
   /** A link whose target is missing. */
   | { state: 'dangling'; target: string }
-  /** Zero bytes, no PEM, no key, or a key that is not the certificate's. */
+  /** Empty, not PEM, without a key, or with a key that does not match the certificate. */
   | { state: 'corrupt'; detail: string }
   | ({
       state: 'present';
-      /** False: a regular file; the kubelet starts with it but can never rotate it. */
+      /** False for a regular file: the kubelet starts with it but can never rotate it. */
       isSymlink: boolean;
     } & CertificateFacts);
 
-/** `unknown`: there was nothing to ask with, or no answer. `rejected`: 401, also for a certificate of an unknown authority. */
+/** `unknown`: no credential or no response. `rejected`: 401, which includes a certificate from an unknown CA. */
 export interface KubeletIdentity {
   accepted: 'yes' | 'rejected' | 'unknown';
   /** Short reason, without any credential: `Unauthorized`, `unable to read client-cert`. */
@@ -93,15 +93,15 @@ export interface ClientFile {
   sha256: string;
   /** `kubelet-client-current.pem` links to it, or is this file. */
   isCurrent: boolean;
-  /** Undefined: there is no certificate in it. */
+  /** Undefined if the file contains no certificate. */
   certificate?: CertificateFacts;
-  /** The key in the same file is the certificate's. Absent: not tested, since an expired certificate is of no use either way. */
+  /** The key in the file matches the certificate. Not tested for an expired certificate, which is unusable anyway. */
   keyMatches?: boolean;
-  /** Whether the API server accepts it, asked on the node. `unknown` also if it cannot be used, so nobody asked. */
+  /** Whether the API server accepts it, checked on the node. Also `unknown` if it is unusable and was not tried. */
   accepted: 'yes' | 'rejected' | 'unknown';
 }
 
-/** Below `…/kube-apiserver-certs/secrets/node-kubeconfigs`: cluster-admin, for people. Its contents never leave the node. */
+/** A cluster-admin kubeconfig in `…/kube-apiserver-certs/secrets/node-kubeconfigs`. Its contents stay on the node. */
 export interface AdminKubeconfig {
   path: string;
   sha256: string;
@@ -113,7 +113,7 @@ export interface AdminKubeconfig {
   notAfter: string;
 }
 
-/** Form of a kubeconfig file; its contents never leave the node. */
+/** Metadata about a kubeconfig file. Its contents never leave the node. */
 export type Kubeconfig =
   | { state: 'missing' }
   | { state: 'unreadable'; detail: string }
@@ -124,34 +124,34 @@ export type Kubeconfig =
       caSha256: string;
       tlsServerName?: string;
       credential: 'client-certificate-file' | 'client-certificate-data' | 'token' | 'none' | 'other';
-      /** With `client-certificate-file`: the path it names. */
+      /** Set for `client-certificate-file`. */
       certificatePath?: string;
       keyPath?: string;
-      /** Subject and end of embedded certificate data, when there is any. */
+      /** Subject and expiry of the embedded certificate, if any. */
       embeddedOrganizations?: string[];
       embeddedCommonName?: string;
       embeddedNotAfter?: string;
     };
 
-/** `/etc/kubernetes/kubeconfig`: the credential with which the kubelet asks for its first certificate. */
+/** `/etc/kubernetes/kubeconfig`: the credential that the kubelet uses to request its first certificate. */
 export interface BootstrapFile {
   file: Kubeconfig;
-  /** Asked with the file itself on the node: may it create certificate signing requests? */
+  /** Whether the credential may create CSRs, checked on the node. */
   accepted: 'yes' | 'rejected' | 'forbidden' | 'unknown';
   /** Short reason, without any credential: `Unauthorized`, `connection refused`. */
   detail: string;
-  /** With a token: its subject and expiry claim. No expiry claim means durable. */
+  /** The token's subject and expiry claims. A token without an expiry is long-lived. */
   tokenSubject?: string;
   tokenExpiresAt?: string;
 }
 
 /**
- * How often these messages are in the journal, over the kubelet's starts of the last `windowMinutes`. A kubelet whose credential
- * is rejected exits every five minutes, so its newest start alone shows too little.
+ * Message counts from the journal, across all kubelet starts in the last `windowMinutes`. A kubelet whose credential is
+ * rejected exits every five minutes, so the latest start alone is not enough.
  */
 export interface JournalCounts {
   windowMinutes: number;
-  /** The journal was cut off: there may be more of each. */
+  /** The journal was truncated, so the counts are lower bounds. */
   incomplete?: true;
   anonymousForbidden: number;
   clientCertificateUnreadable: number;
@@ -166,7 +166,7 @@ export interface JournalCounts {
   serverCertificateUntrusted: number;
 }
 
-/** `deadConnection`: it goes on using a connection that is closed. */
+/** `deadConnection`: the kubelet keeps using a closed connection. */
 export type ApiFaults = Record<
   'dns' | 'timedOut' | 'refused' | 'unroutable' | 'certificate' | 'deadConnection',
   number
@@ -180,48 +180,48 @@ export interface StaticPodManifest {
   podName: string;
   /** `kubernetes.io/config.hash` of the sandbox that runs it; undefined when none runs. */
   runningHash?: string;
-  /** The file was written after that sandbox was created, so the pod was made from an older one. */
+  /** The file was written after the sandbox was created, so the pod runs an older manifest. */
   writtenSince?: true;
 }
 
-/** What our runs have left on one node. Source: `/var/lib/kubelet-recovery`, and the lock of our scripts. */
+/** What cpr runs have left on one node. Source: `/var/lib/kubelet-recovery` and the node script lock. */
 export interface Traces {
   runs: RunOnNode[];
-  /** A script of ours is running, or hangs. */
+  /** A cpr node script is running or hung. */
   lockHeld: boolean;
-  /** Of recoveries of etcd; absent: there is nothing. */
+  /** Data retained by etcd recoveries; absent if there is none. */
   etcd?: KeptOfEtcd[];
 }
 
-/** A directory with data of etcd that a recovery has left on a node on purpose; `archive`: the operator's pod has. */
+/** An etcd data directory retained on purpose by a recovery or, for `archive`, by the etcd pod. */
 export interface KeptOfEtcd {
   kind: 'quarantine' | 'snapshot' | 'archive';
-  /** Absent with `archive`: whose removal it followed is not written there. */
+  /** Absent for `archive`, which does not record the run that removed the member. */
   runId?: string;
   path: string;
   bytes: number;
   /** When it last changed, ISO 8601, by the node's clock. */
   changedAt: string;
-  /** With `quarantine`: it contains etcd's manifest, and no other has taken its place. */
+  /** The quarantine contains the etcd manifest, and no other manifest has replaced it. */
   manifestOut?: true;
-  /** It holds no database. */
+  /** The directory contains no database. */
   empty?: true;
 }
 
-/** `/var/lib/kubelet-recovery/<runId>`, or only what a killed script was writing for that run. */
+/** `/var/lib/kubelet-recovery/<runId>`, or only the partial files from a killed script of that run. */
 export interface RunOnNode {
   runId: string;
-  /** There is a directory: the backup, and what was moved aside. */
+  /** The run has a directory with its backup and quarantined files. */
   hasDirectory: boolean;
-  /** How it ended, as its own last script noted: `healed`, `left owing`, `put back`, `cleaned up`. Undefined: there is no note. */
+  /** The result recorded by the run's last script, if any: `healed`, `left owing`, `put back` or `cleaned up`. */
   concluded?: string;
-  /** An abort has begun to put things back. */
+  /** An abort has started to roll back. */
   aborted: boolean;
-  /** This run has installed the bootstrap file that is there now. */
+  /** This run installed the current bootstrap kubeconfig. */
   holdsBootstrap: boolean;
-  /** How often it has restarted the kubelet. */
+  /** How many times the run restarted the kubelet. */
   restarts: number;
-  /** Files that it has moved aside. */
+  /** How many files the run quarantined. */
   quarantined: number;
   /** Paths of files that were being written when their script was killed. */
   halfWritten: string[];

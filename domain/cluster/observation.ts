@@ -11,41 +11,39 @@ export type * from './health.ts';
 export type * from './kubelet-evidence.ts';
 
 /**
- * What one look saw of a control plane. Decisions use nothing else. It goes into Temporal's history, so it holds hashes,
- * subjects, dates and paths, never a key or a token.
+ * One observation of a control plane: the only input to decisions. It is stored in Temporal history, so it contains
+ * hashes, subjects, dates and paths, never a key or a token.
  */
 export interface Observation {
   cluster: string;
-  /** Absent: seen live. From a must-gather nobody can ask a node or the API anything. */
+  /** Absent for a live observation. With a must-gather, neither the nodes nor the API can be queried. */
   origin?: 'must-gather';
-  /** When the look began, ISO 8601 in UTC, by the worker's clock. */
+  /** When the observation started, ISO 8601 in UTC, by the worker's clock. */
   at: string;
   api: Reading<ApiEndpoint>;
   masters: MasterObservation[];
   signer: Reading<Signer>;
-  /**
-   * Requests for client certificates in the name of one of these masters, in any state. A large cluster has thousands of others.
-   */
+  /** Client CSRs for these masters, in any state. A large cluster has thousands of others. */
   csrs: Reading<ClientCsr[]>;
-  /** How many there were in other names, unreadable ones included. */
+  /** The number of other CSRs, including unreadable ones. */
   otherCsrs?: number;
-  /** The token secret from which a durable bootstrap file can be made anew. */
+  /** The token secret from which a long-lived bootstrap kubeconfig can be rebuilt. */
   bootstrapSecret: Reading<BootstrapSecret>;
-  /** What our own credential may do: a rung that it could not finish is not proposed. */
+  /** The permissions of cpr's own credential. A strategy that it could not complete is not proposed. */
   powers: Reading<Powers>;
-  /** What the platform's operators say. */
+  /** What the platform operators report. */
   platform: PlatformView;
-  /** Settings that a run may lend, if the object exists and we may read it. */
+  /** Settings that a run may temporarily override, if the object exists and is readable. */
   lentSettings: LentSetting[];
-  /** Every Node that is not a master of the inventory. Absent, like all below: a look of an older worker, which did not ask. */
+  /** Every Node that is not a master in the inventory. Older workers omit this field and those below. */
   workers?: Reading<WorkerNode[]>;
-  /** Kubelets' requests for certificates that wait for approval: client and serving ones, of masters and workers. 200 at most. */
+  /** Pending kubelet CSRs, client and serving, for masters and worker nodes. At most 200. */
   waitingRequests?: Reading<WaitingRequest[]>;
-  /** How many more wait. Absent: none. */
+  /** How many more CSRs are pending; absent if none. */
   otherWaiting?: number;
-  /** The newest snapshot of etcd that could be found; `none`: there is none. */
+  /** The newest etcd snapshot found, or `none`. */
   newestSnapshot?: Reading<Snapshot | 'none'>;
-  /** With which the API was read. Absent: another kind of credential, or it never ends. */
+  /** The token used to read the API. Absent for other credential types and for tokens that never expire. */
   ownToken?: OwnToken;
   cost: ObservationCost;
 }
@@ -53,7 +51,7 @@ export interface Observation {
 export interface WorkerNode {
   name: string;
   ready: 'True' | 'False' | 'Unknown';
-  /** Nothing new is scheduled on it: `spec.unschedulable`. */
+  /** `spec.unschedulable`. */
   cordoned: boolean;
 }
 
@@ -61,9 +59,9 @@ export interface WaitingRequest {
   name: string;
   /** `serving`: signer `kubernetes.io/kubelet-serving`. Without it `oc logs` and `oc exec` fail on that node. */
   kind: 'client' | 'serving';
-  /** As the requester names itself. A client request is made by node-bootstrapper, so its node is in its subject alone. */
+  /** The requesting user. node-bootstrapper creates client CSRs, so only their subject identifies the node. */
   requester: string;
-  /** The node it is for; absent: it was not read. */
+  /** The node that the CSR is for; absent if it was not read. */
   node?: string;
   createdAt: string;
 }
@@ -79,74 +77,74 @@ export interface LentSetting {
   lease: Reading<LeaseReading>;
 }
 
-/** Source: SelfSubjectReview and SelfSubjectAccessReview, asked by the worker for itself. */
+/** Source: the worker's SelfSubjectReview and SelfSubjectAccessReview. */
 export interface Powers {
-  /** As the API server names us: the requester of a request that we file. */
+  /** cpr's username on the API server, which becomes the requester of any CSR that cpr creates. */
   username: string;
   /** `create serviceaccounts/token` of node-bootstrapper. */
   mintBootstrapToken: boolean;
   /** `create certificatesigningrequests`. */
   fileRequests: boolean;
-  /** `update certificatesigningrequests/approval` and `approve` of the signer of kubelets' client certificates. */
+  /** `update certificatesigningrequests/approval`, and `approve` on the kubelet client certificate signer. */
   approveRequests: boolean;
 }
 
-/** What the look cost, and whether a declared limit cut it short. Source: counted by the connections. */
+/** The cost of the observation, and whether a limit cut it short. Counted by the connections. */
 export interface ObservationCost {
   apiCalls: number;
   bytes: number;
   milliseconds: number;
-  /** The limit that ended it early, so that some readings are unknown: `the limit of 80 API calls is reached`. */
+  /** The limit that stopped the observation early, leaving some readings unknown. */
   cutShort?: string;
 }
 
 export interface ApiEndpoint {
   /** The endpoint of the kubeconfig. */
   server: string;
-  /** Set if that did not answer: the master whose own API server was used instead, and why. */
+  /** Set if that endpoint did not respond: the master whose API server was used instead, and why. */
   through?: { master: string; because: string };
-  /** `v1.34.4`, as `/version` says. */
+  /** From `/version`: `v1.34.4`. */
   version: string;
-  /** Its clock minus the worker's, to the second; absent if it did not say. */
+  /** The API server's clock minus the worker's, to the second; absent if not reported. */
   clockAheadMs?: number;
 }
 
 export interface MasterObservation {
   name: string;
-  /** The address in the inventory: the one that ssh dials. */
+  /** The inventory address, used for SSH. */
   address: string;
   node: Reading<NodeStatus>;
-  /** Mirror pods on this node, as the API server has them. */
+  /** Mirror pods on this node, according to the API server. */
   mirrorPods: Reading<MirrorPod[]>;
   /** Guard and installer pods on this node. */
   operatorPods: Reading<OperatorPods>;
-  /** Seen on the node itself, over ssh. */
+  /** Read on the node over SSH. */
   kubelet: Reading<KubeletEvidence>;
-  /** `/healthz` of the etcd member and `/readyz` of the API server on this master, asked on the node itself. */
+  /** etcd's `/healthz` and the API server's `/readyz` on this master, checked on the node. */
   etcd: Reading<Health>;
   apiServer: Reading<Health>;
-  /** What the etcd member on this master answers itself; `reach` is read only by the look at etcd. */
+  /** What this master's etcd member reports. Only the etcd observation reads `reach`. */
   member?: MemberView;
-  /** What the kubelet's log says, where nobody could look at the node itself: from a must-gather. */
+  /** The kubelet log from a must-gather, where the node itself cannot be inspected. */
   kubeletLog?: Reading<GatheredLog>;
 }
 
 export interface GatheredLog {
   journal: JournalCounts;
   apiFaults: ApiFaults;
-  /** Pods of the platform on this node that failed lately. Absent: nobody has looked for them. */
+  /** Platform pods on this node that failed recently; absent if not checked. */
   failingPods?: FailingPod[];
 }
 
 export interface FailingPod {
-  /** `health check`: it is the guard of a static pod, which did not answer it. */
+  /** `health check`: the pod is the guard of a static pod that did not respond. */
   fault: 'health check' | 'crash loop';
   /** `openshift-etcd/etcd-guard-master-0` */
   pod: string;
   times: number;
   /** ISO 8601, to the minute. */
   lastAt: string;
-  /** Until the log ended. */
+  /** Still failing at the end of the log. */
   goesOn: boolean;
 }
 
@@ -155,10 +153,10 @@ export interface NodeStatus {
   uid: string;
   /** Carries `node-role.kubernetes.io/master` or `…/control-plane`. */
   isMaster: boolean;
-  /** Carries `node-role.kubernetes.io/arbiter`: it has an etcd member, and no API server. Absent: it is none. */
+  /** Carries `node-role.kubernetes.io/arbiter`: the node runs an etcd member but no API server. */
   isArbiter?: true;
   ready: 'True' | 'False' | 'Unknown';
-  /** When Ready last changed, ISO 8601, by the API server's clock; undefined if the condition does not say. */
+  /** When Ready last changed, ISO 8601, by the API server's clock; undefined if not reported. */
   readySince?: string;
   readyReason: string;
   readyMessage: string;
@@ -174,12 +172,12 @@ export interface MirrorPod {
   configHash: string;
   phase: string;
   ready: boolean;
-  /** Newest time in its status, ISO 8601: a pod of a dead kubelet says Running and Ready for ever. */
+  /** The latest time in the status, ISO 8601. If the kubelet is dead, the pod shows Running and Ready indefinitely. */
   statusTime?: string;
   terminating: boolean;
 }
 
-/** Who signs client certificates: the kube-controller-manager. Source: its lease and the newest pods. */
+/** The kube-controller-manager, which signs client certificates. Source: its lease and the newest pods. */
 export interface Signer {
   /** Lease `kube-system/kube-controller-manager`. */
   leaseHolder: string;

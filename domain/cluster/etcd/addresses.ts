@@ -1,17 +1,17 @@
-/** One spelling for one address: without brackets, IPv6 in its short form. Anything else stays as it is. */
+/** Normalizes an address: no brackets, IPv6 in its short form. Anything else is unchanged. */
 export function canonicalHost(host: string): string {
   const bare = host
     .trim()
     .replace(/^\[|\]$/g, '')
     .toLowerCase();
-  // A shortcut for nearly all addresses: one decision compares hundreds.
+  // Fast path for IPv4: one decision compares hundreds of addresses.
   if (/^\d+\.\d+\.\d+\.\d+$/.test(bare)) return bare;
   const candidate = `https://${bare.includes(':') ? `[${bare}]` : bare}`;
   if (bare === '' || !URL.canParse(candidate)) return bare;
   return new URL(candidate).hostname.replace(/^\[|\]$/g, '');
 }
 
-/** The host of a URL, in that spelling; empty if it is not a URL. */
+/** The normalized host of a URL; empty if the URL is invalid. */
 export function hostOf(url: string): string {
   return URL.canParse(url) ? canonicalHost(new URL(url).hostname) : '';
 }
@@ -30,8 +30,8 @@ export function peerUrl(address: string): string {
 }
 
 /**
- * Which of a node's addresses takes the place of `old`: the first of the same family. On a dual-stack cluster the member
- * never had the other one: to take that for a change of address would mark every healthy master as broken.
+ * The node address that replaces `old`: the first of the same family. On a dual-stack cluster the member never used
+ * the other family, and treating that as an address change would mark every healthy master as broken.
  */
 export function successorOf(old: string, addresses: string[]): string | undefined {
   const hosts = addresses.map(canonicalHost);

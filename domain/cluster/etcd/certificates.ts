@@ -3,9 +3,9 @@ import { includesHost } from './addresses.ts';
 import { allCertsSecret, certificateSecrets } from './names.ts';
 import type { CertificateFacts, EtcdMaster } from './observation.ts';
 
-/** One certificate that is not valid for this node as it is now. */
+/** A certificate that is not valid for the node in its current state. */
 export interface CertificateFault {
-  /** The name of its own secret, also if the fault is in `etcd-all-certs`. */
+  /** The name of the certificate's own secret, even if the fault is in `etcd-all-certs`. */
   name: string;
   where: 'secret' | 'all-certs';
   kind: 'missing' | 'unparsable' | 'stale' | 'expired';
@@ -13,8 +13,8 @@ export interface CertificateFault {
 }
 
 /**
- * Everything that is wrong with the node's three certificates, in their own secrets and in `etcd-all-certs`. The pods mount the
- * latter, and during a roll-out the two can differ for ever.
+ * Finds faults in the node's three certificates, both in their own secrets and in `etcd-all-certs`. The pods mount the
+ * latter, and during a rollout the two can differ indefinitely.
  */
 export function certificateFaults(
   master: Pick<EtcdMaster, 'name' | 'node' | 'certificates'>,
@@ -48,11 +48,11 @@ function faultOf(name: string, found: CertificateFacts[], judging: Judging): Cer
   if (certificate.state !== 'present') return fault(certificate.state, `is ${certificate.state}`);
   const lacking = addresses.filter((address) => !includesHost(certificate.addresses, address));
   if (lacking.length > 0) {
-    return fault('stale', `is for ${certificate.addresses.join(', ')}, not for ${lacking.join(', ')}`);
+    return fault('stale', `covers ${certificate.addresses.join(', ')}, but not ${lacking.join(', ')}`);
   }
   const valid =
     Date.parse(certificate.notBefore) <= Date.parse(at) && Date.parse(at) < Date.parse(certificate.notAfter);
   return valid
     ? undefined
-    : fault('expired', `is valid from ${certificate.notBefore} to ${certificate.notAfter}`);
+    : fault('expired', `is only valid from ${certificate.notBefore} to ${certificate.notAfter}`);
 }

@@ -1,30 +1,20 @@
 import { type Evidence, factOf, type Reading, valueOf } from '../reading.ts';
 import type { Standing } from './assessment/standing.ts';
+import { memberStateText } from './assessment/standing.ts';
 import type { EtcdMaster, EtcdObservation } from './observation.ts';
 
 /** The state of each master's member, one line each. */
 export function standingFacts(standings: Standing[]): Evidence[] {
   return standings.map(({ master, standing, member }) => ({
-    fact: `${master.name} (${valueOf(master.node)?.internalIps.join(', ') ?? 'address unknown'}): ${words[standing]}${member ? `, member ${member.id} at ${member.peerUrls.join(', ')}` : ''}`,
-    source: `the look at ${master.name} and what the survivors say`,
+    fact: `${master.name} (${valueOf(master.node)?.internalIps.join(', ') ?? 'address unknown'}): ${memberStateText[standing]}${member ? `, member ${member.id} at ${member.peerUrls.join(', ')}` : ''}`,
+    source: `observation of ${master.name} and the surviving members`,
   }));
 }
-
-const words: Record<Standing['standing'], string> = {
-  healthy: 'healthy',
-  bad: 'reached by no survivor',
-  absent: 'no member',
-  joining: 'a learner, or not started yet',
-  unmatched: 'no member at its addresses, and none that was its for sure',
-  several: 'several members at its addresses',
-  mixed: 'reached by some survivors and not by others',
-  unknown: 'not known',
-};
 
 export function readFacts({ masters }: EtcdObservation): Evidence[] {
   return masters.map(({ name, view }) =>
     factOf(view.read, `linearizable read on ${name}`, ({ healthy, detail }) =>
-      healthy ? 'answered' : `failed (${detail})`,
+      healthy ? 'succeeded' : `failed (${detail})`,
     ),
   );
 }

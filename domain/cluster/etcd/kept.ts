@@ -2,21 +2,21 @@ import { sizeOf } from '../../text.ts';
 import type { KeptOfEtcd } from '../observation.ts';
 
 const words: Record<KeptOfEtcd['kind'], string> = {
-  quarantine: 'data of a member that was bad',
-  snapshot: 'a snapshot of etcd',
-  archive: 'data of a member that was removed, set aside by the etcd pod',
+  quarantine: 'data from an unhealthy member',
+  snapshot: 'an etcd snapshot',
+  archive: 'data from a removed member, archived by the etcd pod',
 };
 
-/** In one line, for people: what it is, how large, how old, and the command that removes it. */
+/** Describes a retained directory in one line: contents, size, age, and the command to delete it. */
 export function factOfKept(
   { kind, runId, path, bytes, changedAt, manifestOut, empty }: KeptOfEtcd,
   now: string,
 ): string {
-  const run = runId === undefined ? '' : `, of run ${runId}`;
+  const run = runId === undefined ? '' : `, from run ${runId}`;
   const what = `${path}: ${empty ? 'a quarantine without data' : words[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
   return manifestOut
-    ? `${what}; etcd's manifest is in it: it has to go back to /etc/kubernetes/manifests before anything is removed`
-    : `${what}; when it is not needed any more: ${removal(path)}`;
+    ? `${what}; contains the etcd manifest: move it back to /etc/kubernetes/manifests before deleting anything`
+    : `${what}; when no longer needed: ${removal(path)}`;
 }
 
 function removal(path: string): string {

@@ -2,10 +2,10 @@ import { valueOf } from '../reading.ts';
 import { hostsOf, includesHost, successorOf } from './addresses.ts';
 import type { EtcdMaster } from './observation.ts';
 
-/** How the etcd operator goes by Machines when it adds and removes members. */
+/** How the etcd operator uses Machines when it adds and removes members. */
 
 /**
- * Without a running Machine of a master the operator takes none into account, as on a cluster that was installed without them. One
+ * If no master has a running Machine, the operator ignores Machines, as on a cluster installed without them. A Machine
  * that could not be read may be running.
  */
 export function countsMachines(masters: Pick<EtcdMaster, 'machine'>[]): boolean {
@@ -16,8 +16,8 @@ export function countsMachines(masters: Pick<EtcdMaster, 'machine'>[]): boolean 
 }
 
 /**
- * The master's Machine still has an old address: until it follows, the operator neither removes the old member nor adds a new one.
- * Of a node with two address families only the address in that of etcd's peer URLs counts; without them, any.
+ * Whether the Machine still has an old address. Until it updates, the operator neither removes the old member nor adds
+ * a new one. On a dual-stack node only the family of the peer URLs counts; without peer URLs, any address does.
  */
 export function isMachineStale(
   { machine, node }: Pick<EtcdMaster, 'machine' | 'node'>,

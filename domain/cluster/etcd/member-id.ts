@@ -1,6 +1,6 @@
 /**
- * etcd's ids are unsigned 64-bit numbers: as JavaScript numbers they lose their last digits, and two members could look
- * the same. So they are text everywhere, hexadecimal, lower case, without leading zeros.
+ * etcd IDs are unsigned 64-bit numbers. As JavaScript numbers they lose precision and two members could compare equal,
+ * so IDs are always strings: lowercase hexadecimal without leading zeros.
  */
 export function memberId(written: string, base: 'decimal' | 'hex'): string | undefined {
   const digits = base === 'decimal' ? /^\d{1,20}$/ : /^(0x)?[0-9a-f]{1,16}$/i;
@@ -9,12 +9,12 @@ export function memberId(written: string, base: 'decimal' | 'hex'): string | und
   return value > 0xffff_ffff_ffff_ffffn ? undefined : value.toString(16);
 }
 
-/** Zero is etcd's "none": no leader, no member. */
+/** etcd uses zero for "no leader" and "no member". */
 export function isMemberId(id: string): boolean {
   return /^[1-9a-f][0-9a-f]{0,15}$/.test(id);
 }
 
-/** As etcd's commands print it when they are asked for plain fields. */
+/** The form that etcdctl prints in its `fields` output. */
 export function decimalId(hexadecimal: string): string {
   return BigInt(`0x${hexadecimal}`).toString();
 }

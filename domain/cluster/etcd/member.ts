@@ -1,24 +1,24 @@
 import type { Health } from '../health.ts';
 import type { Reading } from '../reading.ts';
 
-/** Each part is read separately: a member that is not healthy may answer only some. */
+/** Each field is read separately because an unhealthy member may serve only some requests. */
 export interface MemberView {
-  /** Who answers at this master. */
+  /** The identity of the member that responds on this master. */
   self: Reading<{ clusterId: string; memberId: string }>;
   /** Linearizable: without quorum there is no list. */
   members: Reading<EtcdMember[]>;
   status: Reading<MemberStatus>;
   /** A linearizable read on this member. */
   read: Reading<Health>;
-  /** Whether each member answers at its client URL, asked from here. */
+  /** Whether each member responds at its client URL, checked from this master. */
   reach: Reading<({ memberId: string } & Health)[]>;
   alarms: Reading<EtcdAlarm[]>;
 }
 
-/** As etcd lists it. Ids are hexadecimal without leading zeros, as `etcdctl member list` writes them: see `memberId`. */
+/** IDs are hexadecimal without leading zeros, as in `etcdctl member list`. See `memberId`. */
 export interface EtcdMember {
   id: string;
-  /** Empty: it has never started. Names do not identify members: after a replacement the new one has the old one's name. */
+  /** Empty if the member never started. Names do not identify members: a replacement reuses the old name. */
   name: string;
   peerUrls: string[];
   clientUrls: string[];
@@ -27,7 +27,7 @@ export interface EtcdMember {
 
 export interface MemberStatus {
   version: string;
-  /** Member id; `0` when there is none. */
+  /** Member ID; `0` if there is no leader. */
   leader: string;
   raftTerm: number;
   raftIndex: number;

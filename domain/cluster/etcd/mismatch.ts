@@ -3,19 +3,19 @@ import { canonicalHost, includesHost } from './addresses.ts';
 import { ipVariable, urlHostVariable } from './names.ts';
 import type { EtcdMaster } from './observation.ts';
 
-/** An address in a pod's spec that the Node does not have. */
+/** An address in a pod spec that the Node does not have. */
 export interface Mismatch {
-  /** The address it names. */
+  /** The address in the spec. */
   says: string;
   what: string;
   source: string;
-  /** The target's own pod, or that of another master, which may be of an older revision. */
+  /** True for the target's own pod. Another master's pod may be at an older revision. */
   own: boolean;
 }
 
 /**
- * Where the specs of the etcd pods, on all masters, contradict this master's Node. Each address in a spec must be one of the
- * Node's. The Node may have more, such as one of a second address family.
+ * Finds addresses in any master's etcd pod spec that contradict this master's Node. The Node may have additional
+ * addresses, for example in a second address family.
  */
 export function specMismatches(master: EtcdMaster, masters: EtcdMaster[]): Mismatch[] {
   const node = valueOf(master.node);
@@ -32,7 +32,7 @@ export function specMismatches(master: EtcdMaster, masters: EtcdMaster[]): Misma
   });
 }
 
-/** Every address that the spec of some pod gives to this master. It shows which member at an old address was its own. */
+/** Every address that any pod spec assigns to this master. Used to match it to a member at an old address. */
 export function specAddresses(master: EtcdMaster, masters: EtcdMaster[]): string[] {
   const values = masters.flatMap(({ pod }) => {
     const seen = valueOf(pod);

@@ -8,45 +8,45 @@ import type { Sighting } from './sighting.ts';
 export type * from './member.ts';
 
 /**
- * What one look saw of etcd, its operator and its masters. Decisions about a member use nothing else. It goes into Temporal's
- * history, so it holds addresses, dates and hashes, never a key.
+ * One observation of etcd, its operator and the masters: the only input to decisions about a member. It is stored in
+ * Temporal history, so it contains addresses, dates and hashes, never a key.
  */
 export interface EtcdObservation {
   cluster: string;
-  /** When the look began, ISO 8601 in UTC, by the worker's clock. */
+  /** When the observation started, ISO 8601 in UTC, by the worker's clock. */
   at: string;
   /** The endpoint, or the healthy master, through which the API was reached. */
   api: Reading<ApiEndpoint>;
-  /** Every master of the inventory, in its order. */
+  /** Every master, in inventory order. */
   masters: EtcdMaster[];
   operator: Reading<EtcdOperator>;
   version: Reading<ClusterVersion>;
   pools: Reading<MachineConfigPool[]>;
   topology: Reading<{ controlPlane: string }>;
-  /** Other automation that might replace or reboot a master meanwhile. Source: MachineHealthCheck, NodeHealthCheck. */
+  /** Other automation that might replace or reboot a master. Source: MachineHealthCheck, NodeHealthCheck. */
   remediators: Reading<Remediator[]>;
-  /** Where the copy of the snapshot goes. */
+  /** Where the snapshot copy is stored. */
   copies: Reading<CopyPlace>;
-  /** What the look before this one has seen; absent: this is the first. See `sightingOf`. */
+  /** The fault seen by the previous observation; absent for the first. See `sightingOf`. */
   before?: Sighting;
   cost: ObservationCost;
 }
 
 export interface EtcdMaster {
-  /** As the Node object spells it. */
+  /** The name of the Node object. */
   name: string;
   node: Reading<MasterNode>;
   machine: Reading<MasterMachine>;
   /** The mirror pod `openshift-etcd/etcd-<name>`. */
   pod: Reading<EtcdPod>;
-  /** Whether its kubelet authenticates as its node. If not, it can neither stop nor replace a static pod. */
+  /** A kubelet that does not authenticate as its node can neither stop nor replace a static pod. */
   kubelet: Reading<{ authenticates: boolean; detail: string }>;
-  /** Seen on the node itself, over ssh. Unknown if ssh fails; a changed address is recognised without it. */
+  /** Read on the node over SSH. Unknown if SSH fails; an address change can be detected without it. */
   host: Reading<EtcdHost>;
-  /** What the member on this master says, asked on that master. */
+  /** What this master's member reports when queried locally. */
   view: MemberView;
   certificates: Reading<NodeCertificates>;
-  /** Free bytes for a snapshot on this master: of the two file systems that it needs, the fuller one counts. */
+  /** Free space for a snapshot on this master: the smaller of the two file systems that a snapshot needs. */
   room: Reading<{ freeBytes: number }>;
 }
 
@@ -69,8 +69,8 @@ export type MasterMachine =
       addresses: string[];
       deleting: boolean;
       /**
-       * Whether it has the preDrain hook `EtcdQuorumOperator` of `clusteroperator/etcd`: without it the operator adds no member
-       * here.
+       * Whether the Machine has the preDrain hook `EtcdQuorumOperator` of `clusteroperator/etcd`. Without it the
+       * operator does not add a member here.
        */
       quorumHook: boolean;
     };
@@ -82,11 +82,11 @@ export type EtcdPod =
       uid: string;
       /** Label `revision`. */
       revision: number;
-      /** `spec`: the container etcd's ALL_ETCD_ENDPOINTS and every NODE_*_IP and NODE_*_ETCD_URL_HOST, as written. */
+      /** ALL_ETCD_ENDPOINTS and every NODE_*_IP and NODE_*_ETCD_URL_HOST from the etcd container's spec, verbatim. */
       env: Record<string, string>;
       /** `status.podIPs`. */
       podIps: string[];
-      /** Init containers too. */
+      /** Includes init containers. */
       containers: ContainerState[];
       terminating: boolean;
     };
@@ -98,18 +98,18 @@ export interface ContainerState {
   /** `CrashLoopBackOff`, `PodInitializing`, `Completed`. */
   reason: string;
   restarts: number;
-  /** Why it ended the last time; absent: it never did. */
+  /** Absent if the container never exited. */
   lastTermination?: { exitCode: number; reason: string; message: string };
 }
 
-/** What a look at the node shows of its etcd. */
+/** The state of etcd on the node itself. */
 export interface EtcdHost {
   data: DataDirectory;
-  /** `/etc/kubernetes/manifests/etcd-pod.yaml`; `differs`: from the copy of the revision it claims to be. */
+  /** `/etc/kubernetes/manifests/etcd-pod.yaml`. `differs`: it does not match the stored copy of its revision. */
   manifest: { state: 'present' | 'missing' | 'unparsable' | 'differs'; sha256?: string };
   /** The member's own certificate and key files, as etcd would read them. */
   certificates: { state: 'usable' | 'missing' | 'expired' | 'key-mismatch' | 'unparsable'; detail: string };
-  /** How often these messages are in the logs of the last etcd containers. */
+  /** How often each signature appears in the logs of the most recent etcd containers. */
   log: Record<EtcdLogSign, number>;
   /** The corruption is in the database, and not only in the WAL. */
   databaseDamaged?: true;
@@ -118,19 +118,19 @@ export interface EtcdHost {
 export interface DataDirectory {
   /** Of `/var/lib/etcd/member`. */
   state: 'present' | 'empty' | 'missing';
-  /** Faults found in the files themselves, one sentence each: a write-ahead log that does not parse, a page that fails its check. */
+  /** Faults in the files, one sentence each: for example an unparsable WAL or a page that fails its check. */
   faults: string[];
   freeBytes: number;
   writable: boolean;
-  /** `/var/lib/etcd` is a file system of its own: what is moved aside must stay on it. */
+  /** `/var/lib/etcd` is a separate file system, so quarantined data must stay on it. */
   ownMount: boolean;
 }
 
-/** Messages of etcd, or of the containers before it in the pod, when they give up. */
+/** Fatal messages from etcd or from the containers that run before it in the pod. */
 export type EtcdLogSign =
   /** `dataDir has been destroyed`. */
   | 'dataDestroyed'
-  /** `wal: crc mismatch`, `failed to recover v3 backend`, `invalid database`, a panic of bbolt. */
+  /** `wal: crc mismatch`, `failed to recover v3 backend`, `invalid database`, a bbolt panic. */
   | 'dataCorrupt'
   /** `Expected node IP to be <new> got <old>`, `expected NODE_x_IP to be <new>, got <old>`. */
   | 'addressRefused'
@@ -147,7 +147,7 @@ export type EtcdLogSign =
 export interface NodeCertificates {
   /** `etcd-peer-<node>`, `etcd-serving-<node>`, `etcd-serving-metrics-<node>`. */
   secrets: CertificateFacts[];
-  /** The same three inside `etcd-all-certs`, which is what the pods mount. */
+  /** The same three in `etcd-all-certs`, which the pods mount. */
   inAllCerts: CertificateFacts[];
 }
 

@@ -1,30 +1,34 @@
 import type { EtcdOperator, OperatorCondition } from './operator.ts';
 
 /**
- * What an etcd operator holds back while fewer than three members are healthy.
+ * What the etcd operator blocks while fewer than three members are healthy.
  *
- * `all-gated`: endpoints, pod and certificates, until the override is set (measured on 4.16).
- *
- * `copies-gated`: endpoints and pod. It renews certificates, but not their copies in `etcd-all-certs`, unless one is missing there
- * (read in the code of 4.17).
- *
- * `revision-gated`: only a new revision; it renews certificates all the same (measured on main).
+ * - `all-gated`: endpoints, pod and certificates, until the override is set (measured on 4.16).
+ * - `copies-gated`: endpoints and pod. It renews certificates, but not their copies in `etcd-all-certs` unless one is
+ *   missing there (from the 4.17 source).
+ * - `revision-gated`: only new revisions. It still renews certificates (measured on main).
  */
 export type OperatorKind = 'all-gated' | 'copies-gated' | 'revision-gated';
 
-/** From which release on an operator is of this kind, newest first. */
+const blockedByKind: Record<OperatorKind, string> = {
+  'all-gated': 'endpoints, pods and certificates',
+  'copies-gated': 'endpoints, pods and certificate copies',
+  'revision-gated': 'only new revisions',
+};
+
+/** The first release of each kind, newest first. */
 const kindsSince: [major: number, minor: number, kind: OperatorKind][] = [
   [4, 18, 'revision-gated'],
   [4, 17, 'copies-gated'],
   [4, 14, 'all-gated'],
 ];
 
-/** The newest release whose operator's code was read. */
+/** The newest release whose operator source was reviewed. */
 const newestRead = [5, 1] as const;
 
 /**
- * The release tells what an operator should do; what it shows counts for more. Releases that nobody has read yet are taken for
- * what all since 4.18 are: they show it as soon as their guard is on.
+ * The release determines the expected kind, but the operator's conditions take precedence. Unreviewed releases are
+ * assumed to behave like 4.18 and later; any difference shows as soon as the quorum guard is active.
  */
 export function operatorKind(
   version: string,
@@ -36,11 +40,11 @@ export function operatorKind(
   const [guarded] = guardsOn(operator);
   if (guarded === undefined || guarded.kinds.includes(kind)) return { kind };
   return {
-    unsupported: `release ${version} should be ${kind}, and its operator says otherwise: ${wordsOf(guarded.condition)}`,
+    unsupported: `in release ${version} the quorum guard should block ${blockedByKind[kind]}, but the operator reports: ${wordsOf(guarded.condition)}`,
   };
 }
 
-/** Whether nobody has read what the operator of this release does. */
+/** Whether this release is newer than any whose operator source was reviewed. */
 export function isUnreadRelease(version: string): boolean {
   const release = releaseOf(version);
   return release !== undefined && isBefore(newestRead, release);
@@ -58,8 +62,8 @@ function isBefore([major, minor]: Release, [otherMajor, otherMinor]: Release): b
 }
 
 /**
- * The conditions that say that the quorum guard is on, and what else they say then. After a removal all others look healthy. The
- * guard fails with `not fault tolerant`; from 4.19 on first with the number of healthy members.
+ * The conditions and messages that show an active quorum guard. After a removal, all other conditions look healthy.
+ * The guard fails with `not fault tolerant`; since 4.19 it first fails with the number of healthy members.
  */
 const guards: { type: string; kinds: OperatorKind[]; saying: RegExp }[] = [
   {
@@ -83,8 +87,8 @@ function guardsOn({ conditions }: EtcdOperator) {
 }
 
 /**
- * Whether the quorum guard is on, with the operator's own words: whichever condition says so, since a release may change it.
- * `unknown`: the operator does not say, and then nobody may lift the guard.
+ * Whether the quorum guard is active, with the operator's message. Any known condition counts, because it varies by
+ * release. `unknown`: the operator does not report the state, so the guard must not be disabled.
  */
 export function gateOf(operator: EtcdOperator): { gate: 'open' | 'shut' | 'unknown'; because: string } {
   const [shut] = guardsOn(operator);
@@ -94,7 +98,7 @@ export function gateOf(operator: EtcdOperator): { gate: 'open' | 'shut' | 'unkno
     condition: operator.conditions.find((one) => one.type === type),
   }));
   const missing = found.find(({ condition }) => condition === undefined);
-  if (missing) return { gate: 'unknown', because: `there is no condition ${missing.type}` };
+  if (missing) return { gate: 'unknown', because: `condition ${missing.type} is missing` };
   const said = found.flatMap(({ condition }) => condition ?? []);
   const isKnown = said.every(({ status }) => status !== 'Unknown');
   return { gate: isKnown ? 'open' : 'unknown', because: said.map(wordsOf).join('; ') };

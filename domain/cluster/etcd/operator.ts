@@ -1,6 +1,6 @@
 import type { LeaseReading } from '../../lease/rules.ts';
 
-/** The operator of etcd, and what else acts on masters. */
+/** The etcd operator and other components that change masters. */
 
 export type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
 
@@ -8,9 +8,9 @@ export type Json = string | number | boolean | null | Json[] | { [key: string]: 
 export interface EtcdOperator {
   resourceVersion: string;
   managementState: string;
-  /** `spec.unsupportedConfigOverrides` exactly as it is; undefined: there is no such field, or it is null. */
+  /** `spec.unsupportedConfigOverrides`, verbatim; undefined if the field is missing or null. */
   overrides?: Json;
-  /** The lease that the object names, if there is one: `readLeaseIn`. */
+  /** The temporary override recorded on the object, if any. */
   lease: LeaseReading;
   forceRedeploymentReason: string;
   latestAvailableRevision: number;
@@ -20,7 +20,7 @@ export interface EtcdOperator {
 
 export interface OperatorNode {
   nodeName: string;
-  /** Zero where the field is absent, in each of the three. */
+  /** Each of the three revisions is zero if its field is absent. */
   currentRevision: number;
   targetRevision: number;
   lastFailedRevision: number;
@@ -38,9 +38,9 @@ export interface OperatorCondition {
 export interface ClusterVersion {
   /** Of the newest entry in `status.history`: `4.16.21`. */
   version: string;
-  /** `Partial` while an upgrade goes on. */
+  /** `Partial` during an upgrade. */
   state: 'Completed' | 'Partial';
-  /** When that entry began, ISO 8601. */
+  /** When that entry started, ISO 8601. */
   since: string;
   /** Condition `Progressing`. */
   progressing: boolean;
@@ -51,12 +51,12 @@ export interface MachineConfigPool {
   updating: boolean;
   /** When condition `Updating` last changed, ISO 8601. */
   since: string;
-  /** Why nodes of it do not take their new configuration, shortened: `failed to drain node …`. Absent: all do. */
+  /** Why nodes cannot apply their new configuration, shortened: `failed to drain node …`. Absent if all can. */
   degraded?: string;
 }
 
 export interface CopyPlace {
-  /** The public key to which the copy is encrypted, or its fingerprint; never a secret. Empty: the inventory names none. */
+  /** The public key that encrypts the copy, or its fingerprint; never a secret. Empty if the inventory has none. */
   recipient: string;
   freeBytes: number;
 }

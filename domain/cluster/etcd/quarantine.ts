@@ -4,11 +4,11 @@ import type { EtcdHost } from './observation.ts';
 /** Where a run moves old etcd data. `lib/etcd-stop.sh` applies the same rule on the node. */
 export interface QuarantinePins {
   runId: string;
-  /** Nodes whose quarantine is beside /var/lib/etcd. Absent in plans of a11d06fd and earlier, whose scripts put it inside. */
+  /** Nodes whose quarantine is next to /var/lib/etcd. Absent in plans up to a11d06fd, whose scripts put it inside. */
   quarantineBeside?: string[];
 }
 
-/** Data is renamed, so it cannot leave a separate file system. */
+/** Data is moved by renaming, so it cannot leave its file system. */
 export function canQuarantineBeside(host: EtcdHost | undefined): boolean {
   return host?.data.ownMount === false;
 }
@@ -17,7 +17,7 @@ export function quarantineDirectory({ runId, quarantineBeside = [] }: Quarantine
   return `/var/lib/etcd${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
 }
 
-/** The nodes for each directory. */
+/** Groups the nodes by quarantine directory. */
 export function quarantinesOn(pins: QuarantinePins, nodes: string[]): [directory: string, nodes: string][] {
   const directories = new Set(nodes.map((node) => quarantineDirectory(pins, node)));
   return [...directories].map((path) => [
@@ -29,6 +29,6 @@ export function quarantinesOn(pins: QuarantinePins, nodes: string[]): [directory
 /** Empty unless OpenShift's own restore would destroy this directory. */
 export function vendorRestoreWarning(directory: string): string {
   return directory.startsWith('/var/lib/etcd/')
-    ? ' Move it out of /var/lib/etcd before you run cluster-restore.sh, which refuses or deletes it.'
+    ? ' Move it out of /var/lib/etcd before you run cluster-restore.sh, which would either refuse to run or delete it.'
     : '';
 }

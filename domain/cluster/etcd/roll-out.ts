@@ -1,22 +1,22 @@
 import type { EtcdOperator } from './operator.ts';
 
-/** How far the operator's roll-out of its newest revision is. */
+/** Progress of the operator's rollout of its latest revision. */
 export type RollOut =
   | { state: 'settled'; revision: number }
   | {
       state: 'moving';
-      /** Changes with each progress of the roll-out, and only then. */
+      /** Changes if and only if the rollout makes progress. */
       position: string;
-      /** Nodes that are not at the newest revision yet. */
+      /** Nodes that are not at the latest revision yet. */
       behind: string[];
-      /** The one node on which it works just now; undefined: on none, or on several. */
+      /** The node being updated; undefined if there is none or more than one. */
       at?: string;
       since: string;
     };
 
 /**
- * Goes by the nodes' own revisions, since the condition NodeInstallerProgressing lags. A master without an entry has no revision
- * yet.
+ * Uses the per-node revisions because the NodeInstallerProgressing condition lags. A master without an entry has no
+ * revision yet.
  */
 export function rollOutOf(operator: EtcdOperator, masters: string[]): RollOut {
   const { latestAvailableRevision: latest, nodeStatuses, conditions } = operator;
@@ -39,8 +39,8 @@ export function rollOutOf(operator: EtcdOperator, masters: string[]): RollOut {
 }
 
 /**
- * Whether it waits for this node alone. The installer does one node at a time, so a pod that cannot become ready stops the whole
- * roll-out until its member is mended.
+ * Whether the rollout is waiting only for this node. The installer updates one node at a time, so a pod that cannot
+ * become ready blocks the whole rollout until its member is repaired.
  */
 export function isHeldUpBy(rollOut: RollOut, node: string): boolean {
   if (rollOut.state === 'settled') return false;

@@ -1,23 +1,23 @@
 /**
- * A fault that was seen, and since when every look has seen it. "Seen twice" means two minutes apart: the operator's member cache
- * and its health timeout can hide a dead member for up to 88 seconds.
+ * A fault and how long it has been observed without interruption. "Seen twice" means two minutes apart: the operator's
+ * member cache and health timeout can hide a dead member for up to 88 seconds.
  */
 export interface Sighting {
-  /** What was seen, without anything that changes while the fault stays the same. */
+  /** Identifies the fault. Must stay the same for as long as the fault does. */
   fault: string;
-  /** The first look that saw it, ISO 8601; every look since saw it too. */
+  /** The first of the consecutive observations that saw the fault, ISO 8601. */
   since: string;
-  /** How far the operator's roll-out is, and since when it has not moved. */
+  /** The position of the operator's rollout, and when it last changed. */
   rollOut: string;
   rollOutSince: string;
-  /** The newest look, ISO 8601. */
+  /** The latest observation, ISO 8601. */
   last: string;
 }
 
-/** Two looks that are further apart prove nothing about the time between them. */
+/** Observations that are further apart show nothing about the time between them. */
 const gapAtMostMs = 30 * 60_000;
 
-/** What this look adds to the one before it. It starts over after another fault, a gap, or a clock that went backwards. */
+/** Extends the previous sighting. Starts over if the fault changed, after a gap, or if the clock went backward. */
 export function nextSighting(
   before: Sighting | undefined,
   seen: { fault: string; rollOut: string; at: string },
@@ -34,7 +34,7 @@ export function nextSighting(
   };
 }
 
-/** Milliseconds between two ISO times; 0 if they run backwards or one is invalid. */
+/** Milliseconds between two ISO times; 0 if they are out of order or invalid. */
 export function elapsedMs(since: string, at: string): number {
   const ms = Date.parse(at) - Date.parse(since);
   return ms > 0 ? ms : 0;

@@ -5,15 +5,15 @@ import { type Fault, faultOf } from './fault.ts';
 import { type Standing, standingsOf } from './standing.ts';
 import { type Survey, surveyOf } from './survey.ts';
 
-/** What one look shows; whether anything may be done about it is decided elsewhere. */
+/** What one observation shows. Preflight checks decide whether anything may be done about it. */
 export interface Assessment {
   observation: EtcdObservation;
   survey: Survey;
-  /** Of every master, in the inventory's order. */
+  /** One per master, in inventory order. */
   standings: Standing[];
-  /** Masters whose member is bad or missing. */
+  /** Masters whose member is unhealthy or missing. */
   broken: Standing[];
-  /** Of the only broken master; undefined if none is broken, or several, or if its member is not known. */
+  /** Undefined unless exactly one master is broken and its member is identified. */
   fault: Fault | undefined;
   rollOut: RollOut | undefined;
   sighting: Sighting | undefined;
@@ -33,7 +33,7 @@ export function assess(observation: EtcdObservation): Assessment {
   return { observation, survey, standings, broken, fault, rollOut, sighting };
 }
 
-/** The next look gets this as `before`. Undefined: no fault was seen. */
+/** Passed to the next observation as `before`. Undefined if no fault was seen. */
 export function sightingOf(observation: EtcdObservation): Sighting | undefined {
   return assess(observation).sighting;
 }
@@ -49,8 +49,8 @@ function sightingIn(
 }
 
 /**
- * A change of address stays the same fault when the operator removes the old member, which it does within two minutes. Otherwise
- * the cluster would be without a third voter for two minutes more.
+ * An address change remains the same fault after the operator removes the old member, which takes up to two minutes.
+ * Otherwise the cluster would lack its third voter for another two minutes.
  */
 function nameOf({ node, cause, member, address }: Fault): string {
   if (address) return [node, cause, address.from, address.to].join(' ');

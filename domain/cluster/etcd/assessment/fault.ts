@@ -20,11 +20,12 @@ import type { Standing } from './standing.ts';
 import type { Survey } from './survey.ts';
 
 /**
- * Why a member will not recover by itself.
+ * Why a member will not recover on its own.
  *
- * `address-changed`: its node has another address. `data-lost`, `data-corrupt`: its data, at the same address. `certificate`,
- * `manifest`: its process fails on these, but its data is sound. `not-rejoined`: it was removed at this address, and nobody has
- * added it again.
+ * - `address-changed`: the node has a new address.
+ * - `data-lost`, `data-corrupt`: the data is unusable, and the address is unchanged.
+ * - `certificate`, `manifest`: etcd fails because of these files, but its data is intact.
+ * - `not-rejoined`: the member was removed at this address and never added again.
  */
 export type FaultKind =
   | 'address-changed'
@@ -35,24 +36,26 @@ export type FaultKind =
   | 'not-rejoined';
 
 /**
- * `transient`: it may recover by itself. `host`: the disk of its node. `unexplained`: it will not recover, and there is no single
- * explanation. `unseen`: only a look at the node could tell.
+ * - `transient`: the member may recover on its own.
+ * - `host`: the node has a disk fault.
+ * - `unexplained`: the member will not recover, and there is no single cause.
+ * - `unseen`: finding the cause requires inspecting the node.
  */
 export type Cause = FaultKind | 'transient' | 'host' | 'unexplained' | 'unseen';
 
 export interface Fault {
   node: string;
   cause: Cause;
-  /** The member as the survivors list it; undefined: it is not listed any more. */
+  /** The member as the survivors list it; undefined if it is no longer listed. */
   member?: EtcdMember;
-  /** With `address-changed`. */
+  /** Set for `address-changed`. */
   address?: { from: string; to: string };
   signals: Signal[];
-  /** One sentence without its full stop, and without anything that changes while the fault stays the same. */
+  /** One sentence without a final period. Must stay the same for as long as the fault does. */
   sentence: string;
 }
 
-/** What is wrong with the one master whose member is bad or absent. */
+/** Diagnoses the only master whose member is unhealthy or absent. */
 export function faultOf(standing: Standing, survey: Survey, observation: EtcdObservation): Fault {
   const etcd = etcdSignals(standing, survey);
   const found = { ...causeOf(standing, observation), ...addressOf(standing, observation) };
@@ -68,7 +71,7 @@ export function faultOf(standing: Standing, survey: Survey, observation: EtcdObs
   };
 }
 
-/** Independent sources that show it. */
+/** The number of independent sources that show the fault. */
 export function countOrigins({ signals }: Fault): number {
   return new Set(signals.map(({ origin }) => origin)).size;
 }
@@ -79,7 +82,7 @@ interface Found {
 }
 
 function causeOf(standing: Standing, observation: EtcdObservation): Found {
-  // First, because it explains others: the certificates of a node with a new address do not name that address.
+  // Checked first because it explains other faults: after an address change, the certificates are stale too.
   const address = addressSignals(standing, observation);
   if (address.length > 0) return { cause: 'address-changed', signals: address };
   const disk = hostSignals(standing);
@@ -87,7 +90,7 @@ function causeOf(standing: Standing, observation: EtcdObservation): Found {
   return standing.standing === 'absent' ? absentCause(standing) : ownCause(standing, observation);
 }
 
-/** The member was removed: there is nothing left to remove, and old data alone is no fault. */
+/** The member was already removed, and old data alone is not a fault. */
 function absentCause(standing: Standing): Found {
   const corrupt = dataCorruptSignals(standing);
   return {
@@ -113,7 +116,7 @@ function ownCause(standing: Standing, observation: EtcdObservation): Found {
     { cause: 'manifest' as const, signals: manifestSignals(standing) },
   ].filter(({ signals }) => signals.length > 0);
   const isGone = valueOf(master.pod)?.state === 'absent';
-  // A pod that was restarted a moment ago has not failed for good, whatever its log says about the time before.
+  // A pod that just restarted has not failed permanently, whatever its earlier logs show.
   if (!isCrashLooping(master) && !isGone) {
     const early = hasFailed(master) ? explanations.flatMap(({ signals }) => signals) : [];
     return { cause: 'transient', signals: [...pod, ...early] };
@@ -138,7 +141,7 @@ function addressOf(standing: Standing, { masters }: EtcdObservation): Pick<Fault
 function sentenceOf({ master, member }: Standing, cause: Cause, address: Fault['address']): string {
   const listed = member
     ? `member ${member.id} (${member.peerUrls.join(', ')})`
-    : 'its member has been removed already';
+    : 'its member has already been removed';
   const said = causeInWords(master.name, cause, address);
   return sentenceCase(member ? `${said}: ${listed}` : `${said}, and ${listed}`);
 }
@@ -152,12 +155,12 @@ function causeInWords(node: string, cause: Cause, address: Fault['address']): st
 
 const words: Record<Exclude<Cause, 'address-changed'>, string> = {
   'data-lost': 'etcd on NODE has lost its data',
-  'data-corrupt': 'the data of etcd on NODE is corrupt',
-  certificate: 'etcd on NODE fails on its certificates',
-  manifest: 'the static pod manifest of etcd on NODE is not the one of its revision',
-  'not-rejoined': 'etcd on NODE has not been added to the cluster again',
-  transient: 'etcd on NODE does not answer, and nothing says that it will not come back by itself',
-  host: 'the disk under etcd on NODE is full or cannot be written',
-  unexplained: 'etcd on NODE fails again and again, and there is no single explanation',
-  unseen: 'etcd on NODE fails again and again, and only a look at the node could say why',
+  'data-corrupt': 'etcd data on NODE is corrupt',
+  certificate: 'etcd on NODE is failing because of its certificates',
+  manifest: 'the etcd static pod manifest on NODE does not match its revision',
+  'not-rejoined': 'etcd on NODE has not rejoined the cluster',
+  transient: 'etcd on NODE is not responding, but there is no sign of a permanent failure',
+  host: 'the etcd disk on NODE is full or not writable',
+  unexplained: 'etcd on NODE keeps failing, with no single identifiable cause',
+  unseen: 'etcd on NODE keeps failing, and the cause cannot be determined without inspecting the node',
 };

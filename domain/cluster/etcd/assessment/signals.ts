@@ -7,21 +7,21 @@ import type { Standing } from './standing.ts';
 import type { Survey } from './survey.ts';
 
 /**
- * Something that was seen, and where. Two signals are independent only if their origins differ: two wrong values in one pod's
- * spec are one mistake.
+ * A piece of evidence and its origin. Two signals are independent only if their origins differ: two wrong values in one
+ * pod spec count as one.
  */
 export interface Signal extends Evidence {
   origin: 'etcd' | 'pod spec' | 'pod status' | 'machine' | 'files' | 'log' | 'secrets';
 }
 
-/** What etcd itself says about the member. Every cause needs this, but it proves none. */
+/** What etcd reports about the member. Required for every cause, but never sufficient. */
 export function etcdSignals({ standing, member, master }: Standing, { survivors }: Survey): Signal[] {
   const source = survivors.map(({ master: { name } }) => `etcd on ${name}`).join(', ');
   if (standing === 'absent') {
     return [{ origin: 'etcd', fact: `no member is listed at an address of ${master.name}`, source }];
   }
   if (standing !== 'bad' || !member) return [];
-  const fact = `member ${member.id} at ${member.peerUrls.join(', ')} is reached by none of ${survivors.length} survivors`;
+  const fact = `member ${member.id} at ${member.peerUrls.join(', ')} is unreachable from all ${survivors.length} surviving members`;
   return [{ origin: 'etcd', fact, source }];
 }
 
@@ -30,13 +30,13 @@ export function addressSignals(
   { masters }: EtcdObservation,
 ): Signal[] {
   const mismatches = specMismatches(master, masters);
-  // A survivor's pod of an older revision names the old address for long after all is well: alone it says nothing.
+  // A survivor's pod at an older revision keeps the old address long after recovery, so that alone is not evidence.
   const told = mismatches.filter(({ own }) => own || orphaned);
   if (told.length === 0) return [];
   const node = valueOf(master.node);
   const signals: Signal[] = told.map(({ what, source }) => ({
     origin: 'pod spec',
-    fact: `${what}, and the Node has ${node?.internalIps.join(', ') ?? 'none'}`,
+    fact: `${what}, but the Node has ${node?.internalIps.join(', ') ?? 'none'}`,
     source,
   }));
   const machine = valueOf(master.machine);
@@ -51,7 +51,7 @@ export function addressSignals(
   return [...signals, ...logSignals(master, ['addressRefused'])];
 }
 
-/** What a member's files and log say, whether its operator can be read or not. */
+/** A member's files and logs, which are available even if the operator cannot be read. */
 type OnNode = { master: Pick<EtcdMaster, 'name' | 'host'> };
 
 export function dataLostSignals({ master }: OnNode): Signal[] {
@@ -72,7 +72,8 @@ export function certificateSignals({ master }: Standing, { at }: EtcdObservation
   const signals = logSignals(master, ['certificateUnusable', 'certificateRejected']);
   const files = valueOf(master.host)?.certificates;
   if (files && files.state !== 'usable') {
-    const fact = `the member's certificate on ${master.name} is ${files.state} (${files.detail})`;
+    const state = files.state === 'key-mismatch' ? 'not paired with its key' : files.state;
+    const fact = `the member certificate on ${master.name} is ${state} (${files.detail})`;
     signals.push({ origin: 'files', fact, source: master.host.source });
   }
   const faults = certificateFaults(master, at);
@@ -93,7 +94,7 @@ export function podSignals({ name, pod }: EtcdMaster): Signal[] {
   if (!seen) return [];
   const { source } = pod;
   if (seen.state === 'absent')
-    return [{ origin: 'pod status', fact: `there is no pod etcd-${name}`, source }];
+    return [{ origin: 'pod status', fact: `pod etcd-${name} does not exist`, source }];
   return seen.containers.filter(isTroubled).map((container) => ({
     origin: 'pod status',
     fact: `${container.name} of pod etcd-${name}: ${troubleOf(container)}`,
@@ -101,12 +102,12 @@ export function podSignals({ name, pod }: EtcdMaster): Signal[] {
   }));
 }
 
-/** Faults of the disk: no change to the member would repair them. */
+/** Disk faults, which no change to the member can repair. */
 export function hostSignals({ master }: Standing): Signal[] {
   const data = valueOf(master.host)?.data;
   const full = logSignals(master, ['diskFull']);
   if (!data || data.writable) return full;
-  const fact = `/var/lib/etcd on ${master.name} cannot be written`;
+  const fact = `/var/lib/etcd on ${master.name} is not writable`;
   return [...full, { origin: 'files', fact, source: master.host.source }];
 }
 
@@ -115,29 +116,29 @@ function logSignals({ name, host }: OnNode['master'], signs: (keyof EtcdHost['lo
   if (!log) return [];
   return signs
     .filter((sign) => log[sign] > 0)
-    .map((sign) => ({ origin: 'log', fact: `etcd on ${name} says: ${words[sign]}`, source: host.source }));
+    .map((sign) => ({ origin: 'log', fact: `etcd on ${name} logs: ${words[sign]}`, source: host.source }));
 }
 
 const words: Record<keyof EtcdHost['log'], string> = {
   dataDestroyed: "'dataDir has been destroyed'",
-  dataCorrupt: 'its write-ahead log or its database cannot be read',
+  dataCorrupt: 'WAL or database unreadable',
   addressRefused: "'expected … IP to be <new>, got <old>'",
-  certificateUnusable: 'its certificate or key cannot be loaded',
-  certificateRejected: 'its certificate is rejected',
+  certificateUnusable: 'certificate or key cannot be loaded',
+  certificateRejected: 'certificate rejected',
   removed: "'the member has been permanently removed from the cluster'",
   diskFull: "'no space left on device'",
 };
 
-/** A roll-out restarts a container once, and a boot of the node once more. */
+/** A rollout restarts a container once, and a node reboot restarts it again. */
 const restartsOfALoop = 3;
 
-/** A pod that has only just been restarted may still become ready. */
+/** A pod that just restarted may still become ready. */
 export function isCrashLooping({ pod }: EtcdMaster): boolean {
   const seen = valueOf(pod);
   return seen?.state === 'present' && seen.containers.some(isTroubled);
 }
 
-/** The etcd process ended with an error and has not become ready since. */
+/** The etcd process exited with an error and has not become ready since. */
 export function hasFailed({ pod }: EtcdMaster): boolean {
   const seen = valueOf(pod);
   const etcd = seen?.state === 'present' ? seen.containers.find(({ name }) => name === 'etcd') : undefined;
@@ -154,7 +155,7 @@ function isTroubled({ state, ready, reason, restarts, lastTermination }: Contain
 
 function troubleOf({ reason, state, restarts, lastTermination }: ContainerState): string {
   const ended = lastTermination
-    ? `, last ended with ${lastTermination.exitCode} (${lastTermination.reason})`
+    ? `, last exit code ${lastTermination.exitCode} (${lastTermination.reason})`
     : '';
   return `${reason === '' ? state : reason}, ${restarts} restarts${ended}`;
 }

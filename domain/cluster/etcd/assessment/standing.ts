@@ -4,9 +4,14 @@ import type { EtcdMaster, EtcdMember } from '../observation.ts';
 import { hasStarted, healthOf, membersAt, membersWithoutMaster, type Survey } from './survey.ts';
 
 /**
- * The state of one master's member. `absent`: it has no member, at its present addresses or at old ones. `joining`: its member is
- * a learner, or has not started. `unmatched`: there are members without a master, and which one is its own is not known.
- * `several`: more than one member is at its addresses. `mixed`: the survivors do not agree. `unknown`: not enough was read.
+ * The state of one master's member.
+ *
+ * - `absent`: the master has no member, at its current or old addresses.
+ * - `joining`: the member is a learner or has not started.
+ * - `unmatched`: some members have no master, and this master's member cannot be identified.
+ * - `several`: more than one member uses the master's addresses.
+ * - `mixed`: the survivors disagree.
+ * - `unknown`: not enough could be read.
  */
 export type StandingName =
   | 'healthy'
@@ -18,11 +23,22 @@ export type StandingName =
   | 'mixed'
   | 'unknown';
 
+export const memberStateText: Record<StandingName, string> = {
+  healthy: 'healthy',
+  bad: 'unreachable from every surviving member',
+  absent: 'no member',
+  joining: 'learner, or not started yet',
+  unmatched: 'no member at its addresses, and its old member cannot be identified',
+  several: 'multiple members at its addresses',
+  mixed: 'reachable from only some surviving members',
+  unknown: 'unknown',
+};
+
 export interface Standing {
   master: EtcdMaster;
   standing: StandingName;
   member?: EtcdMember;
-  /** The member is at an address that the Node does not have any more. */
+  /** The member is at an address that the Node no longer has. */
   orphaned: boolean;
 }
 
@@ -34,7 +50,7 @@ function standingOf(master: EtcdMaster, masters: EtcdMaster[], survey: Survey): 
   const withoutMember = (standing: StandingName): Standing => ({ master, standing, orphaned: false });
   // Without a survivor there is no member list, which is not the same as an empty one.
   if (survey.survivors.length === 0) return withoutMember('unknown');
-  // Whose member an orphan is can only be told when the addresses of all masters are known.
+  // An orphaned member can be matched only if the addresses of all masters are known.
   if (masters.some(({ node }) => !node.known)) return withoutMember('unknown');
   const [own, ...more] = membersAt(master, survey.members);
   if (more.length > 0) return withoutMember('several');
@@ -52,8 +68,8 @@ function standingOf(master: EtcdMaster, masters: EtcdMaster[], survey: Survey): 
 }
 
 /**
- * The one member without a master, for the one master without a member, and only if a pod's spec confirms that this master had
- * that address. With two of either nobody can tell.
+ * Matches the only member without a master to the only master without a member, if a pod spec confirms that the master
+ * had that address. With two of either, the match is ambiguous.
  */
 function orphanOf(
   master: EtcdMaster,
@@ -67,7 +83,7 @@ function orphanOf(
   const ownAddresses = specAddresses(master, masters);
   const others = masters.filter(({ name }) => name !== master.name);
   const memberAddresses = hostsOf(orphan.peerUrls);
-  // An address that the specs give to another master too has moved from one to the other.
+  // If the specs also assign the address to another master, it has moved between the two.
   const disputed = others.some((one) =>
     specAddresses(one, masters).some((host) => memberAddresses.includes(host)),
   );

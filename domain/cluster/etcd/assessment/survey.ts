@@ -2,19 +2,19 @@ import { type Reading, valueOf } from '../../reading.ts';
 import { hostsOf, includesHost } from '../addresses.ts';
 import type { EtcdMaster, EtcdMember, EtcdObservation } from '../observation.ts';
 
-/** A master whose member answers a linearizable read and lists the members: its answers count, and changes go through it. */
+/** A master whose member serves a linearizable read and lists the members. Only survivors are trusted or used. */
 export interface Survivor {
   master: EtcdMaster;
   memberId: string;
 }
 
-/** What all survivors say together. */
+/** The combined view of all survivors. */
 export interface Survey {
   survivors: Survivor[];
   clusterId: string;
   members: EtcdMember[];
   voters: EtcdMember[];
-  /** Why they cannot be relied on together; undefined: they agree. */
+  /** How the survivors disagree; undefined if they agree. */
   disagreement?: string;
 }
 
@@ -36,7 +36,7 @@ export function hasStarted({ name, clientUrls }: EtcdMember): boolean {
   return name !== '' && clientUrls.length > 0;
 }
 
-/** Its own read alone is not enough: it must also be in its own list, or it answers for another member. */
+/** A successful read is not enough: a member missing from its own list may be responding for another member. */
 function survivorIn(master: EtcdMaster): Survivor | undefined {
   const { self, members, read } = master.view;
   if (!self.known || !members.known || !read.known || !read.value.healthy) return undefined;
@@ -47,11 +47,11 @@ function survivorIn(master: EtcdMaster): Survivor | undefined {
 
 function disagreementAmong(survivors: Survivor[]): string | undefined {
   const clusters = new Set(survivors.map(({ master }) => valueOf(master.view.self)?.clusterId));
-  if (clusters.size > 1) return `they name different clusters: ${[...clusters].join(', ')}`;
+  if (clusters.size > 1) return `they report different cluster IDs: ${[...clusters].join(', ')}`;
   const lists = new Set(survivors.map(({ master }) => listAsText(master.view.members)));
   if (lists.size > 1) return 'they list different members';
   const speakers = new Set(survivors.map(({ memberId }) => memberId));
-  return speakers.size < survivors.length ? 'one member answers at two masters' : undefined;
+  return speakers.size < survivors.length ? 'the same member responds on two masters' : undefined;
 }
 
 /** Independent of the order in which a member lists them. */
@@ -63,12 +63,12 @@ function listAsText(members: Reading<EtcdMember[]>): string {
 }
 
 /**
- * `bad`: no survivor reaches it, and it does not answer itself. `mixed`: they do not agree. A member that somebody still reaches
- * does not count as dead: etcd would let one that is cut off remove a healthy one.
+ * `bad`: no survivor can reach the member, and it does not respond directly. `mixed`: the results disagree. A member
+ * that any survivor can reach is not dead: etcd would let a partitioned member remove a healthy one.
  */
 export type MemberHealth = 'healthy' | 'bad' | 'mixed' | 'unknown';
 
-/** `host`: the master that it is thought to be on. If another member answers there, that answer does not count. */
+/** `host` is the master expected to run the member. A response from a different member there is ignored. */
 export function healthOf(member: EtcdMember, { survivors }: Survey, host: EtcdMaster): MemberHealth {
   const self = valueOf(host.view.self);
   const isOther = self !== undefined && self.memberId !== member.id;
@@ -83,13 +83,13 @@ export function healthOf(member: EtcdMember, { survivors }: Survey, host: EtcdMa
   return all.includes(true) ? 'mixed' : 'bad';
 }
 
-/** Members whose peer URL is at one of this master's addresses. Names do not count. */
+/** Members whose peer URL uses one of this master's addresses. Names are ignored. */
 export function membersAt(master: EtcdMaster, members: EtcdMember[]): EtcdMember[] {
   const addresses = valueOf(master.node)?.internalIps ?? [];
   return members.filter(({ peerUrls }) => hostsOf(peerUrls).some((host) => includesHost(addresses, host)));
 }
 
-/** Members at no master's address, as after a change of address. */
+/** Members that match no master's address, for example after an address change. */
 export function membersWithoutMaster(members: EtcdMember[], masters: EtcdMaster[]): EtcdMember[] {
   const owned = new Set(masters.flatMap((master) => membersAt(master, members)));
   return members.filter((member) => !owned.has(member));
