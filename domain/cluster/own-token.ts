@@ -1,4 +1,4 @@
-/** The service account's token with which cpr reaches a cluster's API: whose it is, and for how long. Never the token itself. */
+/** The owner and validity period of the service account token that cpr uses. Never contains the token itself. */
 export interface OwnToken {
   /** `control-plane-recovery/cpr` */
   account: string;
@@ -10,8 +10,8 @@ export interface OwnToken {
 const dayMs = 86_400_000;
 
 /**
- * The worker renews a token once a third of its life is over, so one that has come so far is not being renewed. One of a month counts in
- * its last week, one of a day in its last six hours.
+ * The worker renews a token after a third of its lifetime, so a token this close to expiry is not being renewed.
+ * True in the last week of a one-month token, or the last six hours of a one-day token.
  */
 export function isRunningOut({ from, until }: Pick<OwnToken, 'from' | 'until'>, now: string): boolean {
   const life = Date.parse(until) - Date.parse(from);

@@ -2,21 +2,21 @@ import type { ClusterVersion, MachineConfigPool, OperatorCondition, OperatorNode
 import type { Reading } from './reading.ts';
 
 /**
- * What the platform's operators say about the masters. `none`: the cluster does not have this kind of object, as on plain
- * Kubernetes, so nothing of it needs to be checked.
+ * What the platform operators report about the masters. `none`: the cluster has no such resource, as on plain
+ * Kubernetes, so there is nothing to check.
  */
 export interface PlatformView {
   operators: Reading<StaticPodOperator[] | 'none'>;
   clusterOperators: Reading<ClusterOperator[] | 'none'>;
   metal3: Reading<Metal3 | 'none'>;
-  /** Other automation that might reboot or replace a master meanwhile; empty where its kinds are absent. */
+  /** Other automation that might reboot or replace a master; empty if those resource types do not exist. */
   remediators: Reading<Remediator[]>;
-  /** Absent, like all below: a look of an older worker, which did not ask. */
+  /** Older workers omit this field and those below. */
   version?: Reading<ClusterVersion | 'none'>;
   pools?: Reading<MachineConfigPool[] | 'none'>;
   /** Only hosts that are not `provisioned`, `externally provisioned` or `available`, or that have an error. */
   hosts?: Reading<BareMetalHost[] | 'none'>;
-  /** Addresses of members that the log of etcd's operator says it cannot reach: `no route to host`, `connection refused`. */
+  /** Member addresses that the etcd operator logs as unreachable: `no route to host`, `connection refused`. */
   unreached?: Reading<UnreachedAddress[]>;
 }
 
@@ -24,25 +24,25 @@ export interface BareMetalHost {
   name: string;
   /** `status.provisioning.state`: `inspecting`, `registering`. */
   state: string;
-  /** `status.errorMessage`; empty: none. */
+  /** `status.errorMessage`; empty if there is no error. */
   error: string;
-  /** When it began, ISO 8601; absent: not known. */
+  /** When this state started, ISO 8601; absent if unknown. */
   since?: string;
 }
 
 export interface UnreachedAddress {
   address: string;
-  /** As the log says it: `connect: no route to host`. */
+  /** From the log: `connect: no route to host`. */
   because: string;
   times: number;
 }
 
-/** One of the four operators whose object `cluster` of `operator.openshift.io/v1` lists the revision on each node. */
+/** One of the four operators whose `cluster` object in `operator.openshift.io/v1` lists each node's revision. */
 export interface StaticPodOperator {
   kind: 'etcd' | 'kubeapiserver' | 'kubecontrollermanager' | 'kubescheduler';
   latestAvailableRevision: number;
   nodeStatuses: OperatorNode[];
-  /** Only `*Degraded` ones of guards, nodes, installers and static pods: see `operatorConditions`. */
+  /** Only the `*Degraded` conditions for guards, nodes, installers and static pods. See `operatorConditions`. */
   conditions: OperatorCondition[];
 }
 
@@ -51,26 +51,26 @@ export interface ClusterOperator {
   available: boolean;
   progressing: boolean;
   degraded: boolean;
-  /** Of the condition that is wrong, shortened; empty if none is. */
+  /** The message of the unhealthy condition, shortened; empty if there is none. */
   message: string;
-  /** When that condition last changed, ISO 8601. Absent: not said, or seen by an older worker. */
+  /** When that condition last changed, ISO 8601. Absent if not reported, or observed by an older worker. */
   since?: string;
 }
 
-/** Deployment `openshift-machine-api/metal3`. Its strategy is Recreate, so a pod that cannot end on a dead node blocks it. */
+/** Deployment `openshift-machine-api/metal3`. It uses Recreate, so a pod stuck terminating on a dead node blocks it. */
 export interface Metal3 {
   desired: number;
   available: number;
   pods: { name: string; node: string; phase: string; terminating: boolean }[];
 }
 
-/** Pods of the static-pod operators that are bound to one master. Source: the same list as the mirror pods. */
+/** Static pod operator pods that are bound to one master. Source: the same list as the mirror pods. */
 export interface OperatorPods {
-  /** `<prefix>-guard-<node>`: ready while its operand answers. */
+  /** `<prefix>-guard-<node>`: ready while its operand responds. */
   guards: { namespace: string; name: string; ready: boolean }[];
   /**
-   * `installer-<revision>-<node>` that is Pending and that no kubelet has acknowledged. Without `status.startTime` no condition
-   * of the operator mentions it.
+   * Pending `installer-<revision>-<node>` pods that no kubelet has acknowledged. Without `status.startTime`, no
+   * operator condition mentions them.
    */
   unacknowledged: { namespace: string; name: string; createdAt: string }[];
 }
@@ -79,18 +79,18 @@ export interface Remediator {
   kind: 'MachineHealthCheck' | 'NodeHealthCheck';
   namespace: string;
   name: string;
-  /** It may act on masters. */
+  /** The remediator may act on masters. */
   coversMasters: boolean;
-  /** By somebody other than our runs. */
+  /** Paused by something other than a cpr run. */
   paused: boolean;
-  /** Ids of our runs that have paused it; absent: none has. */
+  /** IDs of the cpr runs that paused it; absent if none. */
   pausedBy?: string[];
   /**
-   * Nodes that it has begun to remediate: they may be rebooted at any moment. A pause does not stop that, and keeps it from being
-   * withdrawn once the node is healthy. Absent: none.
+   * Nodes under remediation, which may be rebooted at any moment; absent if none. A pause does not stop a remediation,
+   * and prevents it from being withdrawn once the node is healthy.
    */
   remediates?: string[];
 }
 
-/** One that a run pauses. `pausedBy`: when the plan was made. */
+/** A remediator that a run pauses. `pausedBy` is its value at planning time. */
 export type RemediatorPin = Pick<Remediator, 'kind' | 'namespace' | 'name' | 'pausedBy'>;

@@ -1,13 +1,13 @@
 /**
- * One fact about the cluster, or why it could not be read. There is never a default instead: "no answer" must not be taken for
- * "no members".
+ * One fact about the cluster, or why it could not be read. There are no defaults: "no response" must never be mistaken
+ * for "no members".
  */
 export type Reading<T> = Known<T> | Unknown;
 
 export interface Known<T> {
   known: true;
   value: T;
-  /** Where it came from, so that a person can ask again: `GET /api/v1/nodes/master-1`, `ssh master-1: systemctl show kubelet`. */
+  /** How to reproduce the reading: `GET /api/v1/nodes/master-1`, `ssh master-1: systemctl show kubelet`. */
   source: string;
 }
 
@@ -17,8 +17,8 @@ export interface Unknown {
   why: string;
   source: string;
   /**
-   * The name of the error, if it has one. `NodeUnreachable`: ssh failed. `OutcomeUnknown`: ssh worked, but the script sent no
-   * result. `NotAsked`: nothing was wrong, so the look was a brief one; no finding may come of it.
+   * The error name, if any. `NodeUnreachable`: SSH failed. `OutcomeUnknown`: SSH worked, but the script sent no result.
+   * `NotAsked`: skipped in a brief observation because nothing was wrong; must not produce a finding.
    */
   cause?: string;
 }
@@ -31,12 +31,12 @@ export function unknown(why: string, source: string, cause?: string): Unknown {
   return { known: false, why, source, ...(cause === undefined ? {} : { cause }) };
 }
 
-/** The value, or undefined if it is not known. Only where both mean "no". */
+/** The value, or undefined if it is unknown. Use only where unknown may be treated as "no". */
 export function valueOf<T>(reading: Reading<T>): T | undefined {
   return reading.known ? reading.value : undefined;
 }
 
-/** One fact that a decision rests on, in one line. */
+/** A one-line fact that supports a decision. */
 export interface Evidence {
   fact: string;
   source: string;

@@ -2,12 +2,12 @@ import { apiAheadMs } from './kubelet/own-requests.ts';
 import type { MasterObservation, Observation } from './observation.ts';
 import { valueOf } from './reading.ts';
 
-/** An API server becomes ready within this time after its pod was started. */
+/** An API server becomes ready within this time after its pod starts. */
 const startsWithinMs = 60_000;
 
 /**
- * Whether its API server is not ready yet because it was only just started: its kubelet has changed the pod's status a moment ago.
- * That of a dead kubelet never changes.
+ * Whether the API server is not ready only because it just started, shown by a recent pod status update. A dead kubelet
+ * never updates the status.
  */
 export function isApiServerStarting(
   { name, apiServer, mirrorPods }: Pick<MasterObservation, 'name' | 'apiServer' | 'mirrorPods'>,

@@ -8,45 +8,45 @@ export interface QuorumActInput {
 
 type Waiting = QuorumActInput & { soakMs: number; timeoutMs: number };
 
-/** One round of adding masters. */
+/** The result of one round of adding masters. */
 export interface Admission {
-  /** Those that are no voters yet. */
+  /** Masters that are not voters yet. */
   waiting: string[];
-  /** Of the master whose turn it was: it has `joined`, has `no-manifest`, is `not-added` by the operator, or is a `learner`. */
+  /** The master handled in this round. `not-added`: the operator has not added its learner. */
   turn?: { node: string; state: 'joined' | 'no-manifest' | 'not-added' | 'learner' };
   /** The operator has not renewed its leader lease since the restore. */
   operatorInactive?: true;
 }
 
-/** What EtcdQuorumRestore does. Each act looks first, so that repeating it is safe. */
+/** The activities of EtcdQuorumRestore. Each checks the current state first, so it is safe to retry. */
 export interface QuorumActs {
-  /** Takes and verifies the snapshot, and restores it beside the old data. Stops nothing. */
+  /** Takes and verifies the snapshot, and restores it next to the old data. Stops nothing. */
   prepareRestore(input: QuorumActInput): Promise<ActResult>;
-  /** Lists what audit logs and kubelets tell of the gap. A master that tells nothing is named, and no error. */
+  /** Lists the changes that will be lost, from audit logs and kubelets. Names masters without a list; does not fail. */
   noteLoss(input: QuorumActInput): Promise<ActResult & { changes: string[] }>;
-  /** Looks at all masters again, then stops etcd and moves its data into quarantine, on one after another. */
+  /** Rechecks all masters, then stops etcd and quarantines its data, one master at a time. */
   fenceMasters(input: QuorumActInput): Promise<ActResult>;
-  /** Puts all of that back. Throws, before any old member is back, if this run has started etcd. */
+  /** Rolls back the fencing. If this run has started etcd, throws before restoring any old member. */
   unfenceMasters(input: QuorumActInput & { nodes: string[] }): Promise<ActResult>;
-  /** Looks at all masters again, then starts the restored member, or the old ones. */
+  /** Rechecks all masters, then starts the restored member or the old members. */
   startQuorum(input: QuorumActInput): Promise<ActResult>;
-  /** Waits for a leader, has the kubelets start what has failed meanwhile, and waits for the API. */
+  /** Waits for a leader, makes the kubelets restart failed containers, and waits for the API. */
   bringApiBack(input: QuorumActInput & { timeoutMs: number }): Promise<ActResult>;
-  /** Lets one of `nodes` join, the one that has begun if there is one, and waits up to a minute for it. */
+  /** Lets one of `nodes` join, preferring one that is already joining, and waits up to a minute for it. */
   admitNext(input: QuorumActInput & { nodes: string[] }): Promise<Admission>;
-  /** Throws `NotYetHealthy` unless all of `proveServing` has held for `soakMs`. */
+  /** Throws `NotYetHealthy` unless every `verifyServingState` postcondition holds for `soakMs`. */
   proveQuorumServes(input: Waiting): Promise<{ proofs: string[] }>;
-  /** The same with the proof of EtcdRecovery. */
+  /** The same, with the postconditions of EtcdRecovery. */
   proveEtcdWhole(input: Waiting): Promise<{ proofs: string[] }>;
-  /** Throws `NotYetHealthy` unless the operators settle. `notReady`: workers, which are left to other runbooks. */
+  /** Throws `NotYetHealthy` unless the operators settle. `notReady`: worker nodes, left to other runbooks. */
   provePlatformRestored(input: Waiting): Promise<{ proofs: string[]; notReady: string[] }>;
   /**
-   * Waits, for `forMs` at most, until the restored cluster was started and one of `nodes` answers. `over`: why there is nothing to
-   * guard any more.
+   * Waits up to `forMs` until the restored cluster has started and one of `nodes` responds. `over`: why there is
+   * nothing left to fence.
    */
   awaitOldMembers(
     input: QuorumActInput & { nodes: string[]; forMs: number },
   ): Promise<{ back: string[]; over?: string }>;
-  /** Fences a master that has come back, unless it has joined the restored cluster. */
+  /** Fences a master that has returned, unless it has joined the restored cluster. */
   fenceOldMember(input: QuorumActInput & { node: string }): Promise<ActResult>;
 }

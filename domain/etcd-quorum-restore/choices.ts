@@ -1,19 +1,19 @@
 import { fieldsOf } from '../people/input.ts';
 
-/** In the order of what they lose. */
+/** Restore methods (`--way`), from least to most data loss. */
 export const ways = ['as-they-are', 'survivor', 'copy', 'database', 'snapshot'] as const;
 export type Way = (typeof ways)[number];
 
-/** What only a person can know or choose. It is written into the plan, so the votes cover it. */
+/** Facts and choices that only a person can supply. They are part of the plan, so the approvals cover them. */
 export interface RestoreChoices {
   way?: Way;
   /** An absolute path on one of the masters. */
   snapshot?: string;
-  /** Masters whose data is as its member left it. */
+  /** Masters whose data is unchanged since their member stopped. */
   intact?: string[];
-  /** Masters whose data may be older than that: a restored disk or machine, a copied directory. */
+  /** Masters whose data may have been reverted: a restored disk or machine, or a copied directory. */
   setBack?: string[];
-  /** Masters that are switched off, and stay so. */
+  /** Masters that are powered off and will stay off. */
   off?: string[];
 }
 
@@ -28,17 +28,17 @@ const forms: Record<keyof RestoreChoices, [must: string, fits: (value: unknown) 
     'be an absolute path on a master',
     (value) => typeof value === 'string' && /^\/[ -~]{1,300}$/.test(value),
   ],
-  intact: ['name masters', isNames],
-  setBack: ['name masters', isNames],
-  off: ['name masters', isNames],
+  intact: ['list master names', isNames],
+  setBack: ['list master names', isNames],
+  off: ['list master names', isNames],
 };
 
-/** Why these are no choices; undefined: they are. `named`: a field as the person has written it. */
+/** Returns why the input is invalid, or undefined. `label` formats a field name the way the user entered it. */
 export function choicesFault(input: unknown, named: (field: string) => string): string | undefined {
   const fields = fieldsOf(input);
-  if (!fields) return 'the choices of a restore must be an object';
+  if (!fields) return 'the restore options must be an object';
   for (const [field, value] of Object.entries(fields)) {
-    if (!Object.hasOwn(forms, field)) return `there is no ${named(field.slice(0, 40))}`;
+    if (!Object.hasOwn(forms, field)) return `unknown option ${named(field.slice(0, 40))}`;
     const [must, fits] = forms[field as keyof RestoreChoices];
     if (!fits(value)) return `${named(field)} must ${must}`;
   }
@@ -50,7 +50,7 @@ function contradictionIn(
   named: (field: string) => string,
 ) {
   if (snapshot !== undefined && way !== 'snapshot')
-    return `${named('snapshot')} does not go with the way ${way}`;
+    return `${named('snapshot')} cannot be combined with ${named('way')} ${way}`;
   const both = intact?.find((name) => setBack?.includes(name));
   return both && `${both} cannot be both ${named('intact')} and ${named('setBack')}`;
 }

@@ -17,23 +17,23 @@ import { highestRevision, lastWriteIn, type Reached, reachedIn, silentIn, type S
 
 export interface QuorumDecision extends Question<Survey> {
   etcdPolicy: EtcdPolicy;
-  /** Since when every look of this run has missed the quorum. Absent: this is the first. */
+  /** When this run first observed the ongoing loss of quorum. Absent for the first observation. */
   firstSeen?: string | undefined;
-  /** Only of a health check: whether EtcdRecovery refuses with `QuorumLost`. */
+  /** Set only by a health check: whether EtcdRecovery refuses with `QuorumLost`. */
   recoveryRefuses?: boolean;
 }
 
 /**
- * May the quorum be restored, and from what? Only if all of this is true, checked in this order:
+ * Decides whether to restore quorum, and from which source. All of these checks must pass, in this order:
  *
- * 1. No member has a leader (`EtcdHasQuorum`), and the API reads nothing (`QuorumElsewhere`).
- * 2. At most one master is silent, or two people sign that they are off (`MastersSilent`, `SignaturesNeeded`).
- * 3. There are three masters with an operator (`TopologyNotSupported`), nothing but its data keeps etcd from running on any
- *    (`MasterUnfit`), and that data is of one cluster (`TwoPasts`).
- * 4. The old members can be started (`NothingNeedsLosing`, `DataMayBeSetBack`), or else there is something to restore
+ * 1. No member has a leader (`EtcdHasQuorum`), and the API cannot read from etcd (`QuorumElsewhere`).
+ * 2. At most one master is unreachable, or two people sign that they are off (`MastersSilent`, `SignaturesNeeded`).
+ * 3. There are three masters and an operator (`TopologyNotSupported`), only its data keeps etcd from running on any of
+ *    them (`MasterUnfit`), and that data belongs to one cluster (`TwoPasts`).
+ * 4. The old members can be started (`NothingNeedsLosing`, `DataMayBeSetBack`), or there is a restore source
  *    (`SnapshotEncrypted`, `NothingToRestore`) that the masters can use (`ReleaseMismatch`, `EncryptionKeyMissing`,
  *    `SourceMayBeCorrupt`).
- * 5. The quorum has been away for longer than a restart takes, and was missed twice: waited for.
+ * 5. Quorum has been lost for longer than a restart takes, in two observations. Otherwise the run waits.
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
@@ -53,7 +53,7 @@ export function decideQuorumRestore(
   if (decision.recoveryRefuses === false)
     return refuse(
       'EvidenceIncomplete',
-      'the look at the members does not show that the quorum is lost',
+      'the member observation does not confirm that quorum is lost',
       evidence,
     );
 
@@ -63,7 +63,7 @@ export function decideQuorumRestore(
   if (unnamed)
     return refuse(
       'EvidenceIncomplete',
-      `the manifest of etcd on ${pins.first} does not name ${unnamed.name}`,
+      `the etcd manifest on ${pins.first} does not list ${unnamed.name}`,
       evidence,
     );
   const plan = planQuorumRestore({ cluster: survey.cluster, pins }, because);

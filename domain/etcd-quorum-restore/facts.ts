@@ -12,7 +12,7 @@ import {
   type Survey,
 } from './survey.ts';
 
-/** What each master has, a line for its member and for each directory and snapshot. */
+/** One line for each master's member, data directories and snapshots. */
 export function surveyFacts(survey: Survey, choices: RestoreChoices): Evidence[] {
   return survey.masters.flatMap(({ name, seen }) => {
     if (!seen.known) return [{ fact: seen.why, source: seen.source }];
@@ -36,12 +36,12 @@ export function surveyFacts(survey: Survey, choices: RestoreChoices): Evidence[]
 
 function memberFact(remains: Remains): string {
   const { answer, listening, manifest } = remains;
-  if (answer) return `etcd runs, ${answer.hasLeader ? 'with' : 'without'} a leader`;
-  if (listening) return 'etcd runs, and answers nobody';
+  if (answer) return `etcd is running ${answer.hasLeader ? 'with' : 'without'} a leader`;
+  if (listening) return 'etcd is running but unresponsive';
   const lacks = [manifest !== 'in-place' && 'no manifest', !ownDirectory(remains) && 'no data'].filter(
     Boolean,
   );
-  return `etcd does not run${lacks.length > 0 ? `; it has ${lacks.join(' and ')}` : ''}`;
+  return `etcd is not running${lacks.length > 0 ? `; it has ${lacks.join(' and ')}` : ''}`;
 }
 
 function alarmText({ contents }: Pick<Directory, 'contents'>): string {
@@ -49,11 +49,11 @@ function alarmText({ contents }: Pick<Directory, 'contents'>): string {
 }
 
 function damageFact(master: Reached, directory: Directory): string {
-  if (!directory.database) return 'it cannot be read';
+  if (!directory.database) return 'unreadable';
   const progress = progressText(directory.database);
   return hasUsableDatabase(master, directory)
-    ? `its WAL is damaged; its database has ${progress}`
-    : `etcd reports that its database is damaged, so ${progress} is not used`;
+    ? `the WAL is damaged; the database is at ${progress}`
+    : `etcd reports a damaged database, so ${progress} is not used`;
 }
 
 function directoryFact(
@@ -67,15 +67,15 @@ function directoryFact(
   if (!past) return damageFact(master, directory);
   const lost = rankedPasts(survey).some(isIt)
     ? whyLost(past, survey, choices)
-    : 'it is of a removed member or an earlier cluster';
+    : 'belongs to a removed member or an earlier cluster';
   const { term, index, commit } = past.log;
   const open = index > commit ? ` (committed ${commit})` : '';
   return `term ${term}, index ${index}${open}, ${progressText(past)}${lost ? `; ${lost}` : ''}`;
 }
 
-/** `revision 5918 of 2026-12-18 02:04:31 UTC`. */
+/** `revision 5918 (2026-12-18 02:04:31 UTC)`. */
 export function progressText({ revision, until }: Progress): string {
-  return `revision ${revision} of ${until === undefined ? 'an unknown time' : timeText(until)}`;
+  return `revision ${revision} (${until === undefined ? 'time unknown' : timeText(until)})`;
 }
 
 export function timeText(time: string): string {

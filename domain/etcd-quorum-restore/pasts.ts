@@ -10,7 +10,7 @@ import {
   type Survey,
 } from './survey.ts';
 
-/** A data directory that can be read, and how far it has come. */
+/** A readable data directory and how recent its data is. */
 export interface Past
   extends Progress, Required<Omit<Directory, 'until' | 'contents'>>, Pick<Directory, 'contents'> {
   master: Reached;
@@ -26,7 +26,7 @@ export function readablePasts(survey: Survey): Past[] {
   );
 }
 
-/** etcd itself checks every byte, and says so when it gives up. */
+/** etcd verifies every byte itself, and logs the corruption when it exits. */
 function isCorrupt({ host, answer }: Reached): boolean {
   return !answer && host !== undefined && host.log.dataCorrupt + host.data.faults.length > 0;
 }
@@ -36,7 +36,7 @@ export function hasUsableDatabase({ host, answer }: Reached, { path, database }:
   return database !== undefined && !(path === dataDirectory && !answer && host?.databaseDamaged);
 }
 
-/** Those of the newest cluster whose members were not removed, the best first. */
+/** Data directories of the newest cluster, excluding removed members, best first. */
 export function rankedPasts(survey: Survey): Past[] {
   const all = readablePasts(survey);
   const clusterId = all.toSorted(newestFirst)[0]?.log.clusterId;
@@ -47,7 +47,7 @@ export function rankedPasts(survey: Survey): Past[] {
     .toSorted((one, other) => longestFirst(one.log, other.log) || readiness(other) - readiness(one));
 }
 
-/** As Raft elects. Not by revision: each database lags behind its log by another amount. */
+/** Raft's election order. Revisions are not comparable: each database lags its log by a different amount. */
 function longestFirst(one: Past['log'], other: Past['log']): number {
   return other.term - one.term || other.index - one.index;
 }
@@ -56,18 +56,18 @@ function readiness(past: Past): number {
   return Number(past.path === dataDirectory) + Number(isRunning(past));
 }
 
-/** Its member has run through the loss of the quorum, so nobody has set it back since. */
+/** The member kept running through the quorum loss, so its data cannot have been reverted. */
 export function isRunning({ path, master }: Past): boolean {
   return path === dataDirectory && master.answer !== undefined;
 }
 
-/** Where there are no logs of one cluster to compare. Time comes first: a restore by hand may have lowered the revision. */
+/** For data without comparable logs. Time takes precedence: a manual restore may have lowered the revision. */
 export function newestFirst(one: Progress, other: Progress): number {
   const laterMs = Date.parse(other.until ?? '') - Date.parse(one.until ?? '');
   return Math.abs(laterMs) > 60_000 ? laterMs : other.revision - one.revision;
 }
 
-/** One directory for each master, if together they are a quorum; else none. */
+/** One directory per master if together they form a quorum; otherwise empty. */
 export function quorumAmong(survey: Survey, choices: RestoreChoices): Past[] {
   const ranked = rankedPasts(survey);
   const voters = ranked[0]?.database.members ?? [];
@@ -81,18 +81,18 @@ export function quorumAmong(survey: Survey, choices: RestoreChoices): Past[] {
   return each.length >= quorumOf(voters.length) ? each : [];
 }
 
-/** Why it must not vote again: it may have acknowledged what it no longer has. A copy of it is still good for a restore. */
+/** Why the member must not vote again: it may have lost writes that it acknowledged. A copy can still be restored. */
 export function whyLost(
   { master, log, revision }: Past,
   survey: Survey,
   { setBack }: RestoreChoices,
 ): string | undefined {
-  if (setBack?.includes(master.name)) return 'it is said to have been set back';
-  if (revision < restoredAt(survey)) return 'a restore has begun since';
+  if (setBack?.includes(master.name)) return 'declared as reverted to older data';
+  if (revision < restoredAt(survey)) return 'predates an earlier restore attempt';
   const later = master.directories.find(
     (other) => other.log?.clusterId === log.clusterId && longestFirst(log, other.log) > 0,
   );
-  return later && `the log in ${later.path} has come further`;
+  return later && `the log in ${later.path} is further ahead`;
 }
 
 export function restoredAt(survey: Survey): number {

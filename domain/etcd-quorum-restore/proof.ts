@@ -5,28 +5,28 @@ import { type Claim, faultOf, prove, type Proved } from '../run/proof/claims.ts'
 import { provePlatform, workersNotReady } from '../run/proof/platform.ts';
 import { listOf } from '../text.ts';
 
-/** What one API server lists from its memory, beside what etcd holds. */
+/** Compares the objects in one API server's cache with those in etcd. */
 export interface Comparison {
   compared: number;
   differing: number;
-  /** `phantom configmaps/default/a`: only listed. `unlisted`: only in etcd. `stale`: listed in another version. */
+  /** `phantom configmaps/default/a`: only in the cache. `unlisted`: only in etcd. `stale`: the versions differ. */
   examples: string[];
-  /** The highest revision of its lists, and that of etcd afterwards. */
+  /** The highest revision of the API server's lists; `revision` is etcd's, read afterward. */
   listedAt: number;
   revision: number;
-  /** The revision at which the kubelet of this master has last renewed its lease. */
+  /** The revision at which this master's kubelet last renewed its lease. */
   lease: number;
 }
 
 export interface Serving {
-  /** `leaseBefore`: `lease` at the first look. */
+  /** `leaseBefore`: the value of `lease` at the first check. */
   apiServers: { node: string; comparison: Reading<Comparison>; leaseBefore: number | undefined }[];
   /** Whether the garbage collector has deleted an object without an owner. */
   collected: Reading<boolean>;
   members: Reading<(DataHash & { node: string; clusterId: string })[]>;
 }
 
-/** A cluster that was restored wrongly passes every health check. It does not pass this. */
+/** An incorrectly restored cluster passes every health check, but fails these postconditions. */
 export function proveServing(
   { apiServers, collected, members }: Serving,
   raisedTo = 0,
@@ -37,32 +37,33 @@ export function proveServing(
     .filter(
       ({ comparison, leaseBefore = Infinity }) => !comparison.known || comparison.value.lease <= leaseBefore,
     )
-    .map(({ node }) => `not yet that of ${node}`);
+    .map(({ node }) => `not yet renewed on ${node}`);
   return prove([
     ...apiServers.map(({ node, comparison }) =>
-      claimOn(comparison, `the API server on ${node} lists what etcd holds`, (one) =>
+      claimOn(comparison, `the API server on ${node} lists the same objects as etcd`, (one) =>
         listFault(one, raisedTo),
       ),
     ),
-    claimOn(collected, 'a controller acts on a change', (is) =>
-      is ? undefined : 'the garbage collector has not deleted an object without an owner',
+    claimOn(collected, 'controllers react to changes', (is) =>
+      is ? undefined : 'the garbage collector has not deleted an orphaned object',
     ),
     {
       claim: `the kubelets renew their leases${unauthenticated.length > 0 ? `, except on ${listOf(unauthenticated)}` : ''}`,
-      fault: apiServers.length > 0 ? faultOf(unrenewed) : 'none was asked',
+      fault: apiServers.length > 0 ? faultOf(unrenewed) : 'no kubelet was checked',
     },
-    claimOn(members, 'the members are one cluster, by its id and by the hash of their data', (all) => {
+    claimOn(members, 'all members have the same cluster ID and data hash', (all) => {
       const said = all.map(
-        ({ clusterId, hash, compactRevision }) => `${clusterId} with ${hash} from ${compactRevision}`,
+        ({ clusterId, hash, compactRevision }) =>
+          `cluster ${clusterId} with hash ${hash} from revision ${compactRevision}`,
       );
       return new Set(said).size === 1
         ? undefined
-        : listOf(all.map(({ node }, at) => `${node} is of ${said[at]}`));
+        : listOf(all.map(({ node }, at) => `${node} reports ${said[at]}`));
     }),
   ]);
 }
 
-/** After older data was restored, operators can stay stuck although etcd and the API work. */
+/** After older data is restored, operators can remain stuck even though etcd and the API work. */
 export function proveSettled(observation: Observation): Proved & { notReady: string[] } {
   const { masters, workers } = observation;
   const each = masters
@@ -74,13 +75,17 @@ export function proveSettled(observation: Observation): Proved & { notReady: str
     {
       claim: nodes,
       fault: faultOf(
-        masters.filter(({ node }) => valueOf(node)?.ready !== 'True').map(({ name }) => `${name} is not`),
+        masters
+          .filter(({ node }) => valueOf(node)?.ready !== 'True')
+          .map(({ name }) => `${name} is not Ready`),
       ),
     },
     {
       claim: 'every etcd member is healthy',
       fault: faultOf(
-        masters.filter(({ etcd }) => !valueOf(etcd)?.healthy).map(({ name }) => `not that on ${name}`),
+        masters
+          .filter(({ etcd }) => !valueOf(etcd)?.healthy)
+          .map(({ name }) => `the member on ${name} is not healthy`),
       ),
     },
   ]);
@@ -100,9 +105,7 @@ function listFault(
   raisedTo: number,
 ): string | undefined {
   const expected = Math.max(listedAt, raisedTo);
-  if (revision < expected) return `the revision was not raised: etcd is at ${revision}, behind ${expected}`;
-  if (compared === 0) return 'etcd holds no objects';
-  return differing === 0
-    ? undefined
-    : `it differs in ${differing} of ${compared} objects (${examples.join(', ')})`;
+  if (revision < expected) return `the revision was not bumped: etcd is at ${revision}, behind ${expected}`;
+  if (compared === 0) return 'etcd contains no objects';
+  return differing === 0 ? undefined : `${differing} of ${compared} objects differ (${examples.join(', ')})`;
 }

@@ -7,14 +7,14 @@ import { quorumRefusals } from './refusals.ts';
 import { quorumSteps } from './steps/index.ts';
 
 /**
- * Gives etcd a quorum again, by the way that loses least: the old members as they are, or else a new cluster from the newest data that
- * is left. It needs no API until it has brought that back. Two people must approve.
+ * Restores etcd quorum with the least data loss: starts the old members with their existing data, or else creates a new
+ * cluster from the newest remaining data. Does not need the API until it has brought it back. Requires two approvals.
  */
 export const etcdQuorumRestore = {
   name: 'EtcdQuorumRestore',
   command: 'recover',
-  title: 'Restore the quorum of etcd',
-  does: 'brings the quorum back by the way that loses least, with a second approver',
+  title: 'Restore etcd quorum',
+  does: 'restores quorum with the least data loss, and requires a second approver',
   refusals: quorumRefusals,
   healthy: 'EtcdHasQuorum',
   decide: decideQuorumRestore,
@@ -24,7 +24,7 @@ export const etcdQuorumRestore = {
   question: ({ closer, ...asked }: Question, { etcd, etcdPolicy }: AlsoSeen) => ({
     ...asked,
     observation: closer,
-    // The run that it starts sees it twice.
+    // The run that the health check starts observes the loss twice.
     etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
     recoveryRefuses: etcd !== undefined && quorumLostObjection(etcd) !== undefined,
   }),
@@ -32,11 +32,11 @@ export const etcdQuorumRestore = {
     findings.some(({ code }) => code === 'MastersMoved') || mayHaveLostQuorum(findings),
   summary: summaryOfQuorumPlan,
   achieved: achievedBy,
-  // It concerns the whole cluster.
+  // Applies to the whole cluster.
   oneAfterAnother: true,
 } satisfies Runbook;
 
-/** No finding is sure of it while the last leases are still valid, or while the only member in reach answers nobody. */
+/** No finding is conclusive while the last leases are still valid, or the only reachable member is unresponsive. */
 function mayHaveLostQuorum(findings: Finding[]): boolean {
   const without = findings.filter(({ code }) => code === 'NodeUnreachable' || code === 'EtcdMemberUnhealthy');
   return (

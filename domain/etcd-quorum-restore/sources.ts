@@ -13,11 +13,11 @@ import {
 
 export type Sized = Source & { bytes: number; contents?: Contents | undefined };
 
-/** Everything that a cluster could be restored from, what loses least first. */
+/** Every possible restore source, sorted by data loss, least first. */
 export function sourcesIn(survey: Survey): Sized[] {
   const masters = reachedIn(survey);
   const pasts = rankedPasts(survey);
-  // A member whose files were deleted under it still has its database open.
+  // A running member whose files were deleted still has its database open.
   const withoutFiles = masters.filter(
     ({ name }) => !pasts.some((past) => isRunning(past) && past.master.name === name),
   );
@@ -36,7 +36,7 @@ export function sourcesIn(survey: Survey): Sized[] {
     (isRunning(past) ? survivorOn(past.master) : []).concat(copyOf(past)),
   );
   const newer = withoutLog.filter((one) => withLog.every((other) => newestFirst(one, other) < 0));
-  // Only etcd checks a WAL's checksums. If it rejects a copy, a person can still choose that database.
+  // Only etcd verifies WAL checksums. If it rejects a copy, the database alone can still be chosen.
   const lastResort = databases.filter((one) => pasts.some((past) => isOf(past, one)));
   return [...newer, ...withLog, ...withoutLog.filter((one) => !newer.includes(one)), ...lastResort];
 }
@@ -70,10 +70,10 @@ export function snapshotFault(
   { whole, revision, until, hosts }: SnapshotFile,
   survey: Survey,
 ): string | undefined {
-  if (whole === 'no' || revision === 0) return 'it is damaged, or no snapshot';
+  if (whole === 'no' || revision === 0) return 'damaged, or not a snapshot';
   return until !== undefined || hosts.some((host) => masterAt(survey, host))
     ? undefined
-    : 'it is of other masters';
+    : 'taken from different masters';
 }
 
 function survivorOn(master: Reached): Sized[] {

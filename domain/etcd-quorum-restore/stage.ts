@@ -6,19 +6,18 @@ import type { QuorumPins, QuorumPlan } from './plan/pins.ts';
 
 export type QuorumStep = Step<QuorumCase, QuorumStage>;
 
-/** What a plan is made from. */
 export interface QuorumCase {
   cluster: string;
   pins: QuorumPins;
 }
 
-/** All that a step of EtcdQuorumRestore may do. */
+/** The operations available to an EtcdQuorumRestore step. */
 export interface QuorumStage extends Stage<QuorumPlan, QuorumActs> {
-  /** `changes`: those of the gap, once they are noted. `askedForRevision`: a run does so once. */
+  /** `changes`: the lost changes, once listed. `askedForRevision`: a run requests a revision only once. */
   memory: { changes?: string[]; askedForRevision?: true; proofs?: string[] };
-  /** Starts the workflow that meets the silent masters. */
+  /** Starts the workflow that fences unreachable masters when they return. */
   postGuard(): Promise<ActResult>;
-  /** Has the operator make a revision, with its quorum guard lifted for no longer than that. */
+  /** Makes the operator create a revision, disabling its quorum guard only until then. */
   bringRevision(): Promise<void>;
 }
 
@@ -26,12 +25,12 @@ export function approved({ plan: { cluster, pins } }: QuorumStage): QuorumActInp
   return { cluster, pins };
 }
 
-/** For an act that may take so many minutes, with half an hour more for a worker that is away. */
+/** Timeouts for an activity that may take `minutes`, plus 30 minutes in case no worker is available. */
 export function upTo(minutes: number): Takes {
   return { startToCloseTimeout: `${minutes}m`, scheduleToCloseTimeout: `${minutes + 30}m` };
 }
 
-/** For an act that may meet a member that restarts, or its own earlier attempt that still copies a database. */
+/** Adds retries, for an activity that may hit a restarting member or its own earlier attempt still copying data. */
 export function patiently(minutes: number): Takes {
   return { ...upTo(minutes), retry: { initialInterval: '1s', maximumInterval: '1m', maximumAttempts: 15 } };
 }

@@ -5,28 +5,28 @@ import type { Against } from '../refusals.ts';
 import type { Sized } from '../sources.ts';
 import { dataDirectory, type Reached, reachedIn, type Survey } from '../survey.ts';
 
-/** What keeps etcd from running on a master, with old data as with restored data. */
+/** Faults that keep etcd from running on a master, with either old or restored data. */
 const obstacles: [is: (master: Reached) => boolean, what: string][] = [
   [
     ({ stalled }) => stalled === 'runtime',
-    'the container runtime does not answer (`sudo systemctl restart crio kubelet`)',
+    'the container runtime is not responding (`sudo systemctl restart crio kubelet`)',
   ],
-  [({ stalled }) => stalled === 'kubelet', 'the kubelet hangs (`sudo systemctl restart kubelet`)'],
-  [({ kubeletRuns }) => !kubeletRuns, 'the kubelet does not run (`sudo systemctl start kubelet`)'],
-  [({ unmounted }) => unmounted, 'the disk of /var/lib/etcd is not mounted'],
+  [({ stalled }) => stalled === 'kubelet', 'the kubelet is hung (`sudo systemctl restart kubelet`)'],
+  [({ kubeletRuns }) => !kubeletRuns, 'the kubelet is not running (`sudo systemctl start kubelet`)'],
+  [({ unmounted }) => unmounted, 'the /var/lib/etcd disk is not mounted'],
   [({ host }) => host?.data.writable === false, '/var/lib/etcd is missing or read-only'],
-  [({ host }) => (host?.data.freeBytes ?? 0) < roomForMember(0), 'the disk of /var/lib/etcd is full'],
+  [({ host }) => (host?.data.freeBytes ?? 0) < roomForMember(0), 'the /var/lib/etcd disk is full'],
   [
     ({ host }) => host?.certificates.state !== 'usable',
-    'the certificates of etcd are missing, damaged or expired',
+    'the etcd certificates are missing, damaged or expired',
   ],
   [
     ({ host }) => host?.log.addressRefused !== 0,
-    'etcd is set up for another address than the machine has (give it its old address back)',
+    'etcd is configured for an address that the machine does not have (restore the old address)',
   ],
   [
     ({ host }) => host?.manifest.state === 'differs' || host?.manifest.state === 'unparsable',
-    'the manifest of etcd is not as the operator wrote it (it has a copy in /etc/kubernetes/static-pod-resources)',
+    'the etcd manifest differs from what the operator wrote (there is a copy in /etc/kubernetes/static-pod-resources)',
   ],
   [
     ({ hasApiServer, isArbiter }) => !hasApiServer && !isArbiter,
@@ -39,18 +39,18 @@ export function mastersObjection(survey: Survey): Against | undefined {
   if (survey.masters.length !== 3)
     return [
       'TopologyNotSupported',
-      `a quorum is restored on three masters, and the inventory has ${survey.masters.length}`,
+      `a quorum restore requires three masters, but the inventory has ${survey.masters.length}`,
     ];
   if (!masters.some(({ installed }) => installed))
     return [
       'TopologyNotSupported',
-      'no etcd operator has installed these masters, so nobody would add members again',
+      'these masters were not installed by an etcd operator, so the other members would not be added back',
     ];
   if (masters.every(({ isArbiter }) => isArbiter))
-    return ['MastersSilent', 'only the arbiter answers, and it has no API server'];
+    return ['MastersSilent', 'only the arbiter is reachable, and it has no API server'];
   const found = masters.flatMap((master) => {
     const [, what] = obstacles.find(([is]) => is(master)) ?? [];
-    return what === undefined ? [] : [`on ${master.name} ${what}`];
+    return what === undefined ? [] : [`on ${master.name}, ${what}`];
   });
   return found.length > 0 ? ['MasterUnfit', found.join('; ')] : pastsObjection(survey);
 }
@@ -59,7 +59,7 @@ function pastsObjection(survey: Survey): Against | undefined {
   const own = readablePasts(survey).filter(({ path }) => path === dataDirectory);
   if (new Set(own.map(({ log }) => log.clusterId)).size < 2) return undefined;
   const each = own.map(({ master, log }) => `${log.clusterId} on ${master.name}`);
-  return ['TwoPasts', `the masters have data of different clusters: ${listOf(each)}`];
+  return ['TwoPasts', `the masters have data from different clusters: ${listOf(each)}`];
 }
 
 export function namesObjection({ masters, cluster }: Survey, named: string[]): Against | undefined {
@@ -67,7 +67,7 @@ export function namesObjection({ masters, cluster }: Survey, named: string[]): A
   return strange === undefined ? undefined : ['UnknownNode', `${cluster} has no master ${strange}`];
 }
 
-/** The snapshot and what is restored from it lie beside the old data, and so does the database of each master that joins. */
+/** The snapshot, the restored data and each joining master's database all need space next to the old data. */
 export function roomObjection(
   survey: Survey,
   { node, bytes }: Pick<Sized, 'node' | 'bytes'>,
@@ -77,7 +77,7 @@ export function roomObjection(
     const needed = (name === node ? 2 : 1) * roomForMember(bytes);
     return free >= needed
       ? []
-      : [`on ${name} /var/lib/etcd has ${sizeOf(free)} free, and a restore needs ${sizeOf(needed)}`];
+      : [`on ${name}, /var/lib/etcd has ${sizeOf(free)} free, but a restore needs ${sizeOf(needed)}`];
   });
   return short.length > 0 ? ['MasterUnfit', short.join('; ')] : undefined;
 }

@@ -5,7 +5,7 @@ import type { Against } from '../refusals.ts';
 import type { Sized } from '../sources.ts';
 import { dataDirectory, reachedIn, type Survey } from '../survey.ts';
 
-/** Whether these masters can serve the data. `prepare-restore.sh` checks the same again. */
+/** Checks that these masters can serve the data. `prepare-restore.sh` repeats the check. */
 export function sourceObjection(
   survey: Survey,
   source: Sized,
@@ -14,7 +14,7 @@ export function sourceObjection(
   if (source.contents?.release === 'other')
     return [
       'ReleaseMismatch',
-      `${sourceText(source)} is from another release than the static pods of that master`,
+      `${sourceText(source)} is from a different release than the static pods on that master`,
     ];
   return keysObjection(survey, source) ?? corruptionObjection(source, request);
 }
@@ -32,7 +32,7 @@ function keysObjection(survey: Survey, source: Sized): Against | undefined {
     : undefined;
 }
 
-/** The alarm means that members had different data, but not whose was wrong. So a person must name the source. */
+/** The alarm shows that members had different data, but not which was wrong, so a person must choose the source. */
 function corruptionObjection(source: Sized, { node, restore = {} }: RecoveryRequest): Against | undefined {
   const isNamed = restore.snapshot !== undefined || (restore.way !== undefined && node !== undefined);
   if (isNamed || !source.contents?.alarms?.includes('CORRUPT')) return undefined;
@@ -42,7 +42,7 @@ function corruptionObjection(source: Sized, { node, restore = {} }: RecoveryRequ
   ];
 }
 
-/** What could not be compared with the masters. A member's own data is what their API servers last used. */
+/** What could not be compared with the masters. A member's own data needs no check: their API servers last used it. */
 export function uncheckedOf(survey: Survey, { path, contents = {} }: Sized): string[] {
   if (path === dataDirectory) return [];
   const releases = new Set(

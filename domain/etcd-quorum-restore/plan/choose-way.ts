@@ -18,10 +18,10 @@ export interface Chosen extends Pick<
   because: string;
 }
 
-/** As the platform's own scripts: more than a cluster writes in ten days at a thousand a second. */
+/** Matches the platform's scripts: more than ten days of writes at a thousand per second. */
 const raiseBy = 1_000_000_000;
 
-/** The way that loses least, or the one that a person has chosen. Nothing is restored while the old members can be a quorum. */
+/** The method with the least data loss, or the one requested. Never restores if the old members can form a quorum. */
 export function chooseWay(survey: Survey, request: RecoveryRequest): Chosen | Against {
   const { restore: choices = {}, node } = request;
   const quorum = quorumAmong(survey, choices);
@@ -46,22 +46,26 @@ function asTheyAre(
   { way = 'as-they-are', intact = [] }: RestoreChoices,
 ): Chosen | Against {
   const nodes = quorum.map(({ master }) => master.name);
-  const readable = `the data on ${listOf(nodes)} can be read, and is a quorum`;
-  if (way !== 'as-they-are') return ['NothingNeedsLosing', `${readable}: no way that loses writes is taken`];
+  const readable = `the data on ${listOf(nodes)} is readable and can form a quorum`;
+  if (way !== 'as-they-are')
+    return ['NothingNeedsLosing', `${readable}, so a method that loses writes is not allowed`];
   if (quorum.every(({ path, master }) => path === dataDirectory && master.manifest === 'in-place'))
-    return ['NothingNeedsLosing', `${readable}; these members only do not start, or do not reach each other`];
+    return [
+      'NothingNeedsLosing',
+      `${readable}; these members are just failing to start or to reach each other`,
+    ];
   const stopped = quorum.filter((past) => !isRunning(past)).map(({ master }) => master.name);
   const doubtful = stopped.filter((name) => !intact.includes(name));
   if (doubtful.length > 0)
     return [
       'DataMayBeSetBack',
-      `${readable}. Nothing is lost by starting it, unless it was set back on ${listOf(doubtful)}`,
+      `${readable}. Starting it loses nothing, unless it was reverted to older data on ${listOf(doubtful)}`,
     ];
   return {
-    because: `The data on ${listOf(nodes)} can be read, and is a quorum: nothing has to be restored.`,
+    because: `The data on ${listOf(nodes)} is readable and can form a quorum, so no restore is needed.`,
     first: nodes[0]!,
     asTheyAre: quorum.map(({ master, path }) => ({ node: master.name, path })),
-    // It would vote with what it has forgotten.
+    // These members may have lost writes that they acknowledged, so they must not vote.
     fenced: readablePasts(survey)
       .filter(({ master, path }) => path === dataDirectory && !nodes.includes(master.name))
       .map(({ master }) => master.name),
@@ -75,17 +79,17 @@ function encryptedObjection({ encryptedCopy: copy }: Survey, source: Sized | und
     return undefined;
   return [
     'SnapshotEncrypted',
-    `the newest data is the encrypted copy ${copy.path}, with ${progressText(copy)}`,
+    `the newest data is the encrypted copy ${copy.path}, at ${progressText(copy)}`,
   ];
 }
 
 function nothingLike(best: Sized | undefined): string {
-  if (!best) return 'no master has a data directory or a snapshot that can be read';
-  return `there is nothing of what was chosen; the best that there is, is ${sourceText(best)}`;
+  if (!best) return 'no master has a readable data directory or snapshot';
+  return `no source matches the requested options; the best available source is ${sourceText(best)}`;
 }
 
 function restoreFrom(survey: Survey, chosen: Sized, all: Sized[]): Chosen {
-  // Without its size, which changes while the data does not.
+  // Omits the size, which can change even if the data does not.
   const { way, node, path, identity, revision, until } = chosen;
   const source = { way, node, path, identity, revision, ...(until && { until }) };
   const others = reachedIn(survey)
@@ -98,7 +102,7 @@ function restoreFrom(survey: Survey, chosen: Sized, all: Sized[]): Chosen {
     asTheyAre: [],
     restore: { source, raisedTo: Math.max(...known) + raiseBy, unchecked: uncheckedOf(survey, chosen) },
     alarms: chosen.contents?.alarms ?? [],
-    // A survivor that is stopped answers nobody afterwards, so it comes last.
+    // A stopped survivor can no longer be queried, so it is fenced last.
     fenced: [...others, source.node],
     intact: [],
   };

@@ -6,24 +6,25 @@ import type { Alarm, Progress } from '../survey.ts';
 export type QuorumPlan = Plan<'EtcdQuorumRestore', QuorumPins>;
 
 export interface QuorumPins extends RunPins, QuarantinePins {
-  /** The host in the URLs of each master's member. */
+  /** The host in each master's member URLs. */
   hosts: Record<string, string>;
-  /** The master whose member is asked once etcd serves: the one that is restored, or one of `asTheyAre`. */
+  /** The master to query once etcd is serving: the restored one, or one of `asTheyAre`. */
   first: string;
-  /** The old members that are a quorum. Empty: there is a `restore`. */
+  /** The old members that form a quorum. Empty if `restore` is set. */
   asTheyAre: { node: string; path: string }[];
-  /** `raisedTo`: the revision at which the new cluster begins. `unchecked`: what could not be compared with the masters. */
+  /** `raisedTo`: the new cluster's first revision. `unchecked`: what could not be compared with the masters. */
   restore?: { source: Source; raisedTo: number; unchecked?: string[] };
-  /** Whose data goes into quarantine, in this order. */
+  /** Masters whose data is quarantined, in this order. */
   fenced: string[];
+  /** Unreachable masters. */
   silent: string[];
-  /** Of the silent ones, those that people say are off. */
+  /** The unreachable masters that were declared powered off. */
   off: string[];
-  /** Whose data people say was not set back. */
+  /** Masters whose data was declared not reverted. */
   intact: string[];
-  /** The highest revision and the last write of which any master tells. */
+  /** The highest revision and latest write that any master reports. */
   lastSeen: Progress;
-  /** Those stored in the data. This field and the next two are absent in plans of a11d06fd. */
+  /** Alarms stored in the data. This field and the next two are absent in plans from a11d06fd. */
   alarms?: Alarm[];
   /** Masters whose kubelet has no valid client certificate. */
   unauthenticated?: string[];
@@ -34,7 +35,7 @@ export interface Source extends Progress {
   way: Exclude<Way, 'as-they-are'>;
   node: string;
   path: string;
-  /** The id of its cluster; of a snapshot, its trailer; of a database, a member that it lists. */
+  /** The cluster ID; for a snapshot, its trailer; for a database, a member that it lists. */
   identity: string;
 }
 
@@ -47,18 +48,18 @@ export function withoutMember(pins: QuorumPins): string[] {
   return Object.keys(pins.hosts).filter((node) => !membersAtEnd(pins).includes(node));
 }
 
-/** Those that the operator adds during the run. */
+/** Masters that the operator adds during the run. */
 export function joining(pins: QuorumPins): string[] {
   const { restore, fenced, first } = pins;
   return restore ? fenced.filter((node) => node !== first && !joiningLater(pins).includes(node)) : [];
 }
 
-/** Left to OldMemberGuard. The operator adds no member while that master's kubelet cannot report its pod. */
+/** Left to OldMemberGuard. The operator does not add a member while its kubelet cannot report the pod. */
 export function joiningLater({ restore, silent, first, unauthenticated = [] }: QuorumPins): string[] {
   return restore ? [...silent, ...unauthenticated.filter((node) => node !== first)] : [];
 }
 
-/** A restore disarms alarms. Members that are started as they are keep them, and refuse writes. */
+/** A restore disarms alarms. Members started with their existing data keep them and reject writes. */
 export function remainingAlarms({ restore, alarms = [] }: QuorumPins): Alarm[] {
   return restore ? [] : alarms;
 }

@@ -18,12 +18,12 @@ export function planQuorumRestore(found: QuorumCase, because: string): QuorumPla
       remainingAlarms(pins).length > 0
         ? ['etcd has a leader']
         : [
-            'what each API server lists is what etcd holds',
-            'a controller acts on a change, and the kubelets renew their leases',
-            'the members are one cluster, by its id and by the hash of their data',
-            ...(isWhole ? ['three healthy voters, no alarm, a settled operator, and no override'] : []),
+            'every API server lists the same objects as etcd',
+            'controllers react to changes, and the kubelets renew their leases',
+            'all members have the same cluster ID and data hash',
+            ...(isWhole ? ['three healthy voters, no alarms, a settled operator, and no override'] : []),
             ...(isWhole && pins.restore
-              ? ['the ClusterOperators have settled; Nodes that are not Ready are named']
+              ? ['the ClusterOperators have settled; any Nodes that are not Ready are reported']
               : []),
           ],
     residualRisk: [
@@ -31,15 +31,15 @@ export function planQuorumRestore(found: QuorumCase, because: string): QuorumPla
       ...confirmations(pins),
       ...warnings(pins),
       ...(pins.restore ? afterRestore : []),
-      'Until there are three voters, one more failure or restart of a member is another outage.',
-      'MachineHealthChecks cannot be paused without the API: once it is back, they may replace a master that is not Ready.',
+      'Until there are three voters, one more member failure or restart causes another outage.',
+      'MachineHealthChecks cannot be paused while the API is down. Once it is back, they may replace a master that is not Ready.',
     ],
     pins,
   };
 }
 
 const afterRestore = [
-  'Kubelets stop the pods that the restored data does not have. Volumes, machines and load balancers that were made or deleted in the gap stay as they are.',
-  'After a restore of older data, operators reuse revision numbers. etcd pods are relabelled so that members still restart one at a time, which may need a kubelet restart. API servers may restart together.',
-  'The quarantines and the snapshot hold every Secret of the cluster, and stay until a person deletes them. Old data must never be started again.',
+  'Kubelets stop any pods that are not in the restored data. Volumes, machines and load balancers created or deleted after the restore point stay as they are.',
+  'After older data is restored, operators reuse revision numbers. etcd pods are relabeled so that members still restart one at a time, which may require a kubelet restart. API servers may restart at the same time.',
+  'The quarantine directories and the snapshot contain every Secret in the cluster, and remain until you delete them. Never start etcd with the old data again.',
 ];

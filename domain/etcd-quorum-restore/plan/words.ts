@@ -3,35 +3,37 @@ import { progressText, timeText } from '../facts.ts';
 import { type QuorumPins, remainingAlarms, type Source } from './pins.ts';
 
 export function sourceText({ way, node, path }: Source): string {
-  if (way === 'survivor') return `the member that still runs on ${node}`;
+  if (way === 'survivor') return `the member still running on ${node}`;
   return `${{ copy: 'a copy of', database: 'the database in', snapshot: 'the snapshot' }[way]} ${path} on ${node}`;
 }
 
 const reasons: Record<Source['way'], string> = {
   survivor: 'The newest data is in',
-  copy: 'The member with the longest log does not answer, so the newest data is in',
+  copy: 'The member with the longest log is not responding, so the newest data is in',
   database: 'A WAL is damaged, so the newest usable data is',
   snapshot: 'No usable data directory has newer data than',
 };
 
-/** `all`: what loses least first. */
+/** `all` is sorted by data loss, least first. */
 export function whyThisSource(source: Source, all: Source[]): string {
   const isBest = source === all[0];
   const other = isBest ? all.find((one) => one.node !== source.node || one.path !== source.path) : all[0];
-  const why = isBest ? reasons[source.way] : 'Instead of what loses least, a person has chosen';
+  const why = isBest
+    ? reasons[source.way]
+    : 'Instead of the source with the least data loss, this run was asked to use';
   const besides = other
-    ? ` ${isBest ? 'Another way' : 'What loses least'}: --way ${other.way} --node ${other.node}, with ${progressText(other)}.`
+    ? ` ${isBest ? 'Alternative' : 'Least data loss'}: --way ${other.way} --node ${other.node}, at ${progressText(other)}.`
     : '';
-  return `Too few members are left with their data. ${why} ${sourceText(source)}.${besides}`;
+  return `Too few members still have their data. ${why} ${sourceText(source)}.${besides}`;
 }
 
-/** From which revision and time to which. It promises no more than the source itself shows. */
+/** Describes the data loss by revision and time. Promises no more than the source itself shows. */
 export function lossText({ restore, lastSeen }: QuorumPins): string {
   if (!restore) return 'No acknowledged write is lost.';
   const { source } = restore;
   const [log, rest] =
     source.way === 'copy'
-      ? [', and what its log has committed beyond that', 'the rest of that log, and ']
+      ? [', plus later entries committed in its log', 'the rest of that log, and ']
       : ['', ''];
   const signs = [
     ...(lastSeen.revision > source.revision ? [`revision ${lastSeen.revision}`] : []),
@@ -39,53 +41,51 @@ export function lossText({ restore, lastSeen }: QuorumPins): string {
       ? [timeText(lastSeen.until)]
       : []),
   ];
-  const end = signs.length > 0 ? `writes up to ${listOf(signs)}` : 'no later one';
+  const end = signs.length > 0 ? `writes up to ${listOf(signs)}` : 'no later write';
   const precision =
-    source.until === undefined
-      ? ''
-      : ' The kept data may be up to ten seconds newer than the time given for it.';
-  return `Kept: everything up to ${progressText(source)}${log}. Lost: ${rest}any later write. The masters that answer tell of ${end}.${precision}`;
+    source.until === undefined ? '' : ' The kept data may be up to ten seconds newer than the time shown.';
+  return `Kept: everything up to ${progressText(source)}${log}. Lost: ${rest}any later write. The reachable masters report ${end}.${precision}`;
 }
 
-/** What nobody but people can know, and what they say by approving. */
+/** Facts that cpr cannot verify, which approvers confirm by approving. */
 export function confirmations({ silent, off, intact, restore, alarms }: QuorumPins): string[] {
   const unseen = silent.filter((node) => !off.includes(node));
   return [
-    ...unseen.map((node) => `${node} does not answer, and may have newer data.`),
+    ...unseen.map((node) => `${node} is unreachable and may have newer data.`),
     ...(off.length > 0
-      ? [`By approving you confirm that these machines are off, and stay off: ${listOf(off)}.`]
+      ? [`By approving, you confirm that these machines are powered off and will stay off: ${listOf(off)}.`]
       : []),
     ...(restore && alarms?.includes('CORRUPT')
-      ? ['By approving you accept data that has the CORRUPT alarm. The alarm is disarmed.']
+      ? ['By approving, you accept data that has the CORRUPT alarm. The alarm will be disarmed.']
       : []),
     ...(intact.length > 0
-      ? [`By approving you confirm that the data on ${listOf(intact)} was not set back.`]
+      ? [`By approving, you confirm that the data on ${listOf(intact)} was not reverted to an older state.`]
       : []),
   ];
 }
 
-/** Other faults and unknowns that approvers must know of. */
+/** Other faults and unknowns that approvers need to know about. */
 export function warnings(pins: QuorumPins): string[] {
   const { restore, alarms = [], unauthenticated = [], arbiters = [] } = pins;
   const cases: [subjects: string[], sentence: (list: string) => string][] = [
     [
       alarms.filter((alarm) => restore && alarm === 'NOSPACE'),
       () =>
-        'The data has the NOSPACE alarm: it is compacted, defragmented and disarmed before it is started.',
+        'The data has the NOSPACE alarm. Before etcd starts, the data is compacted and defragmented, and the alarm is disarmed.',
     ],
     [
       remainingAlarms(pins),
-      (list) => `The data has the ${list} alarm, so etcd will still refuse writes after this run.`,
+      (list) => `The data has the ${list} alarm, so etcd will still reject writes after this run.`,
     ],
     [
       restore?.unchecked ?? [],
       (list) =>
-        `Not known: whether this data has the same ${list} as the masters. The first step stops if it finds a difference.`,
+        `It is unknown whether this data has the same ${list} as the masters. The first step stops if it finds a difference.`,
     ],
     [
       unauthenticated,
       (list) =>
-        `The kubelet on ${list} has no valid client certificate, and needs another runbook after this one.`,
+        `The kubelet on ${list} has no valid client certificate and needs another runbook after this one.`,
     ],
     [
       arbiters,

@@ -7,17 +7,17 @@ import { dataDirectory } from '../survey.ts';
 
 export const fence: QuorumStep = {
   id: 'fence',
-  title: 'Stop the old members, and move their data into quarantine',
+  title: 'Stop etcd and quarantine the old data',
   needed: ({ pins }) => pins.fenced.length > 0,
   text: ({ pins, pins: { fenced } }) => ({
-    sentence: `Stop etcd on ${listOf(fenced)}, and move its data into quarantine`,
+    sentence: `Stop etcd on ${listOf(fenced)} and quarantine its data`,
     changes: fenced.map((node) => ({
-      what: `${dataDirectory} and the manifest of etcd on ${node}`,
-      from: 'in place, as far as they exist',
+      what: `${dataDirectory} and the etcd manifest on ${node}`,
+      from: 'in place, if they exist',
       to: `in ${quarantineDirectory(pins, node)}`,
     })),
-    undo: 'put data and manifests back',
-    proof: 'on each of these masters there is no data directory, and no etcd listens',
+    undo: 'move the data and manifests back',
+    proof: 'none of these masters has a data directory or a listening etcd',
   }),
   script: 'fence-etcd.sh',
   alsoRuns: ['survey-etcd.sh', 'unfence-etcd.sh'],
@@ -26,7 +26,7 @@ export const fence: QuorumStep = {
     for (const [directory, nodes] of quarantinesOn(pins, pins.fenced))
       stage.keep(
         directory,
-        `${directory} on ${nodes}: the old data, with every Secret.${vendorRestoreWarning(directory)} ${removal('each', directory)}`,
+        `${directory} on ${nodes}: the old data, which contains every Secret.${vendorRestoreWarning(directory)} ${removal('each', directory)}`,
       );
     return stage.do.fenceMasters(approved(stage), upTo(15));
   },
@@ -37,22 +37,22 @@ export const fence: QuorumStep = {
     return result;
   },
   advice: () =>
-    'Nothing is restored yet. If a master only did not answer, bring ssh back and retry. If the quorum or a silent master is back, abort: that puts all data back, and a new run plans with what there is now.',
+    'Nothing has been restored yet. If a master was only unreachable, restore SSH access and retry. If quorum or a previously unreachable master is back, abort: that moves all data back, and a new run plans from the current state.',
 };
 
 export const guard: QuorumStep = {
   id: 'guard',
-  title: ({ pins }) => `Post a guard for the return of ${listOf(joiningLater(pins))}`,
+  title: ({ pins }) => `Fence ${listOf(joiningLater(pins))} when reachable`,
   needed: ({ pins }) => joiningLater(pins).length > 0,
   text: ({ cluster, pins }) => ({
-    sentence: `Post a guard that fences ${listOf(joiningLater(pins))} as soon as ssh answers there, also after this run has ended`,
+    sentence: `Fence ${listOf(joiningLater(pins))} as soon as SSH responds there, even after this run has finished`,
     changes: {
       what: `workflow ${guardWorkflowId(cluster, pins.runId)}`,
       from: 'absent',
-      to: 'without another vote it moves old data into quarantine, and lets that master join',
+      to: 'running; without further approval, it quarantines the old data and lets the master join',
     },
-    undo: 'it ends by itself if nothing is restored',
-    proof: 'Temporal has started it',
+    undo: 'the workflow exits automatically if nothing is restored',
+    proof: 'Temporal has started the workflow',
   }),
   act: (stage) => stage.postGuard(),
 };

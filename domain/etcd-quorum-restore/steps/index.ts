@@ -5,7 +5,7 @@ import { noteLoss, prepare } from './prepare.ts';
 import { api, restore, startMembers } from './start.ts';
 import { verifyPlatform, verifyServing, verifyWhole } from './verify.ts';
 
-/** EtcdQuorumRestore, from top to bottom. Nothing is stopped before the new data is ready, and nothing started before the old is fenced. */
+/** The steps in order. Nothing is stopped until the new data is ready, or started until the old data is fenced. */
 export const quorumSteps: readonly QuorumStep[] = [
   prepare,
   noteLoss,

@@ -6,16 +6,17 @@ import { joining } from '../plan/pins.ts';
 import { approved, patiently, type QuorumStage, type QuorumStep } from '../stage.ts';
 import { abortMeans } from './start.ts';
 
-/** Rounds of a minute. A learner of eight gigabytes takes minutes. */
+/** Each round takes a minute. A learner with an 8 GB database needs several. */
 const roundsAtMost = 25;
-/** Counted from the operator's first sign of life. */
+/** Counted from the operator's first activity. */
 const roundsBeforeRevision = 8;
 
 export const join: QuorumStep = {
   id: 'join',
+  title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
   needed: ({ pins }) => joining(pins).length > 0,
   text: ({ pins }) => ({
-    sentence: `Have the operator add ${listOf(joining(pins))}${joining(pins).length > 1 ? ', one at a time' : ''}`,
+    sentence: `Add ${listOf(joining(pins))} to the new cluster through the operator${joining(pins).length > 1 ? ', one at a time' : ''}`,
     changes: [
       ...joining(pins).map((node) => ({
         what: `etcd on ${node}`,
@@ -24,18 +25,18 @@ export const join: QuorumStep = {
       })),
       {
         what: `${overrideKey} and forceRedeploymentReason of etcds/cluster`,
-        from: 'as they are',
-        to: 'set only if a master needs a new revision; the override as a lease, until that revision is there',
+        from: 'current values',
+        to: 'set only if a master needs a new revision; the override is temporary and lasts until that revision exists',
       },
     ],
-    undo: 'not needed: the members stay, and a watchdog puts the override back',
+    undo: 'not needed: the members stay, and a watchdog reverts the override',
     proof: `${pins.first} lists each of them as a voter`,
   }),
   script: 'release-etcd.sh',
   alsoRuns: ['promote-learner.sh', 'wake-control-plane.sh'],
   act: joinAll,
   advice: ({ pins: { first } }) =>
-    `etcd serves on ${first}. The operator adds a master whose kubelet reaches the API and whose Machine has its address: \`cpr diagnose\` says what is missing. Then retry. By hand: copy etcd-pod.yaml from the quarantine to /etc/kubernetes/manifests, on one master at a time.`,
+    `etcd is serving on ${first}. The operator adds a master only if its kubelet can reach the API and its Machine has the right address. Run \`cpr diagnose\` to see what is missing, then retry. To continue manually, copy etcd-pod.yaml from the quarantine directory to /etc/kubernetes/manifests, one master at a time.`,
 };
 
 export const stuck = {
@@ -49,7 +50,7 @@ async function joinAll(stage: QuorumStage): Promise<ActResult> {
   const admit = () => stage.do.admitNext({ ...approved(stage), nodes }, patiently(5));
   let inactiveRounds = 0;
   for (let rounds = 1; ; rounds++) {
-    // An abort counts between two rounds.
+    // An abort takes effect between rounds.
     const { waiting, turn, operatorInactive } = await stage.beyondReturn(admit, abortMeans);
     if (!turn || waiting.length === 0)
       return { changed: true, sentence: `etcd has a voter on ${listOf(nodes)} again.` };
@@ -59,7 +60,7 @@ async function joinAll(stage: QuorumStage): Promise<ActResult> {
     } else if (operatorInactive) {
       if (++inactiveRounds >= roundsAtMost)
         throw stage.fail(
-          'the etcd operator has not taken its leader lease: check its pod in openshift-etcd-operator',
+          'the etcd operator has not acquired its leader lease: check its pod in openshift-etcd-operator',
           'NotYetHealthy',
         );
       rounds = 0;
@@ -72,7 +73,7 @@ async function joinAll(stage: QuorumStage): Promise<ActResult> {
   }
 }
 
-/** A revision restarts every member, and with fewer than three that is an outage. So the old manifest is tried first. */
+/** A revision restarts every member, which is an outage with fewer than three, so the old manifest is tried first. */
 function needsRevision({ state }: NonNullable<Admission['turn']>, rounds: number): boolean {
   return state === 'no-manifest' || (state === 'not-added' && rounds >= roundsBeforeRevision);
 }

@@ -5,10 +5,10 @@ import { sourceText } from '../plan/words.ts';
 import { approved, patiently, type QuorumStep, upTo } from '../stage.ts';
 
 const titles = {
-  survivor: 'Take a snapshot of the survivor, and prepare the new data',
-  copy: 'Take a snapshot of a copy, and prepare the new data',
-  database: 'Verify a copy of the database, and prepare the new data',
-  snapshot: 'Verify the snapshot, and prepare the new data',
+  survivor: 'Prepare the new data from the surviving member',
+  copy: 'Prepare the new data from a data directory copy',
+  database: 'Prepare the new data from a database copy',
+  snapshot: 'Prepare the new data from the snapshot',
 };
 
 export const prepare: QuorumStep = {
@@ -16,15 +16,15 @@ export const prepare: QuorumStep = {
   title: ({ pins }) => titles[pins.restore!.source.way],
   needed: ({ pins }) => pins.restore !== undefined,
   text: ({ pins, pins: { restore, first } }) => ({
-    sentence: `Make the data of a new cluster from ${sourceText(restore!.source)}, while nothing is stopped`,
+    sentence: `Prepare the new data from ${sourceText(restore!.source)}, without stopping anything`,
     target: first,
     changes: {
       what: `${quarantineDirectory(pins, first)}/restored on ${first}`,
       from: 'absent',
-      to: `one member with a cluster token of its own, at revision ${restore!.raisedTo}; all before is marked as compacted`,
+      to: `a single member with a new cluster token, at revision ${restore!.raisedTo}; earlier revisions are marked as compacted`,
     },
-    undo: 'remove the new data; a snapshot that was taken is kept',
-    proof: `the snapshot's integrity trailer and pages, its revision of at least ${restore!.source.revision}, the raised revision, and a write to the restored data`,
+    undo: 'delete the new data; any snapshot taken is kept',
+    proof: `the snapshot's integrity trailer and pages are valid, its revision is at least ${restore!.source.revision}, the revision is bumped, and the restored data accepts a write`,
   }),
   script: 'prepare-restore.sh',
   act: async (stage) => {
@@ -34,29 +34,29 @@ export const prepare: QuorumStep = {
     if (restore?.source.way !== 'snapshot')
       stage.keep(
         'snapshot',
-        `${directory}/snapshot.db on ${first}: the snapshot, with every Secret. ${removal(first, directory)}`,
+        `${directory}/snapshot.db on ${first}: the snapshot, which contains every Secret. ${removal(first, directory)}`,
       );
     return result;
   },
   undo: (stage) => stage.do.unfenceMasters({ ...approved(stage), nodes: [stage.plan.pins.first] }, upTo(10)),
   advice: () =>
-    'Nothing was stopped, and no old data touched. Restart no member that still runs. Mend what the error names and retry; or abort, and choose other data with --way, --node or --snapshot. If etcd rejects the WAL of a copy, --way database restores without it.',
+    'Nothing was stopped, and the old data is unchanged. Do not restart any member that is still running. Fix the reported error and retry, or abort and choose another source with --way, --node or --snapshot. If etcd rejects the WAL of a copy, --way database restores without it.',
 };
 
 export const noteLoss: QuorumStep = {
   id: 'note-loss',
-  title: 'Note what audit logs and kubelets tell of the gap',
+  title: 'List changes that will be lost',
   needed: ({ pins }) => pins.restore?.source.until !== undefined,
   text: ({ pins: { runId } }) => ({
-    sentence: 'List the objects that were changed in the gap, while the kubelets still run their pods',
+    sentence: 'List changes made after the restore point, while the kubelets are still running their pods',
     changes: {
       what: `${snapshotDirectory(runId)}/changes.txt on each master`,
       from: 'absent',
       to: 'time, verb, name and user of each change',
     },
-    undo: 'nothing to undo: the list is kept',
-    proof: 'the report has the list, and names each master that could not tell',
-    skipMeans: 'the report does not list what was changed in the gap.',
+    undo: 'not needed: the list is kept',
+    proof: 'the report includes the list, and names any master that could not provide one',
+    skipMeans: 'the report does not list the lost changes.',
   }),
   script: 'note-loss.sh',
   act: async (stage) => {
