@@ -1,4 +1,4 @@
-# The identity of the runbooks. README.md explains every right; nothing is granted that is not used.
+# The identity that the runbooks use. README.md explains each permission; no unused permission is granted.
 apiVersion: v1
 kind: Namespace
 metadata:

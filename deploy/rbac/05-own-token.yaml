@@ -1,5 +1,5 @@
-# The worker renews the token in its kubeconfig with it, long before that ends. It allows tokens of this one account, and of no other.
-# Without this file the token ends when it was made to end, and the health check warns of it before (OwnTokenEnding).
+# Lets the worker renew its kubeconfig token long before it expires. Applies to this ServiceAccount only.
+# Without this file the token expires as scheduled, and the health check warns in advance (OwnTokenEnding).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,4 +1,4 @@
-# What a look at the control plane reads. It needs no watch: a look is only a few requests.
+# Read access for observing the control plane. An observation takes only a few requests, so watch is not needed.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -27,7 +27,7 @@ subjects:
     name: cpr
     namespace: control-plane-recovery
 ---
-# When each kubelet last renewed its node's lease.
+# Shows when each kubelet last renewed its node Lease.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -52,7 +52,7 @@ subjects:
     name: cpr
     namespace: control-plane-recovery
 ---
-# The controller manager's lease: whether anybody can sign certificates.
+# The controller manager's Lease shows whether certificates can be signed.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,4 +1,4 @@
-# What OpenShift's operators report about the masters. On a cluster without these kinds the rules have no effect.
+# Read access to OpenShift operator status for the masters. No effect on clusters without these resource types.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,6 +1,6 @@
-# What KubeletAuthRecovery changes once a person has approved it: it approves one certificate request.
-# certificatesigningrequests/nodeclient is left out on purpose: with it the controller manager would approve whatever this
-# identity requests.
+# Lets KubeletAuthRecovery approve one CSR after a person has approved the plan.
+# certificatesigningrequests/nodeclient is deliberately omitted: with it, the controller manager would approve any CSR
+# from this identity.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -27,7 +27,7 @@ subjects:
     name: cpr
     namespace: control-plane-recovery
 ---
-# The two credentials for a master's bootstrap file, by name.
+# The two credentials for a master's bootstrap kubeconfig, restricted by name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

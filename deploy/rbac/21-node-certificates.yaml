@@ -1,5 +1,5 @@
-# What NodeCertificates needs beside 20-kubelet-auth-recovery.yaml: it approves the serving certificates of kubelets, with which they answer
-# `oc logs` and `oc exec`. Without this file it makes no plan; the other runbooks do not need it.
+# Required by NodeCertificates in addition to 20-kubelet-auth-recovery.yaml, to approve the kubelet serving certificates
+# that `oc logs` and `oc exec` need. Without this file NodeCertificates proposes no plan. Other runbooks do not need it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,11 +1,12 @@
-# Rung R3 of KubeletAuthRecovery: files a request for a node, with a key that was made there and never leaves it. It is used when there is
-# no bootstrap credential, and when a kubelet still works but its certificate is gone from the disk: then it gets a new one before
-# anything is restarted. Without this file the rung is not proposed; a later rung is, or the recovery is refused.
+# The "manual CSR" strategy of KubeletAuthRecovery creates a CSR for a node, with a key that never leaves that node.
+# It is used when there is no bootstrap credential, or when a working kubelet's certificate is missing from disk; the
+# kubelet then gets a new certificate before any restart. Without this file, a later strategy is proposed instead, or
+# the recovery is refused.
 #
-# The API cannot restrict this right to one name or signer, but a request is worth nothing until it is approved. This account may only
-# approve requests for kubelets' client certificates (20-kubelet-auth-recovery.yaml). So with its token one could file and approve a
-# request for any node; with a token of node-bootstrapper that is possible without this file, too. Never add
-# certificatesigningrequests/nodeclient: see README.md.
+# RBAC cannot restrict this permission to one name or signer, but a CSR has no effect until it is approved. This account
+# can approve only kubelet client CSRs (20-kubelet-auth-recovery.yaml), so its token could create and approve a CSR for
+# any node. With a node-bootstrapper token, that is possible even without this file.
+# Never add certificatesigningrequests/nodeclient: see README.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

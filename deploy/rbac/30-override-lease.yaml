@@ -1,5 +1,5 @@
-# What a lease changes and puts back (docs/lease.md): only these two objects, by JSON patches with tests.
-# The etcd operator's own resource: the override that lets it create a revision while a member is missing.
+# Temporary overrides (docs/lease.md) change and revert only these two objects, using JSON patches with test operations.
+# The etcd operator resource holds the override that allows a new revision while a member is missing.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -23,7 +23,7 @@ subjects:
     name: cpr
     namespace: control-plane-recovery
 ---
-# No new lease is opened on this object. The right stays for as long as leases of earlier releases must be put back.
+# New overrides never use this object. The permission remains so that overrides from earlier releases can be reverted.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,5 +1,5 @@
-# What a look at etcd reads in addition to 10-observe.yaml: its operator, the masters' Machines, and whatever else acts on masters. Kinds
-# that a cluster does not have do no harm here.
+# Read access for observing etcd, in addition to 10-observe.yaml: the etcd operator, the masters' Machines, and other
+# controllers that act on masters. Rules for resource types that a cluster lacks are harmless.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -43,8 +43,8 @@ subjects:
     name: cpr
     namespace: control-plane-recovery
 ---
-# Addresses and dates of etcd's certificates. Only by name, since the signer's key is in this namespace, too. Replace master-0, master-1
-# and master-2 by the names of your masters: `node scripts/rbac.ts` does that (README.md).
+# Reads addresses and validity dates from etcd's certificates. Restricted by name, because this namespace also holds the
+# signer's key. Replace master-0, master-1 and master-2 with your masters' names: see `node scripts/rbac.ts` (README.md).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -80,7 +80,7 @@ subjects:
     name: cpr
     namespace: control-plane-recovery
 ---
-# The operator's log names the members that it does not reach. It is read only while one is not healthy.
+# The operator's log lists unreachable members. It is read only while a member is unhealthy.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

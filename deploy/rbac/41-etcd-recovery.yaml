@@ -1,6 +1,6 @@
-# What EtcdRecovery changes through the API once a person has approved it, in addition to 30-override-lease.yaml. It deletes the
-# certificates of one master, or removes their key from etcd-all-certs, so that the operator renews them. Replace master-0, master-1 and
-# master-2 by the names of your masters: `node scripts/rbac.ts` does that (README.md).
+# Write access for an approved EtcdRecovery plan, in addition to 30-override-lease.yaml. EtcdRecovery deletes one
+# master's certificates, or removes their key from etcd-all-certs, so that the operator regenerates them.
+# Replace master-0, master-1 and master-2 with your masters' names: see `node scripts/rbac.ts` (README.md).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -39,7 +39,7 @@ subjects:
     name: cpr
     namespace: control-plane-recovery
 ---
-# Health checks that might replace or reboot a master are paused during a recovery. Replace control-plane by the names of yours.
+# A recovery pauses health checks that could replace or reboot a master. Replace control-plane with your own names.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,10 +1,10 @@
 #!/bin/sh
 # certificates.sh DIRECTORY HOST [CLIENT]...
 #
-# Makes in DIRECTORY an authority (ca), certificates for Temporal and PostgreSQL on HOST, and one for each CLIENT. Each is NAME.crt
-# with NAME.key. Run again it keeps the authority and renews the others, which are valid for a year.
+# Creates in DIRECTORY a CA (ca), certificates for Temporal and PostgreSQL on HOST, and one for each CLIENT, as NAME.crt
+# and NAME.key. A rerun keeps the CA and renews the other certificates, which are valid for one year.
 #
-# Whoever has a client certificate can read and command everything in Temporal. Keep ca.key away from the server.
+# Anyone with a client certificate has full access to Temporal. Do not keep ca.key on the server.
 set -eu
 umask 077
 [ $# -ge 2 ] || { echo "Usage: certificates.sh DIRECTORY HOST [CLIENT]..." >&2; exit 2; }
@@ -21,7 +21,7 @@ if [ ! -e ca.crt ]; then
 		-addext "keyUsage=critical,keyCertSign,cRLSign"
 fi
 
-# issue NAME EXTENSIONS: the old certificate stays until the new one is complete.
+# issue NAME EXTENSIONS: replaces the old certificate only after the new one is complete.
 issue() {
 	key "$1.key.new"
 	printf '%s\n' "basicConstraints=CA:FALSE" "$2" >"$1.ext"

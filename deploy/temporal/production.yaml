@@ -1,11 +1,11 @@
-# Temporal 1.29 on PostgreSQL, all services on one host: /etc/temporal/production.yaml. Mutual TLS everywhere: clients, services and
-# database prove themselves with certificates, so there is no password in this file.
+# /etc/temporal/production.yaml: Temporal 1.29 on PostgreSQL, with all services on one host. Clients, services and the
+# database all use mutual TLS, so this file contains no password.
 log: { stdout: true, level: info }
 
 persistence:
   defaultStore: default
   visibilityStore: visibility
-  # Can never be changed. Four are enough for hundreds of clusters.
+  # Cannot be changed later. Four shards are enough for hundreds of clusters.
   numHistoryShards: 4
   datastores:
     default:
@@ -40,7 +40,7 @@ global:
   membership: { maxJoinDuration: 30s, broadcastAddress: 127.0.0.1 }
   metrics: { prometheus: { framework: tally, timerType: histogram, listenAddress: 127.0.0.1:8000 } }
   tls:
-    # Renewed certificates are read without a restart.
+    # Reloads renewed certificates without a restart.
     refreshInterval: 1m
     expirationChecks: { warningWindow: 720h, errorWindow: 168h, checkInterval: 24h }
     internode: &mutual
@@ -56,9 +56,9 @@ global:
       keyFile: /etc/temporal/tls/temporal.key
       client: { serverName: localhost, rootCaFiles: [/etc/temporal/tls/ca.crt] }
 
-# Ports above 32767 do not fit into the schema for PostgreSQL: the server would not start.
+# The PostgreSQL schema cannot store ports above 32767; the server would fail to start.
 services:
-  # The only one that other hosts reach.
+  # The only service reachable from other hosts.
   frontend: { rpc: { grpcPort: 7233, membershipPort: 6933, bindOnIP: 0.0.0.0 } }
   history: { rpc: { grpcPort: 7234, membershipPort: 6934, bindOnLocalHost: true } }
   matching: { rpc: { grpcPort: 7235, membershipPort: 6935, bindOnLocalHost: true } }

@@ -1,12 +1,12 @@
-# The server that lets other programs ask for a recovery, with the worker's image. It holds no credential of a cluster:
-# README.md beside this file says which files it needs.
+# The server through which other programs trigger recoveries. It uses the worker image and has no cluster credentials.
+# README.md lists the files it needs.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: cpr-serve
   labels: { app: cpr-serve }
 spec:
-  # They share nothing but Temporal, where a cluster has one recovery at a time.
+  # Replicas share no state except Temporal, which allows one recovery per cluster at a time.
   replicas: 2
   selector:
     matchLabels: { app: cpr-serve }

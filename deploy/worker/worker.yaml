@@ -1,15 +1,15 @@
-# The worker, outside the control planes that it repairs. README.md beside this file says how to fill the ConfigMap and the
-# Secret that it reads. It works unchanged on Kubernetes and OpenShift (SCC restricted-v2): the image has a user id, which
-# OpenShift replaces by one of the namespace.
+# The cpr worker. Run it outside the control planes that it repairs. README.md explains how to create its ConfigMap and
+# Secret. Works unchanged on Kubernetes and OpenShift (SCC restricted-v2): OpenShift replaces the image's user ID with
+# one from the namespace's range.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: cpr-worker
   labels: { app: cpr-worker }
 spec:
-  # One is enough: without a worker recoveries wait, and then go on. A second one would take over within seconds.
+  # One replica is enough: recoveries wait while no worker is running. A second replica would take over within seconds.
   replicas: 1
-  # A roll-out notices an early exit by this.
+  # Lets a rollout detect a worker that exits right after starting.
   minReadySeconds: 10
   selector:
     matchLabels: { app: cpr-worker }
@@ -19,7 +19,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # A running act gets 10 s to finish, and is handed back to Temporal after 10 more.
+      # A running activity gets 10 s to finish, and is handed back to Temporal after another 10 s.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -30,8 +30,8 @@ spec:
           args: [worker, --metrics, '0.0.0.0:9464']
           ports:
             - { name: metrics, containerPort: 9464 }
-          # Ready while it is connected to Temporal and asks for work, so a roll-out keeps the old worker until the new one
-          # does. There is no liveness probe: a restart does not bring Temporal back, and the worker exits when it cannot work.
+          # Ready while polling Temporal, so a rollout keeps the old worker until the new one is polling. There is no
+          # liveness probe: a restart cannot fix a Temporal outage, and the worker exits when it cannot operate.
           readinessProbe:
             httpGet: { path: /healthz, port: metrics }
             timeoutSeconds: 5
@@ -51,6 +51,6 @@ spec:
             sources:
               - configMap: { name: cpr-worker }
               - secret: { name: cpr-worker }
-        # ssh's shared connections, signatures while they are checked, Node's compiled code.
+        # For shared SSH connections, signatures being verified, and the Node.js compile cache.
         - name: tmp
           emptyDir: { sizeLimit: 256Mi }

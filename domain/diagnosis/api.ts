@@ -7,10 +7,10 @@ import { type Entry, severityOfStart } from './entry.ts';
 import { apiServerFacts, unhealthy } from './health.ts';
 import { restarts, withoutEtcd, withoutKubelet } from './possible-causes.ts';
 
-/** The API, its servers, and who signs certificates. */
+/** Findings about the API, the API servers and the certificate signer. */
 export const apiFindings = {
   ApiServerUnhealthy: {
-    headline: ['the API server on NODE is not ready', 'the API server on NODE does not answer yet'],
+    headline: ['the API server on NODE is not ready', 'the API server on NODE is not responding yet'],
     causedBy: [
       ...withoutEtcd,
       ...restarts,
@@ -27,15 +27,15 @@ export const apiFindings = {
     ),
   },
 
-  /** Nobody can tell from here what is wrong in the cluster, if anything is. */
+  /** The worker cannot determine whether anything is wrong inside the cluster. */
   ClusterUnreachable: {
-    headline: 'nothing of the cluster answers',
+    headline: 'the entire cluster is unreachable',
     find: ({ observation: { api, cluster, masters, origin } }) => {
       if (api.known || origin === 'must-gather' || masters.length === 0 || masters.some(isReached)) return [];
       return [
         {
           severity: 'critical',
-          sentence: `Neither the API of ${cluster} nor any of its masters answers: the network between them and cpr's worker is down, the masters are off, or they have other addresses than in the inventory`,
+          sentence: `The API of ${cluster} and all of its masters are unreachable: the network from the cpr worker is down, the masters are powered off, or their addresses differ from the inventory`,
           evidence: [
             factOf(api, 'API', () => ''),
             ...masters.map(({ name, address, kubelet }) =>
@@ -48,16 +48,16 @@ export const apiFindings = {
   },
 
   ApiUnreachable: {
-    headline: 'the control plane cannot be reached',
+    headline: 'the control plane is unreachable',
     causedBy: [...withoutEtcd, 'ClusterUnreachable'],
     find: ({ observation: { api, at, cluster, masters, ownToken } }) => {
-      // It answers, and refuses our token: that is OwnTokenEnding.
+      // An API that responds but rejects the expired token is reported as OwnTokenEnding.
       const isRefused = !api.known && api.cause === 'ApiForbidden' && ownToken && hasEnded(ownToken, at);
       if (api.known || isRefused) return [];
       return [
         {
           severity: 'critical',
-          sentence: `The API of ${cluster} does not answer, neither at its endpoint nor through a master: ${api.why}`,
+          sentence: `The API of ${cluster} is unreachable, both at its endpoint and through the masters: ${api.why}`,
           evidence: [factOf(api, 'API', () => ''), ...apiServerFacts(masters)],
         },
       ];
@@ -65,14 +65,14 @@ export const apiFindings = {
   },
 
   ApiEndpointDown: {
-    headline: 'the API endpoint is down; the masters answer',
+    headline: 'the API endpoint is down, but the masters respond',
     find: ({ observation: { api, cluster, masters } }) => {
       if (!api.known || api.value.through === undefined) return [];
       const { server, through } = api.value;
       return [
         {
           severity: 'critical',
-          sentence: `The API endpoint of ${cluster} does not answer, but the API server on ${through.master} does, and this diagnosis was made through it`,
+          sentence: `The API endpoint of ${cluster} is unreachable, but the API server on ${through.master} responds and was used for this diagnosis`,
           evidence: [
             { fact: `${server}: ${through.because}`, source: api.source },
             ...apiServerFacts(masters),
@@ -82,7 +82,7 @@ export const apiFindings = {
     },
   },
 
-  /** Nothing is wrong with any of the kubelets, so it is what they have in common. */
+  /** No kubelet has a fault of its own, so a shared dependency has failed. */
   NodesLostTogether: {
     headline: 'all masters stopped reporting at the same time',
     causedBy: [...withoutEtcd, 'EtcdOutOfSpace', 'WritesRefused', 'ApiEndpointDown'],
@@ -92,12 +92,12 @@ export const apiFindings = {
         const isExplained = kubelet.standing !== 'ailing' || kubelet.fault !== undefined;
         return node?.ready !== 'Unknown' || isExplained ? Number.NaN : Date.parse(node.readySince ?? '');
       });
-      // One kubelet renews its lease up to 10 s after another.
+      // Kubelets renew their Leases up to 10 s apart.
       if (times.length < 2 || !(Math.max(...times) - Math.min(...times) <= 30_000)) return [];
       return [
         {
           severity: 'critical',
-          sentence: `no master has reported since ${new Date(Math.min(...times)).toISOString()}. They stopped within seconds of each other, so what they share has failed, the API or etcd, and not their kubelets`,
+          sentence: `no master has reported since ${new Date(Math.min(...times)).toISOString()}. All stopped within seconds of each other, so the API or etcd has failed, not the kubelets`,
           evidence: masters.map(({ master: { name, node } }) =>
             factOf(node, `Node ${name}`, ({ ready, readySince }) => `Ready=${ready} since ${readySince}`),
           ),
@@ -107,10 +107,10 @@ export const apiFindings = {
   },
 
   SignerDown: {
-    headline: ['nobody signs certificates', 'perhaps nobody signs certificates'],
+    headline: ['the certificate signer is down', 'the certificate signer may be down'],
     causedBy: [...withoutEtcd, 'EtcdOutOfSpace', 'WritesRefused'],
     find: ({ observation }) => {
-      // Without the API nobody can be asked, and the API is the finding. A must-gather does not have the lease.
+      // An unreachable API is a separate finding. A must-gather does not include the Lease.
       const isAsked = observation.api.known && (observation.signer.known || observation.origin === undefined);
       const objection = isAsked ? signerObjection({ observation }) : undefined;
       if (!objection) return [];

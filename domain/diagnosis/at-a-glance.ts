@@ -6,7 +6,7 @@ import { type Reading, valueOf } from '../cluster/reading.ts';
 import { span } from '../pages/markdown.ts';
 import type { Found } from './entry.ts';
 
-/** What a failed kubelet means, in a few words for somebody who was just woken. The evidence has the details. */
+/** A short summary of the impact of a failed kubelet. The evidence has the details. */
 export function atAGlance(
   master: MasterObservation,
   observation: Observation,
@@ -14,7 +14,7 @@ export function atAGlance(
   return { consequences: consequences(master, observation), working: working(master, observation) };
 }
 
-/** In the order in which people notice them. */
+/** Ordered by how soon users notice them. */
 function consequences(master: MasterObservation, { at, platform }: Observation): string[] {
   const { name, node, operatorPods } = master;
   const seen = valueOf(node);
@@ -24,13 +24,13 @@ function consequences(master: MasterObservation, { at, platform }: Observation):
   const since = span(seen?.readySince, at);
   return [
     seen && seen.ready !== 'True' ? `Node ${name} is NotReady${since === '' ? '' : ` (${since})`}` : '',
-    gaps > 0 ? `${gaps} of its static pods ${gaps === 1 ? 'is' : 'are'} missing in the API` : '',
+    gaps > 0 ? `${gaps} of its static pods ${gaps === 1 ? 'is' : 'are'} missing from the API` : '',
     waiting > 0 ? `${waiting} of its installer pods cannot start` : '',
     degraded.size > 0 ? `degraded: ${[...degraded].join(', ')}` : '',
   ].filter((words) => words !== '');
 }
 
-/** As `oc get clusteroperators` lists them. */
+/** Names as shown by `oc get clusteroperators`. */
 export const operatorNames = {
   etcd: 'etcd',
   kubeapiserver: 'kube-apiserver',
@@ -44,7 +44,7 @@ function working(master: MasterObservation, observation: Observation): string[] 
   return [...workingBeside(observation), ...(isSound ? [`disk and network of ${master.name}`] : [])];
 }
 
-/** What of the control plane works. `fault`: what is wrong, whose health check may not have noticed. */
+/** Lists healthy control plane components. `fault` excludes a faulty component whose health check may still pass. */
 export function workingBeside({ api, masters }: Observation, fault?: 'etcd'): string[] {
   const isEtcdWell = fault !== 'etcd' && allHealthy(masters.map(({ etcd }) => etcd));
   return [

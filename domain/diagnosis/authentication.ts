@@ -10,7 +10,7 @@ import {
   waitsForApproval,
 } from './entry.ts';
 
-/** Kubelets that cannot authenticate as their node, or will not be able to: what KubeletAuthRecovery mends. */
+/** Kubelets that cannot authenticate as their node, now or after a restart. KubeletAuthRecovery repairs these. */
 export const authenticationFindings = {
   KubeletClientCredentialLost: {
     headline: "NODE's kubelet cannot authenticate",
@@ -18,7 +18,7 @@ export const authenticationFindings = {
     find: onEachMaster((look, looks) => {
       if (!isCredentialLost(look)) return undefined;
       const found = authenticationFault(look, looks);
-      const sentence = `${found.sentence}: it cannot speak for its node, nor ask for a new certificate`;
+      const sentence = `${found.sentence}: the kubelet can neither authenticate as its node nor request a new certificate`;
       return { ...found, sentence };
     }),
   },
@@ -31,7 +31,7 @@ export const authenticationFindings = {
       if (isCredentialLost(look) || isClusterAdmin(look)) return undefined;
       if (kubelet.standing === 'lost' || kubelet.standing === 'latent')
         return authenticationFault(look, looks);
-      // Without its Node nothing can be said about a kubelet, and that is the finding.
+      // If the Node cannot be read, the kubelet cannot be assessed; that is a separate finding.
       const isOpen = kubelet.standing === 'unknown' && master.kubelet.known && master.node.known;
       return isOpen
         ? { severity: 'warning', sentence: kubelet.sentence, evidence: kubelet.evidence }
@@ -39,14 +39,17 @@ export const authenticationFindings = {
     }),
   },
 
-  /** A repair by hand can leave such a file behind. */
+  /** A manual repair can leave such a file behind. */
   AdminCredentialOnNode: {
-    headline: ["NODE's kubelet cannot authenticate as itself", 'a cluster-admin credential lies on NODE'],
+    headline: [
+      "NODE's kubelet cannot authenticate as its node",
+      'a cluster-admin credential is stored on NODE',
+    ],
     find: onEachMaster((look, looks) => {
       const { name, kubelet } = look.master;
       const files = evidenceFrom(kubelet.source, valueOf(kubelet)?.adminCredentials ?? []);
       if (files.length === 0) return undefined;
-      const sentence = `a certificate of system:masters lies on ${name} where the kubelet keeps its own: whoever reads it is cluster-admin`;
+      const sentence = `a system:masters certificate is stored with the kubelet's credentials on ${name}: anyone who can read it is cluster-admin`;
       if (!isClusterAdmin(look)) return { severity: 'warning', sentence, evidence: files };
       const found = authenticationFault(look, looks, files);
       return { ...found, sentence: `${found.sentence}; ${sentence}` };
@@ -58,23 +61,23 @@ function isCredentialLost({ kubelet }: MasterLook): boolean {
   return kubelet.standing === 'lost' && kubelet.class === 'C5';
 }
 
-/** The recovery that takes it away also gives the kubelet its own identity back, so these are one finding. */
+/** One recovery both removes the admin credential and restores the kubelet's identity, so they form one finding. */
 function isClusterAdmin({ master, kubelet }: MasterLook): boolean {
   return kubelet.class === 'C7' && (valueOf(master.kubelet)?.adminCredentials ?? []).length > 0;
 }
 
-/** The runbook itself decides whether it may run now. */
+/** The runbook's preflight checks decide whether it can run now. */
 function authenticationFault(
   look: MasterLook,
   { observation, masters }: Looks,
   files: Evidence[] = [],
 ): Found {
   const { master, kubelet } = look;
-  // One master may have lost its certificate. That several wait means that nobody approves.
+  // One pending CSR can be a lost certificate. Several mean that CSRs are not being approved.
   const areSeveral = waitsForApproval(look) && masters.filter(waitsForApproval).length > 1;
   const { standing, class: kind, sentence, evidence, ruledOut } = kubelet;
-  // For whoever looks the class up in the operating procedure.
-  const facts = kind === undefined ? [] : [`class ${kind}: ${kubeletClasses[kind]}`];
+  // Lets the reader find the fault class in the operating procedure.
+  const facts = kind === undefined ? [] : [`fault class: ${kubeletClasses[kind]}`];
   return {
     severity: standing === 'lost' ? 'critical' : 'warning',
     sentence,

@@ -3,8 +3,8 @@ import { type Finding, findings, headlineOf } from './finding.ts';
 const severities = ['critical', 'warning', 'info'] as const;
 
 /**
- * Causes first, then what follows from them, each by severity. A cause counts as severe as the worst that follows from it. What
- * follows from a note is no more than a note itself: a roll-out brings it about, and ends it.
+ * Sorts causes before effects, each by severity. A cause ranks as high as its most severe effect. Effects of an `info`
+ * finding are downgraded to `info`, because they start and end with a rollout.
  */
 export function causesFirst(found: Finding[]): Finding[] {
   const told = found.map((one) => withCause(one, found));
@@ -19,12 +19,12 @@ export function isCause({ cause }: Finding): boolean {
   return cause === undefined;
 }
 
-/** Whether `effect` follows from this finding. */
+/** Whether the first finding is an effect of the second. */
 export function isCausedBy({ cause }: Finding, { code, node }: Finding): boolean {
   return cause?.code === code && cause.node === node;
 }
 
-/** What follows from another finding is mended with its cause, and by no runbook of its own. */
+/** An effect is fixed together with its cause, never by its own runbook. */
 export function isMendedBy(runbook: string, finding: Finding): boolean {
   const { remedy } = finding;
   return isCause(finding) && 'runbook' in remedy && remedy.runbook === runbook;
@@ -36,25 +36,25 @@ function withCause(finding: Finding, found: Finding[]): Finding {
   const { code, node, severity } = root;
   return {
     ...finding,
-    // What it is called depends on how severe it is by itself.
+    // The headline depends on the original severity, so compute it before the downgrade.
     ...(severity === 'info' ? { severity, headline: headlineOf(finding) } : {}),
     cause: { code, ...(node === undefined ? {} : { node }) },
   };
 }
 
-/** The first of its possible causes that was found, or what that follows from in its turn; itself, if there is none. */
+/** Follows the first matching cause recursively. Returns the finding itself if it has no cause. */
 function rootOf(finding: Finding, found: Finding[]): Finding {
   const possible = findings[finding.code].causedBy ?? [];
   const cause = found.find((one) => possible.includes(one.code) && isNear(one, finding) && !isDoubtful(one));
   return cause ? rootOf(cause, found) : finding;
 }
 
-/** With two headlines, a warning is not certain, or no outage yet: a kubelet that still works explains nothing. */
+/** With two headlines, a warning means unconfirmed or not yet an outage, so it cannot explain other findings. */
 function isDoubtful({ code, severity }: Finding): boolean {
   return severity === 'warning' && typeof findings[code].headline !== 'string';
 }
 
-/** What is wrong with one node explains neither another one nor the whole cluster. */
+/** A fault on one node explains neither another node's findings nor cluster-wide findings. */
 function isNear(cause: Finding, { node }: Finding): boolean {
   return cause.node === undefined || cause.node === node;
 }

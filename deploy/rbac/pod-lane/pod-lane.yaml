@@ -1,5 +1,5 @@
-# Only for clusters whose inventory says `nodeAccess: pod`. Whoever may exec in a pod of this namespace is root on every master:
-# read docs/security.md first. Not applied with the rest of deploy/rbac.
+# Only for clusters with `nodeAccess: pod` in the inventory. Anyone who can exec into a pod in this namespace is root on
+# every master: read docs/security.md first. This file is not applied with the rest of deploy/rbac.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -8,7 +8,7 @@ metadata:
     pod-security.kubernetes.io/enforce: privileged
     pod-security.kubernetes.io/audit: privileged
     pod-security.kubernetes.io/warn: privileged
-    # Otherwise OpenShift would change the labels above.
+    # Prevents OpenShift from changing the labels above.
     security.openshift.io/scc.podSecurityLabelSync: 'false'
   annotations:
     # These pods must be able to run on masters.
@@ -23,7 +23,7 @@ rules:
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, list, create, delete]
-  # An exec is a GET that becomes a WebSocket; newer API servers require create, too.
+  # Exec is a GET request upgraded to a WebSocket; newer API servers also require create.
   - apiGroups: ['']
     resources: [pods/exec]
     verbs: [get, create]
