@@ -3,11 +3,11 @@ import { type Evidence, evidenceFrom, factOf, valueOf } from '../cluster/reading
 import { listOf, shortListOf } from '../text.ts';
 import { type Entry, type Looks, type MasterLook, onEachMaster, waitsForApproval } from './entry.ts';
 
-/** Certificates of kubelets that have ended, or will, and requests for new ones that nobody answers. */
+/** Findings about expired or expiring kubelet certificates and pending CSRs. */
 export const certificateFindings = {
-  /** A running kubelet renews its certificate long before it ends. That several ended long ago has one explanation. */
+  /** A running kubelet rotates its certificate early, so several long-expired certificates imply a shutdown. */
   ClusterWasOff: {
-    headline: 'the cluster was off for longer than its certificates last',
+    headline: 'certificates expired while the cluster was shut down',
     find: ({ masters, observation: { cluster } }) => {
       const ended = masters.flatMap((look) => {
         const days = daysSinceEnd(look);
@@ -19,10 +19,10 @@ export const certificateFindings = {
       return [
         {
           severity: 'critical',
-          sentence: `the certificates of the kubelets on ${names} ended at least ${days === 1 ? 'a day' : `${days} days`} ago, while nothing was there to renew them`,
+          sentence: `the kubelet certificates on ${names} expired at least ${days === 1 ? 'a day' : `${days} days`} ago, while nothing was running to renew them`,
           evidence: ended.flatMap(({ look }) => clientFacts(look)),
           remedy: {
-            // If their bootstrap credential has ended too, they cannot even ask.
+            // Kubelets whose bootstrap credential has also expired cannot create a CSR.
             runbook: ended.some(({ look }) => waitsForApproval(look))
               ? 'NodeCertificates'
               : 'KubeletAuthRecovery',
@@ -34,7 +34,7 @@ export const certificateFindings = {
   },
 
   CertificateRequestsWaiting: {
-    headline: 'kubelets wait for somebody to approve their certificates',
+    headline: 'kubelet CSRs are waiting for approval',
     causedBy: ['EtcdOutOfSpace', 'WritesRefused', 'ClusterWasOff'],
     find: (looks) => {
       const waiting = newestOfEach(looks);
@@ -44,7 +44,7 @@ export const certificateFindings = {
       const effects = [
         client.length === 0
           ? ''
-          : `without a client certificate ${shortListOf(client)} cannot join the cluster`,
+          : `${shortListOf(client)} cannot join the cluster without a client certificate`,
         serving.length === 0
           ? ''
           : `\`oc logs\`, \`oc exec\` and \`oc debug\` fail on ${shortListOf(serving)} without a serving certificate`,
@@ -52,7 +52,7 @@ export const certificateFindings = {
       return [
         {
           severity: 'warning',
-          sentence: `certificate requests of ${shortListOf([...new Set([...client, ...serving])])} wait for approval: ${effects.join(', and ')}`,
+          sentence: `CSRs from ${shortListOf([...new Set([...client, ...serving])])} are waiting for approval: ${effects.join(', and ')}`,
           evidence: waiting.slice(0, shownAtMost).map(({ name, kind, createdAt, ...request }) => ({
             fact: `${name}: ${kind} certificate for ${nodeOf(request)}, pending since ${createdAt}`,
             source: looks.observation.waitingRequests?.source ?? '',
@@ -64,7 +64,7 @@ export const certificateFindings = {
   },
 
   KubeletCertificateEnding: {
-    headline: "a certificate of NODE's kubelet is not renewed",
+    headline: "a certificate of NODE's kubelet is not being renewed",
     causedBy: ['ClusterWasOff', 'CertificateRequestsWaiting', 'SignerDown'],
     find: onEachMaster((look) => {
       const kubelet = valueOf(look.master.kubelet);
@@ -73,11 +73,11 @@ export const certificateFindings = {
       const hours = Math.min(...ending.map(({ notAfter }) => hoursUntil(notAfter, kubelet)));
       const days = Math.floor(hours / 24);
       const ends =
-        hours < 0 ? 'has ended' : `ends in ${days >= 2 ? `${days} days` : `${Math.floor(hours)} hours`}`;
+        hours < 0 ? 'has expired' : `expires in ${days >= 2 ? `${days} days` : `${Math.floor(hours)} hours`}`;
       const which = listOf(ending.map(({ kind }) => kind));
       return {
         severity: hours < 24 ? 'warning' : 'info',
-        sentence: `the ${which} certificate of the kubelet on ${look.master.name} ${ends}, and should have been renewed by now`,
+        sentence: `the ${which} certificate of the kubelet on ${look.master.name} ${ends} and should have been renewed by now`,
         evidence: evidenceFrom(
           look.master.kubelet.source,
           ending.map(
@@ -91,7 +91,7 @@ export const certificateFindings = {
 
 const hourMs = 3_600_000;
 
-/** Whole days since its client certificate ended, by the node's clock; undefined: it has not, or less than a day ago. */
+/** Full days since the client certificate expired, by the node's clock. Undefined if less than one. */
 function daysSinceEnd({ master }: MasterLook): number | undefined {
   const kubelet = valueOf(master.kubelet);
   if (kubelet?.clientCertificate.state !== 'present') return undefined;
@@ -111,7 +111,7 @@ function hoursUntil(time: string, { nodeTime }: KubeletEvidence): number {
   return (Date.parse(time) - Date.parse(nodeTime)) / hourMs;
 }
 
-/** A kubelet renews a certificate when 70 to 90 % of its time are over. One that is older is not being renewed. */
+/** A kubelet rotates a certificate at 70 to 90% of its lifetime. Past that point, rotation has failed. */
 const renewedBy = 0.9;
 
 function overdue(kubelet: KubeletEvidence) {
@@ -126,16 +126,16 @@ function overdue(kubelet: KubeletEvidence) {
       number,
       number,
     ];
-    // A client certificate that has ended is another finding.
+    // An expired client certificate is a separate finding.
     return (now < end || kind === 'serving') && now - begin > renewedBy * (end - begin);
   });
 }
 
 const shownAtMost = 20;
-/** The platform approves within seconds. A kubelet that still waits asks again every 15 minutes, so an old request is a remnant. */
+/** The platform approves CSRs within seconds. A waiting kubelet creates one every 15 minutes, so old CSRs are stale. */
 const waitsForMs = { atLeast: 120_000, atMost: hourMs };
 
-/** Each node's newest request of each kind. A master whose kubelet is stopped or has no client certificate is a finding of its own. */
+/** The newest CSR per node and kind. A master with a stopped or unauthenticated kubelet is a separate finding. */
 function newestOfEach({ observation, masters }: Looks): WaitingRequest[] {
   const { waitingRequests, at } = observation;
   const lost = masters
@@ -155,7 +155,7 @@ function newestOfEach({ observation, masters }: Looks): WaitingRequest[] {
   return [...newest.values()];
 }
 
-/** It needs one now, so its request counts from the beginning. */
+/** Such a node needs a serving certificate now, so its CSR is reported immediately. */
 function lacksServing({ master }: MasterLook): boolean {
   const kubelet = valueOf(master.kubelet);
   const serving = kubelet?.servingCertificate;

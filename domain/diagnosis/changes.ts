@@ -15,7 +15,7 @@ import {
   updaterWaitsMinutes,
 } from './entry.ts';
 
-/** What OpenShift does by itself just now. These are notes, and explain what they bring about. */
+/** Changes that OpenShift is currently making. These are `info` findings that explain their own side effects. */
 export const changeFindings = {
   UpdateUnderWay: {
     headline: 'OpenShift is being updated',
@@ -26,40 +26,40 @@ export const changeFindings = {
       return [
         {
           severity: 'info',
-          headline: `OpenShift is on its way to ${seen.version}`,
-          sentence: `OpenShift has been on its way to ${seen.version} since ${seen.since}: it restarts operators, then one node after another`,
+          headline: `OpenShift is updating to ${seen.version}`,
+          sentence: `OpenShift has been updating to ${seen.version} since ${seen.since}: the update restarts operators, then nodes one at a time`,
           evidence: [factOf(version, 'ClusterVersion', () => `${seen.version} ${seen.state}`)],
         },
       ];
     },
   },
 
-  /** One master at a time: if two are away, that is no update. */
+  /** An update restarts one master at a time, so it cannot explain two being down. */
   MasterUpdating: {
-    headline: 'NODE restarts for an update',
+    headline: 'NODE is restarting for an update',
     find: (looks) => (looks.masters.filter(isAway).length > 1 ? [] : onEachMaster(restarting)(looks)),
   },
 
-  /** Apart from the others: an API server that restarts does not explain an etcd that is down. */
+  /** Separate from RevisionRollOut, because an API server restart does not explain an etcd outage. */
   EtcdRollOut: {
-    headline: 'etcd on NODE gets a new revision',
+    headline: 'a new etcd revision is rolling out on NODE',
     find: rollOut(({ kind }) => kind === 'etcd'),
   },
 
   RevisionRollOut: {
-    headline: 'NODE gets a new revision of its static pods',
+    headline: 'a new static pod revision is rolling out on NODE',
     find: rollOut(({ kind }) => kind !== 'etcd'),
   },
 } satisfies Record<string, Entry>;
 
 function rollOut(isMeant: (operator: StaticPodOperator) => boolean): Entry['find'] {
   return onEachMaster(({ master: { name }, kubelet }, { observation: { platform, at } }) => {
-    // Without its kubelet nothing is installed there: it waits.
+    // Without a working kubelet, the rollout on this node is stalled.
     if (['lost', 'stopped'].includes(kubelet.standing) || kubelet.fault) return undefined;
     const working = (existing(platform.operators) ?? []).filter(
       (operator) => isMeant(operator) && installsOn(operator, name),
     );
-    // The operators complain about a pod that does not come up, and one that takes minutes is normal.
+    // Operators report a pod that is not up yet, but a few minutes of startup are normal.
     const isStuck = complaintsAbout(name, platform.operators).some(({ since }) => !isYoung(since, at, 5));
     if (working.length === 0 || isStuck || working.some((one) => lastsTooLong(one, platform, at)))
       return undefined;
@@ -68,13 +68,13 @@ function rollOut(isMeant: (operator: StaticPodOperator) => boolean): Entry['find
     );
     return {
       severity: 'info',
-      sentence: `${name} is getting a new revision (${what}), which restarts these pods once`,
+      sentence: `a new revision (${what}) is rolling out on ${name} and restarts these pods once`,
       evidence: [{ fact: `target revision of ${name}: ${what}`, source: platform.operators.source }],
     };
   });
 }
 
-/** An operator that has died itself complains about nothing. */
+/** A dead operator reports no errors, so the rollout also needs a time limit. */
 function lastsTooLong({ kind }: StaticPodOperator, { clusterOperators }: PlatformView, at: string): boolean {
   const operator = existing(clusterOperators)?.find(({ name }) => name === operatorNames[kind]);
   return operator?.since !== undefined && !isYoung(operator.since, at, updaterWaitsMinutes);
@@ -85,30 +85,30 @@ function isAway({ master }: MasterLook): boolean {
   return node !== undefined && (node.ready !== 'True' || !master.kubelet.known);
 }
 
-/** A restart ends within this time; then the pods of the control plane still have to start. */
+/** How long a reboot may take (`away`), and then how long the control plane pods may take to start (`back`). */
 const minutes = { away: 15, back: 5 };
 
-/** A pool also counts as updating while one of its nodes is not Ready. So it must have begun before this node went away. */
+/** A pool also reports Updating while a node is not Ready, so the update must have started before the node went down. */
 function restarting(look: MasterLook, { observation }: Looks): Found | undefined {
   const { platform, at, origin } = observation;
   const pool = existing(platform.pools)?.find(({ name, updating }) => name === 'master' && updating);
   const node = valueOf(look.master.node);
   if (!pool || !platform.pools || !node || origin === 'must-gather') return undefined;
   const state = isAway(look) ? 'away' : 'back';
-  // For up to a minute after it went away its Node still says Ready.
+  // A Node stays Ready for up to a minute after it goes down.
   const since = state === 'away' && node.ready === 'True' ? node.leaseRenewedAt : node.readySince;
   if (!(Date.parse(pool.since) < Date.parse(since ?? '')) || !isYoung(since, at, minutes[state]))
     return undefined;
   return {
     severity: 'info',
-    sentence: `${look.master.name} has been ${state} since ${since}: the masters get a new configuration, and each restarts for it`,
+    sentence: `${look.master.name} has been ${state === 'away' ? 'down' : 'back up'} since ${since}: each master reboots to apply a new machine config`,
     evidence: [
       { fact: `MachineConfigPool master updating since ${pool.since}`, source: platform.pools.source },
     ],
   };
 }
 
-/** One that failed is tried again and again, and is no roll-out that ends by itself. */
+/** A failed revision is retried indefinitely, so it does not count as a rollout in progress. */
 function installsOn({ nodeStatuses }: StaticPodOperator, node: string): boolean {
   return nodeStatuses.some(
     ({ nodeName, targetRevision, lastFailedRevision }) =>

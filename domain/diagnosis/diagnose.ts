@@ -11,11 +11,11 @@ import { type Finding, type FindingCode, findingCodes, findings } from './findin
 import { memberLooks } from './members.ts';
 
 /**
- * Everything that is wrong, causes first. What a fault brings about on its own node is no finding: a lost certificate is one, and
- * not four with its Unknown node and its missing pods. What it brings about elsewhere names it as its cause.
+ * Returns all findings, causes first. Symptoms on the faulty node are not separate findings: a lost certificate is one
+ * finding that covers the Unknown Node and its missing pods. Effects elsewhere are findings that refer to their cause.
  *
- * `open`: the open recoveries, whose files on a node are not leftovers. `etcd`: the second look, at the members of etcd and their
- * operator, if there was one.
+ * `open`: the open recoveries, whose files on a node are not leftovers. `etcd`: the detailed observation of the etcd
+ * members and their operator, if one was made.
  */
 export function diagnose(
   observation: Observation,

@@ -5,54 +5,51 @@ import type { Leftovers } from '../cluster/kubelet/leftovers.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { type Evidence, type Reading, valueOf } from '../cluster/reading.ts';
 
-/** One finding of the diagnosis. Its name is the key under which it is listed; docs/findings.md has a section for it. */
+/** Defines one finding. Its key is the finding's name, and docs/findings.md has a section for it. */
 export interface Entry {
   /**
-   * What is wrong, in a few words; NODE stands for the node's name. If there are two, the second is for a finding that is not
-   * critical: not certain, or not an outage yet.
+   * A short description; NODE is replaced with the node name. In a pair, the second headline is for non-critical
+   * findings: unconfirmed, or not yet an outage.
    */
   headline: string | readonly [critical: string, otherwise: string];
   /**
-   * Findings that may have caused it, on the same node or in the whole cluster. If one of them is found too, this one is told as what
-   * follows from it: see `causes.ts`. No finding may be its own cause in the end.
+   * Possible causes, on the same node or cluster-wide. If one is also found, this finding is reported as its effect
+   * (see `causes.ts`). Causes must not form a cycle.
    */
   causedBy?: readonly string[];
-  /** Each place where it is found; empty: nowhere. */
+  /** Returns every occurrence. */
   find: (looks: Looks) => Found[];
 }
 
 export interface Found {
   severity: 'critical' | 'warning' | 'info';
-  /** The node it concerns, or undefined for the whole cluster. */
+  /** The affected node, or undefined for the whole cluster. */
   node?: string;
-  /** Instead of the entry's headline, where that could not name what it is about. */
+  /** Overrides the definition's headline with a more specific one. */
   headline?: string;
-  /** One sentence, with the cause if it is known; without its full stop. */
+  /** One sentence without a final period. Includes the cause, if known. */
   sentence: string;
   evidence: Evidence[];
-  /** What else it might have been, and what excludes it. */
+  /** Alternative explanations, and the facts that exclude them. */
   ruledOut?: string[];
-  /** What follows from it elsewhere, in a few words each. The evidence has the details. */
+  /** Short descriptions of effects elsewhere. The evidence has the details. */
   consequences?: string[];
-  /** What people would suspect next, but works. */
+  /** Likely suspects that are healthy. */
   working?: string[];
-  /**
-   * The runbook that mends it, and the node for it, or else the cluster. Absent: the finding's section in the docs says what to
-   * do.
-   */
+  /** The runbook that fixes it, and the target node or cluster. If absent, the docs describe a manual fix. */
   remedy?: { runbook: string; target: string };
   /** No other runbook can work until this is repaired. */
   repairFirst?: true;
 }
 
-/** All that was seen, each part classified once. */
+/** All observations, with each component classified once. */
 export interface Looks {
   observation: Observation;
-  /** In the inventory's order. */
+  /** In inventory order. */
   masters: MasterLook[];
-  /** The members of etcd, by the newest look at each, in the inventory's order. */
+  /** The latest observation of each etcd member, in inventory order. */
   members: MemberLook[];
-  /** The second look, at the members of etcd and their operator. Undefined: there was none, or the operator could not be read. */
+  /** From the detailed etcd observation. Undefined if none was made or the operator could not be read. */
   etcd: Assessment | undefined;
   open: Reading<OpenWork>;
 }
@@ -60,29 +57,29 @@ export interface Looks {
 export interface MasterLook {
   master: MasterObservation;
   kubelet: Classification;
-  /** Undefined: nobody could look at the node. */
+  /** Undefined if the node could not be inspected. */
   left: Leftovers | undefined;
 }
 
 export interface MemberLook {
   name: string;
-  /** Its health check, asked on its node. */
+  /** The result of the health check run on the member's node. */
   health: MasterObservation['etcd'];
-  /** What it answers itself; absent: nobody has asked it. */
+  /** What the member reports. Absent if it was not queried. */
   view?: MemberView;
-  /** Its files and its log; absent: there was no second look. */
+  /** The member's files and log. Absent without a detailed observation. */
   host?: EtcdMaster['host'];
 }
 
-/** What is open in Temporal now. */
+/** The workflows that are currently open in Temporal. */
 export interface OpenWork {
-  /** Ids, on the nodes, of the recoveries that are open. */
+  /** The IDs that open recoveries use on the nodes. */
   runs: string[];
-  /** The watchdog of the cluster's lease is open. */
+  /** Whether the watchdog for the cluster's temporary override is running. */
   leaseWatched: boolean;
 }
 
-/** Looks for it on one master after another. */
+/** Applies a check to each master. */
 export function onEachMaster(
   find: (look: MasterLook, looks: Looks) => Found | undefined,
 ): (looks: Looks) => Found[] {
@@ -93,26 +90,26 @@ export function onEachMaster(
     });
 }
 
-/** Its kubelet has asked for a certificate, and lacks nothing but an answer. */
+/** The kubelet has created a CSR and only needs it approved. */
 export function waitsForApproval({ kubelet }: MasterLook): boolean {
   return kubelet.standing === 'lost' && kubelet.class === 'C1';
 }
 
-/** An update, or the installation. */
+/** True during an update or the initial installation. */
 export function isUpdating({ observation }: Looks): boolean {
   const version = existing(observation.platform.version);
   return version !== undefined && (version.progressing || version.state === 'Partial');
 }
 
-/** As long as the platform's own updater waits for an operator before it complains. */
+/** How long the platform's updater waits for an operator before it reports an error. */
 export const updaterWaitsMinutes = 40;
 
-/** Of what may only be starting: it is no outage yet, and an update restarts everything once. */
+/** A component that may still be starting is not yet an outage, and an update restarts everything once. */
 export function severityOfStart(looks: Looks): Found['severity'] {
   return isUpdating(looks) ? 'info' : 'warning';
 }
 
-/** `none`: this cluster has no such objects. */
+/** Treats `none` (the cluster has no such objects) as undefined. */
 export function existing<T>(reading: Reading<T | 'none'> | undefined): T | undefined {
   const value = reading && valueOf(reading);
   return value === 'none' ? undefined : value;

@@ -17,55 +17,55 @@ import {
   revisionFacts,
 } from './members.ts';
 
-/** What stops etcd as a whole, whichever member shows it. */
+/** Faults that affect the whole etcd cluster, regardless of which member reports them. */
 export const etcdClusterFindings = {
   EtcdDataInconsistent: {
-    headline: 'the members of etcd hold different data',
+    headline: 'the etcd members have inconsistent data',
     find: (looks) => {
       const raised = alarmsOf(looks, 'CORRUPT');
       if (raised.length === 0) return [];
       return [
         {
           severity: 'critical',
-          sentence: 'the members of etcd do not hold the same data: it has raised the alarm CORRUPT',
+          sentence: 'the etcd members have inconsistent data: etcd has raised the CORRUPT alarm',
           evidence: [...raised, ...looks.members.flatMap(revisionFacts)],
-          consequences: ['what the API answers depends on the member that is asked'],
+          consequences: ['API responses depend on which member serves the request'],
         },
       ];
     },
   },
 
   EtcdSplit: {
-    headline: 'NODE has an etcd of its own',
+    headline: 'etcd on NODE has formed a separate cluster',
     find: ({ members }) => {
       const [largest = [], ...others] = clustersAmong(members);
       const evidence = members.flatMap(clusterFacts);
       return others.flat().map(({ name }): Found => ({
         severity: 'critical',
         node: name,
-        // Of two halves that are equal nobody can say which is the right one.
+        // With two equal halves, there is no way to determine which is correct.
         sentence:
           largest.length > 1
-            ? `the etcd member on ${name} does not belong to the cluster of the others: it has formed one of its own, and both take writes`
-            : `the etcd members on ${name} and ${largest[0]?.name} are two separate clusters, and both take writes`,
+            ? `the etcd member on ${name} has formed a cluster separate from the other members, and both clusters accept writes`
+            : `the etcd members on ${name} and ${largest[0]?.name} are two separate clusters, and both accept writes`,
         evidence,
-        consequences: ['an API server that asks it reads and writes other data'],
+        consequences: ['an API server that uses this member reads and writes different data'],
       }));
     },
   },
 
-  /** etcd and its pods keep the addresses that their masters had. One that moves alone is `EtcdMemberAddressChanged`. */
+  /** etcd and its pods keep the masters' old addresses. A single changed address is `EtcdMemberAddressChanged`. */
   MastersMoved: {
-    headline: 'the masters have new addresses, and etcd still uses the old ones',
+    headline: 'the masters have new addresses, but etcd still uses the old ones',
     find: ({ members }) => {
       const moved = members.filter(({ host }) => ((host && valueOf(host)?.log.addressRefused) ?? 0) > 0);
       if (!isTooFew(members, moved)) return [];
       return [
         {
           severity: 'critical',
-          sentence: `${listOf(moved.map(({ name }) => name))} have new addresses, so their etcd does not start: it is set up for the old ones`,
+          sentence: `${listOf(moved.map(({ name }) => name))} have new addresses, so etcd cannot start there: it is configured for the old addresses`,
           evidence: moved.map(({ name, host }) => ({
-            fact: `etcd on ${name} says: 'expected … IP to be <new>, got <old>'`,
+            fact: `etcd on ${name} logs: 'expected … IP to be <new>, got <old>'`,
             source: host?.source ?? '',
           })),
         },
@@ -73,14 +73,14 @@ export const etcdClusterFindings = {
     },
   },
 
-  /** What the etcd operator says in its log: a master has moved, or is off. Often a look at the master shows which. */
+  /** From the etcd operator's log: a master has a new address or is off. Inspecting the master often shows which. */
   EtcdAddressesUnreached: {
-    headline: 'nothing answers where members of etcd should be',
+    headline: 'etcd member addresses are unreachable',
     causedBy: ['MastersMoved'],
     find: ({ members, etcd, observation: { platform, origin } }) => {
       const unreached = (platform.unreached && valueOf(platform.unreached)) ?? [];
       const gone = unreached.filter(({ because }) => because.includes('no route to host'));
-      // An old line of the log, if all members are well. And a master that nobody reaches is a finding of its own.
+      // If all members are healthy, the log line is stale. An unreachable master is a separate finding.
       const isOpen = members.some(({ health }) =>
         health.known ? !health.value.healthy : origin === 'must-gather',
       );
@@ -88,9 +88,9 @@ export const etcdClusterFindings = {
       return [
         {
           severity: 'critical',
-          sentence: `the etcd operator finds no route to ${listOf(gone.map(({ address }) => address))}, where members of etcd should be: their masters have new addresses, or are off`,
+          sentence: `the etcd operator has no route to the etcd members at ${listOf(gone.map(({ address }) => address))}: their masters have new addresses or are powered off`,
           evidence: gone.map(({ address, because, times }) => ({
-            fact: `log of the etcd operator: ${address}: ${because}, ${times} times`,
+            fact: `etcd operator log: ${address}: ${because}, ${times} times`,
             source: platform.unreached?.source ?? '',
           })),
         },
@@ -99,16 +99,16 @@ export const etcdClusterFindings = {
   },
 
   EtcdDataUnreadable: {
-    headline: 'most members of etcd cannot read their data',
+    headline: 'most etcd members cannot read their data',
     find: ({ members, observation }) => {
       const broken = members.filter(dataFaultOf);
-      // During a restore, masters that have yet to join have no data, and are no voters either.
+      // During a restore, masters that have not joined yet have no data, but they are not voting members either.
       if (!isTooFew(members, broken) || members.some(canRead)) return [];
       const names = listOf(broken.map(({ name }) => name));
       return [
         {
           severity: 'critical',
-          sentence: `the data of etcd on ${names} is gone or cannot be read, and ${quorumOf(members.length)} of ${members.length} members are needed`,
+          sentence: `the etcd data on ${names} is missing or unreadable, and quorum requires ${quorumOf(members.length)} of ${members.length} members`,
           evidence: factsOfData(broken),
           remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
           repairFirst: true,
@@ -119,7 +119,7 @@ export const etcdClusterFindings = {
   },
 
   EtcdQuorumLost: {
-    headline: 'etcd has lost its quorum',
+    headline: 'etcd has lost quorum',
     causedBy: ['MastersMoved', 'EtcdDataUnreadable'],
     find: (looks) => {
       const down = quorumLoss(looks);
@@ -130,7 +130,7 @@ export const etcdClusterFindings = {
       return [
         {
           severity: 'critical',
-          sentence: `${left === 0 ? 'no member' : `only ${left} of ${members.length} members`} of etcd ${left > 1 ? 'are' : 'is'} left, and ${quorumOf(members.length)} are needed: etcd is down${isSeen ? '' : ', or out of reach,'} on ${listOf(down.map(({ name }) => name))}. Remove nothing, and restart nothing that still runs`,
+          sentence: `${left === 0 ? 'no etcd member' : `only ${left} of ${members.length} etcd members`} ${left > 1 ? 'are' : 'is'} left, and quorum requires ${quorumOf(members.length)}: etcd is down${isSeen ? '' : ' or unreachable'} on ${listOf(down.map(({ name }) => name))}. Do not remove anything, and do not restart anything that is still running`,
           evidence: [
             ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
             ...factsOfData(down),
@@ -143,7 +143,7 @@ export const etcdClusterFindings = {
     },
   },
 
-  /** All run, and they cannot agree: the network between them, or a disk. During an election this lasts a second. */
+  /** Members run but cannot elect a leader, due to the network or a disk. A normal election takes about a second. */
   EtcdNoLeader: {
     headline: 'etcd has no leader',
     causedBy: ['EtcdDataUnreadable', 'EtcdQuorumLost', 'EtcdDiskSlow'],
@@ -153,7 +153,7 @@ export const etcdClusterFindings = {
       return [
         {
           severity: 'critical',
-          sentence: `the members of etcd run on ${listOf(leaderless.map(({ name }) => name))}, and have no leader: they do not reach each other in time`,
+          sentence: `the etcd members on ${listOf(leaderless.map(({ name }) => name))} are running but have no leader: they cannot reach each other in time`,
           evidence: leaderless.flatMap(revisionFacts),
           working: workingBeside(observation, 'etcd'),
         },

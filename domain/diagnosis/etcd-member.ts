@@ -6,20 +6,20 @@ import { unhealthy } from './health.ts';
 import { dataFaultOf, quorumLoss } from './members.ts';
 import { withoutKubelet } from './possible-causes.ts';
 
-/** The members of etcd. The first look shows that one is bad. If the second shows why, that is the finding. */
+/** Faults of a single etcd member. If the detailed observation finds the cause, the finding reports that cause. */
 export const etcdMemberFindings = {
   EtcdMemberAddressChanged: mendable(
     'address-changed',
-    'etcd on NODE is cut off: the node has a new address',
+    'etcd on NODE is disconnected: the node has a new address',
   ),
   EtcdMemberDataLost: mendable('data-lost', 'etcd on NODE has lost its data'),
   EtcdMemberDataCorrupt: mendable('data-corrupt', 'etcd on NODE cannot read its data'),
-  EtcdMemberCertificateBroken: mendable('certificate', 'etcd on NODE fails on its certificates'),
+  EtcdMemberCertificateBroken: mendable('certificate', 'etcd on NODE has broken certificates'),
   EtcdMemberManifestBroken: mendable('manifest', 'etcd on NODE has no valid manifest'),
-  EtcdMemberNotRejoined: mendable('not-rejoined', 'etcd on NODE was removed and not added again'),
+  EtcdMemberNotRejoined: mendable('not-rejoined', 'etcd on NODE was removed and has not rejoined'),
 
   EtcdMemberUnhealthy: {
-    headline: ['etcd on NODE is not healthy', 'etcd on NODE could not be checked'],
+    headline: ['etcd on NODE is unhealthy', 'etcd on NODE could not be checked'],
     causedBy: [
       'EtcdOutOfSpace',
       'EtcdNoLeader',
@@ -33,7 +33,7 @@ export const etcdMemberFindings = {
       'NodeNotReady',
     ],
     find: (looks) => {
-      // Without quorum all are named there.
+      // EtcdQuorumLost already lists all affected members.
       if (quorumLoss(looks)) return [];
       const explained = [
         looks.etcd?.fault?.node,
@@ -51,11 +51,11 @@ export const etcdMemberFindings = {
 function mendable(cause: FaultKind, headline: string): Entry {
   const find = (looks: Looks) =>
     looks.etcd ? memberFault(looks, [cause], 'EtcdRecovery') : dataFaults(looks, cause);
-  // A member of another cluster is not listed by the others, which looks as if somebody had removed it.
+  // A member of a separate cluster is missing from the member list, so it appears to have been removed.
   return { headline, causedBy: ['EtcdSplit'], find };
 }
 
-/** Without their operator the members cannot be matched with their masters, but each master's files speak for themselves. */
+/** Without the operator, members cannot be mapped to masters, but each master's files still show data faults. */
 function dataFaults(looks: Looks, wanted: FaultKind): Found[] {
   if (quorumLoss(looks)) return [];
   return looks.members.flatMap((member): Found[] => {
@@ -66,7 +66,7 @@ function dataFaults(looks: Looks, wanted: FaultKind): Found[] {
   });
 }
 
-/** The fault of the only bad member, if it is one of these. */
+/** The fault of the only unhealthy member, if it has one of these causes. */
 function memberFault({ etcd }: Looks, causes: Cause[], runbook?: string): Found[] {
   const fault = etcd?.fault;
   if (!fault || !causes.includes(fault.cause)) return [];
@@ -83,11 +83,13 @@ function memberFault({ etcd }: Looks, causes: Cause[], runbook?: string): Found[
   ];
 }
 
-/** How many more failures the cluster survives. */
+/** Describes how many more member failures the cluster can tolerate. */
 function reserveOf(standings: Standing[]): string {
   const healthy = standings.filter(({ standing }) => standing === 'healthy').length;
   const left = toleranceOf(standings.length, healthy);
-  const count = `${healthy} of ${standings.length} members of etcd are healthy`;
-  if (left < 0) return `${count}, too few for it to work`;
-  return left === 0 ? `${count}, and one more failure is an outage` : `${count}, and ${left} more may fail`;
+  const count = `${healthy} of ${standings.length} etcd members are healthy`;
+  if (left < 0) return `${count}, too few for quorum`;
+  return left === 0
+    ? `${count}, and one more failure causes an outage`
+    : `${count}, and etcd can tolerate ${left} more failing`;
 }

@@ -9,23 +9,25 @@ import type { Entry, Looks, MasterLook } from './entry.ts';
 import { alarmsOf, sizeFacts } from './members.ts';
 import { withoutEtcd } from './possible-causes.ts';
 
-/** The room that etcd has, and its disk. */
+/** Findings about the etcd quota and disk. */
 export const etcdSpaceFindings = {
-  /** Reads go on and nobody can write: `readyz` is ok, and Nodes stay Ready, since nobody can say otherwise. */
+  /** Reads succeed and writes fail, so `readyz` passes and Nodes stay Ready: their status cannot be updated. */
   EtcdOutOfSpace: {
     headline: 'etcd is out of space',
     find: (looks) => {
       const raised = alarmsOf(looks, 'NOSPACE');
       if (raised.length === 0) return [];
       const sizes = looks.members.flatMap(({ view }) => (view && valueOf(view.status)) ?? []);
-      // Somebody has compacted it, and stopped there.
+      // The database was compacted but not defragmented.
       const emptied = sizes.length > 0 && sizes.every(isHollow) ? `. ${hollow}` : '';
       return [
         {
           severity: 'critical',
-          sentence: `the database of etcd is full (alarm NOSPACE): etcd answers reads, and refuses every write${emptied}`,
+          sentence: `the etcd database is full (NOSPACE alarm): etcd serves reads but rejects all writes${emptied}`,
           evidence: [...raised, ...looks.members.flatMap(sizeFacts)],
-          consequences: ['nothing in the cluster can be created or changed, though Nodes still look Ready'],
+          consequences: [
+            'nothing in the cluster can be created or changed, although Nodes still appear Ready',
+          ],
           working: workingBeside(looks.observation, 'etcd'),
           remedy: { runbook: 'EtcdSpace', target: looks.observation.cluster },
         },
@@ -33,10 +35,10 @@ export const etcdSpaceFindings = {
     },
   },
 
-  /** What an etcd out of space looks like where nobody could read its alarms; and whatever else refuses every write. */
+  /** Covers a full etcd whose alarms could not be read, and any other cause of rejected writes. */
   WritesRefused: {
-    headline: 'the control plane takes no writes',
-    // Without a quorum the API goes on to answer from its memory.
+    headline: 'the control plane rejects writes',
+    // Without quorum, the API server keeps serving reads from its cache.
     causedBy: withoutEtcd,
     find: (looks) => {
       const { api, signer } = looks.observation;
@@ -47,7 +49,7 @@ export const etcdSpaceFindings = {
       return [
         {
           severity: 'critical',
-          sentence: `the API answers reads, but no kubelet and no controller can renew its lease. That happens when etcd is out of space${isAsked ? ', though it has not raised its alarm' : ', and its alarms could not be read'}`,
+          sentence: `the API serves reads, but no kubelet or controller can renew its Lease. This happens when etcd is out of space${isAsked ? ', although etcd has not raised the alarm' : ', but the etcd alarms could not be read'}`,
           evidence: [
             ...looks.masters.map(({ master: { name, node } }) =>
               factOf(node, `Node ${name}`, ({ ready, leaseRenewedAt }) => {
@@ -64,16 +66,16 @@ export const etcdSpaceFindings = {
   },
 
   EtcdDiskSlow: {
-    headline: 'the disk under etcd is too slow',
+    headline: 'the etcd disk is too slow',
     find: (looks) => {
       const said = slowDisk(looks);
       if (!said) return [];
       const [, seconds] = /fsync duration value: ([\d.]+)/.exec(said.fact) ?? [];
-      const took = seconds === undefined ? '' : `: one write to it takes ${Number(seconds).toFixed(1)} s`;
+      const took = seconds === undefined ? '' : `: one write takes ${Number(seconds).toFixed(1)} s`;
       return [
         {
           severity: 'warning',
-          sentence: `the etcd operator says that the disk under etcd is too slow${took}, where 10 ms are good`,
+          sentence: `the etcd operator reports that the etcd disk is too slow${took} (10 ms is healthy)`,
           evidence: [said],
         },
       ];
@@ -81,9 +83,9 @@ export const etcdSpaceFindings = {
   },
 
   EtcdDatabaseLarge: {
-    headline: 'the database of etcd is almost full',
+    headline: 'the etcd database is almost full',
     find: (looks) => {
-      // Then it is full, and that is the finding.
+      // A full database is reported as EtcdOutOfSpace.
       if (alarmsOf(looks, 'NOSPACE').length > 0) return [];
       const openshift = valueOf(looks.observation.platform.clusterOperators) ?? 'none';
       const standard = openshift === 'none' ? undefined : openshiftQuota;
@@ -100,7 +102,7 @@ export const etcdSpaceFindings = {
       return [
         {
           severity: 'warning',
-          sentence: `the database of etcd on ${listOf(large.map(({ name }) => name))} has reached ${percent} % of its quota, and at 100 % it takes no more writes. ${isHollow(first.status) ? hollow : 'Most of it is in use'}`,
+          sentence: `the etcd database on ${listOf(large.map(({ name }) => name))} has reached ${percent}% of its quota and will reject writes at 100%. ${isHollow(first.status) ? hollow : 'Most of the file is in use'}`,
           evidence: looks.members.flatMap(sizeFacts),
         },
       ];
@@ -112,21 +114,21 @@ function isHollow({ dbInUseBytes, dbSizeBytes }: MemberStatus): boolean {
   return dbInUseBytes < dbSizeBytes / 2;
 }
 
-const hollow = 'More than half of the file is free space, which a defragmentation gives back';
+const hollow = 'More than half of the file is free space, which defragmentation can reclaim';
 
-/** As OpenShift's own alert, `etcdDatabaseQuotaLowSpace`, becomes a warning. */
+/** The warning threshold of OpenShift's `etcdDatabaseQuotaLowSpace` alert. */
 const largeAt = 0.75;
-/** etcd before 3.6 does not tell its quota. This is what OpenShift gives it, unless `etcds/cluster` says more. */
+/** etcd before 3.6 does not report its quota. This is OpenShift's default, which `etcds/cluster` can raise. */
 const openshiftQuota = 8 * 1024 ** 3;
 
-/** Its certificate is good and it reaches the API, but its lease is old. */
+/** The kubelet has a valid certificate and reaches the API, but its Lease is stale. */
 function cannotRenew({ master, kubelet }: MasterLook): boolean {
   const [node, seen] = [valueOf(master.node), valueOf(master.kubelet)];
   if (!node || !seen || isLeaseFresh(node.leaseRenewedAt, seen.nodeTime)) return false;
   return kubelet.standing === 'ailing' && kubelet.class === 'C0';
 }
 
-/** In the operator's own words; it measures what nobody else here can see. */
+/** Quotes the operator, which has disk metrics that cpr cannot read. */
 function slowDisk({ observation, etcd }: Looks): Evidence | undefined {
   return inClusterOperator(observation) ?? (etcd && inCondition(etcd.observation.operator));
 }

@@ -12,7 +12,7 @@ import { platformFindings } from './platform.ts';
 import { podFindings } from './pods.ts';
 import { rightsFindings } from './rights.ts';
 
-/** In this order, within one severity. */
+/** Findings of equal severity are listed in this order. */
 const entries = {
   ...changeFindings,
   ...etcdSpaceFindings,
@@ -33,16 +33,16 @@ export type FindingCode = keyof typeof entries;
 export const findings: Record<FindingCode, Entry> = entries;
 export const findingCodes = Object.keys(findings) as FindingCode[];
 
-/** A finding with its name. */
+/** An occurrence together with its finding name. */
 export interface Finding extends Omit<Found, 'remedy'> {
   code: FindingCode;
-  /** The finding that it follows from: mending that one ends this one too. Absent: it is a cause itself. */
+  /** The root cause; fixing it also clears this finding. Absent if this finding is a root cause. */
   cause?: { code: FindingCode; node?: string };
-  /** The runbook that mends it, or the page to read. */
+  /** The runbook that fixes it, or the page to read. */
   remedy: NonNullable<Found['remedy']> | { page: string };
 }
 
-/** What is wrong, in a few words. A worker of another version may report findings that this one does not know. */
+/** Falls back to the sentence, because a worker of another version may report findings unknown to this one. */
 export function headlineOf({ code, severity, node = '', sentence, headline: own }: Finding): string {
   const entry: Entry | undefined = findings[code];
   if (entry === undefined || own !== undefined) return own ?? sentence;

@@ -3,7 +3,7 @@ import type { MasterObservation } from '../cluster/observation.ts';
 import type { Evidence } from '../cluster/reading.ts';
 import { type Entry, type Found, type Looks, onEachMaster } from './entry.ts';
 
-/** The health of one part of each master, asked on that master. */
+/** Checks the health of one component, as probed on each master. */
 export function unhealthy(
   part: 'etcd' | 'apiServer',
   what: string,
@@ -11,20 +11,20 @@ export function unhealthy(
 ): Entry['find'] {
   return onEachMaster(({ master }, looks) => {
     const reading = master[part];
-    // Where nobody could look at the master, that is the finding.
+    // A master that could not be inspected is a separate finding.
     if (reading.known ? reading.value.healthy : !master.kubelet.known) return undefined;
     const where = `${what} on ${master.name}`;
     return {
       severity: reading.known ? severityOf(master, looks) : 'warning',
       sentence: reading.known
-        ? `${where} is not healthy: ${reading.value.detail}`
-        : `${where} could not be asked: ${reading.why}`,
+        ? `${where} is unhealthy: ${reading.value.detail}`
+        : `${where} could not be checked: ${reading.why}`,
       evidence: [healthFact(where, reading)],
     };
   });
 }
 
-/** What each API server says, asked on its own master. */
+/** The health of each API server, as probed on its own master. */
 export function apiServerFacts(masters: MasterObservation[]): Evidence[] {
   return masters.map(({ name, apiServer }) => healthFact(`API server on ${name}`, apiServer));
 }

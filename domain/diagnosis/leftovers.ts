@@ -7,23 +7,23 @@ import { factOfLease, leftLeases } from '../lease/left.ts';
 import { factOfPause, leftPauses } from '../run/remediators/left.ts';
 import { type Entry, type Found, type Looks, onEachMaster } from './entry.ts';
 
-/** What runs that were terminated have left behind. */
+/** Findings about leftovers from terminated runs. */
 export const leftoverFindings = {
-  /** Only if both the run and the watchdog were terminated: an open watchdog puts the setting back. */
+  /** Occurs only if both the run and its watchdog were terminated; a running watchdog reverts the override. */
   OverrideLeaseLeft: {
-    headline: 'a lent setting was not put back',
+    headline: 'a temporary override was not reverted',
     find: leftBehind(({ observation: { cluster, lentSettings }, open }) => {
       const { held, changed } = leftLeases(lentSettings, valueOf(open)?.leaseWatched ?? false);
       return [
         ...held.map(({ lease, source }): Found => ({
           severity: 'warning',
-          sentence: `The setting ${lease.target} still has the value that a run gave it for a while, and no watchdog is open to put it back`,
+          sentence: `The setting ${lease.target} still has a temporary override from a run, and no watchdog is running to revert it`,
           evidence: evidenceFrom(source, [factOfLease(lease)]),
           remedy: { runbook: 'Cleanup', target: cluster },
         })),
         ...changed.map(({ target, facts, source }): Found => ({
           severity: 'warning',
-          sentence: `The setting ${target} was lent to a run and has been changed since, so a person has to decide what it should be`,
+          sentence: `The setting ${target} was changed after a run temporarily overrode it, so you must decide on the correct value`,
           evidence: evidenceFrom(source, facts),
         })),
       ];
@@ -31,14 +31,14 @@ export const leftoverFindings = {
   },
 
   RemediatorLeftPaused: {
-    headline: 'health checks of nodes are still paused',
+    headline: 'node health checks are still paused',
     find: leftBehind(({ observation: { cluster, platform }, open }) => {
       const left = leftPauses(valueOf(platform.remediators) ?? [], valueOf(open)?.runs ?? []);
       if (left.length === 0) return [];
       return [
         {
           severity: 'warning',
-          sentence: 'A run that is over has left health checks of nodes paused',
+          sentence: 'A finished run left node health checks paused',
           evidence: evidenceFrom(platform.remediators.source, left.map(factOfPause)),
           remedy: { runbook: 'Cleanup', target: cluster },
         },
@@ -52,15 +52,15 @@ export const leftoverFindings = {
       onEachMaster(({ master: { name, kubelet }, left }) => {
         if (!left?.credential) return undefined;
         const { by } = left.credential;
-        const expiry = valueOf(kubelet)?.bootstrap.tokenExpiresAt ?? 'some time';
+        const expiry = valueOf(kubelet)?.bootstrap.tokenExpiresAt ?? 'at an unknown time';
         return {
           severity: 'warning',
-          sentence: `The bootstrap credential on ${name} will expire: after that the node cannot get a certificate by itself`,
+          sentence: `The bootstrap credential on ${name} will expire: after that, the node cannot obtain a certificate automatically`,
           evidence: evidenceFrom(kubelet.source, [
             `${bootstrapPath}: token that expires ${expiry}`,
-            by ? `put there by run ${by.runId}` : 'no run of cpr has recorded that it put it there',
+            by ? `installed by run ${by.runId}` : 'no record that a cpr run installed it',
           ]),
-          // One that a person has put there is that person's business.
+          // Cleanup does not touch a credential that was installed manually.
           ...(by ? { remedy: { runbook: 'Cleanup', target: name } } : {}),
         };
       }),
@@ -68,24 +68,24 @@ export const leftoverFindings = {
   },
 
   UnfinishedRecoveryOnNode: {
-    headline: 'a recovery on NODE was never finished',
+    headline: 'a recovery on NODE did not finish',
     find: leftBehind(
       onEachMaster(({ master: { name, kubelet }, left }) => {
         if (!left || (left.runs.length === 0 && !left.lockHeld)) return undefined;
         const { runs, lockHeld } = left;
-        const lock = 'a script of cpr holds the lock of this node, though no recovery is open';
+        const lock = 'a cpr script holds the lock on this node, but no recovery is open';
         const evidence = evidenceFrom(kubelet.source, [
           ...runs.flatMap(runFacts),
           ...(lockHeld ? [lock] : []),
         ]);
         if (runs.length === 0) {
-          const sentence = `A script of cpr is running on ${name}, or hangs there, though no recovery is open`;
+          const sentence = `A cpr script is running or hung on ${name}, but no recovery is open`;
           return { severity: 'warning', sentence, evidence };
         }
-        const [who, they] = runs.length === 1 ? ['A run', 'it'] : [`${runs.length} runs`, 'they'];
+        const [who, they] = runs.length === 1 ? ['A run', 'its'] : [`${runs.length} runs`, 'their'];
         return {
           severity: 'warning',
-          sentence: `${who} ended on ${name} without finishing, and what ${they} left is still there`,
+          sentence: `${who} stopped before completion, and ${they} leftovers are still on ${name}`,
           evidence,
           remedy: { runbook: 'Cleanup', target: name },
         };
@@ -93,10 +93,7 @@ export const leftoverFindings = {
     ),
   },
 
-  /**
-   * Runs keep it on purpose, and only people delete it. Without this finding, somebody who has not read the report would not know
-   * of it.
-   */
+  /** Runs keep this data deliberately, and it must be deleted manually. Only the report would mention it otherwise. */
   EtcdDataKept: {
     headline: 'etcd on NODE was left stopped by an earlier recovery',
     find: leftBehind(
@@ -108,12 +105,12 @@ export const leftoverFindings = {
         const warning = withData.map(({ path }) => vendorRestoreWarning(path)).find(Boolean) ?? '';
         const kept =
           withData.length > 0
-            ? `Data kept by recoveries of etcd is still on ${name}: it contains every Secret of the cluster.${warning}`
-            : `A quarantine without data is still on ${name}, and can be deleted`;
+            ? `Data kept by etcd recoveries is still on ${name}, and it contains every Secret in the cluster.${warning}`
+            : `A quarantine directory with no data is still on ${name} and can be deleted`;
         return {
           severity: isStopped ? 'warning' : 'info',
           sentence: isStopped
-            ? `A run that is over has left etcd on ${name} stopped: its manifest is in quarantine, and no other has taken its place`
+            ? `A finished run left etcd on ${name} stopped: the etcd manifest is in quarantine and has not been replaced`
             : kept,
           evidence: evidenceFrom(
             kubelet.source,
@@ -125,7 +122,7 @@ export const leftoverFindings = {
   },
 } satisfies Record<string, Entry>;
 
-/** If it is not known which runs are open, what was found may belong to an open one. */
+/** If the open runs are unknown, apparent leftovers may belong to a run that is still open. */
 function leftBehind(find: Entry['find']): Entry['find'] {
   return (looks) => find(looks).map((found) => asKnown(found, looks.open));
 }
@@ -133,7 +130,7 @@ function leftBehind(find: Entry['find']): Entry['find'] {
 function asKnown(found: Found, open: Looks['open']): Found {
   if (open.known) return found;
   const { remedy: _, ...told } = found;
-  const doubt = `could not find out whether the run is still open: ${open.why}`;
+  const doubt = `could not determine whether the run is still open: ${open.why}`;
   return {
     ...told,
     severity: 'info',

@@ -6,9 +6,9 @@ import { type Evidence, factOf, valueOf } from '../cluster/reading.ts';
 import { sizeOf } from '../text.ts';
 import type { Looks, MemberLook } from './entry.ts';
 
-/** What the members of etcd show together, with or without an operator that could be read. */
+/** Combines the observations of all etcd members. Works even if the operator could not be read. */
 
-/** The second look, if there was one, is newer, and has also seen the members' files. */
+/** Prefers the detailed observation, which is newer and includes the members' files. */
 export function memberLooks({ masters }: Observation, etcd?: EtcdObservation): MemberLook[] {
   return masters.map(({ name, etcd: health, member }) => {
     const again = etcd?.masters.find((one) => one.name === name);
@@ -17,7 +17,7 @@ export function memberLooks({ masters }: Observation, etcd?: EtcdObservation): M
   });
 }
 
-/** All are healthy, and none of them says anything else: whether a second look at them could tell more. */
+/** True if all members are healthy and report no problems, so that no detailed observation is needed. */
 export function areMembersWell(members: MemberLook[]): boolean {
   return (
     members.every(({ health }) => valueOf(health)?.healthy) &&
@@ -27,7 +27,7 @@ export function areMembersWell(members: MemberLook[]): boolean {
   );
 }
 
-/** Each alarm once, though every member tells all of them. */
+/** Deduplicates alarms, because every member reports all of them. */
 export function alarmsOf({ members }: Looks, wanted: EtcdAlarm['type']): Evidence[] {
   const raised = new Map<string, Evidence>();
   for (const { view } of members) {
@@ -48,7 +48,7 @@ function statusFacts(say: (status: MemberStatus) => string): (member: MemberLook
 
 export const sizeFacts = statusFacts(({ dbSizeBytes, dbInUseBytes, dbQuotaBytes }) => {
   const quota = dbQuotaBytes === undefined ? '' : `, quota ${sizeOf(dbQuotaBytes)}`;
-  return `its database has ${sizeOf(dbSizeBytes)}, of which ${sizeOf(dbInUseBytes)} are in use${quota}`;
+  return `database size ${sizeOf(dbSizeBytes)}, ${sizeOf(dbInUseBytes)} in use${quota}`;
 });
 
 export const revisionFacts = statusFacts(({ revision, raftTerm, raftIndex, leader }) => {
@@ -64,8 +64,8 @@ export function clusterFacts({ name, view }: MemberLook): Evidence[] {
 }
 
 /**
- * Members by the cluster that they belong to, the largest first. Ids can be equal after a restore, so a member also has to be in the
- * others' list. One that does not answer a read proves nothing: it may only not have heard of a change yet.
+ * Groups members by cluster, largest first. Cluster IDs can match after a restore, so members must also list each
+ * other. A member that cannot serve a read is ignored, because its member list may be stale.
  */
 export function clustersAmong(members: MemberLook[]): MemberLook[][] {
   const clusters: MemberLook[][] = [];
@@ -87,7 +87,7 @@ function areTogether({ view: one }: MemberLook, { view: other }: MemberLook): bo
   );
 }
 
-/** A linearizable read, which no member can answer alone. */
+/** A linearizable read, which requires quorum. */
 export function canRead({ view }: MemberLook): boolean {
   return (view && valueOf(view.read)?.healthy) === true;
 }
@@ -99,7 +99,7 @@ export function lacksLeader({ view }: MemberLook): boolean {
   );
 }
 
-/** What its log and its files say of the data; that of a member that works is not looked at. */
+/** A data fault shown by the member's log and files. Healthy members are skipped. */
 export function dataFaultOf({ name, health, host }: MemberLook): DataFault | undefined {
   if (!host || valueOf(health)?.healthy) return undefined;
   const master = { name, host };
@@ -115,9 +115,9 @@ interface DataFault {
 }
 
 /**
- * The members that do not work, if they are too many; undefined: there may be a quorum. One that runs on without a leader is not
- * among them, but proves that those are down which nobody reaches. None is while something proves that etcd still takes decisions: a
- * read, an alarm, a lease that was just renewed.
+ * Returns the failed members if quorum is lost, or undefined if quorum may exist. A running member without a leader is
+ * not failed, but it confirms that unreachable members are down. Any evidence that etcd still commits (a read, an alarm,
+ * a recently renewed Lease) rules out quorum loss.
  */
 export function quorumLoss({ members, observation }: Looks): MemberLook[] | undefined {
   const [leaderless, others] = [members.filter(lacksLeader), members.filter((one) => !lacksLeader(one))];
@@ -126,12 +126,12 @@ export function quorumLoss({ members, observation }: Looks): MemberLook[] | unde
     valueOf(observation.signer)?.alive === true ||
     members.some((member) => !down.includes(member) && canRead(member)) ||
     members.some(({ view }) => (view && valueOf(view.alarms))?.length) ||
-    // Without a quorum the API would have given no Node to write into it.
+    // Without quorum, the API could not have returned Nodes for the must-gather.
     (observation.origin === 'must-gather' && observation.masters.some(({ node }) => node.known));
   return !decides && isTooFew(members, down) ? down : undefined;
 }
 
-/** Whether there is no quorum without these. */
+/** Whether quorum is lost without the `down` members. */
 export function isTooFew(members: MemberLook[], down: MemberLook[]): boolean {
   return down.length > 0 && toleranceOf(members.length, members.length - down.length) < 0;
 }

@@ -19,17 +19,17 @@ import {
 } from './entry.ts';
 import { cutOff, restarts } from './possible-causes.ts';
 
-/** Whether each master can be reached and its kubelet works, and what the API shows of it. One fault of a kubelet is one finding. */
+/** Findings about each master's reachability, kubelet and Node status. One kubelet fault yields one finding. */
 export const nodeFindings = {
   NodeUnreachable: {
-    headline: ['NODE is down, or cannot be reached', 'NODE cannot be examined over ssh'],
+    headline: ['NODE is down or unreachable', 'NODE cannot be inspected over SSH'],
     causedBy: ['ClusterUnreachable', 'MastersMoved', 'EtcdMemberAddressChanged', 'MasterUpdating'],
     find: onEachMaster(({ master, kubelet }, { observation }) => {
-      // In a must-gather nobody has looked at any node.
+      // A must-gather never includes a node inspection.
       if (master.kubelet.known || observation.origin === 'must-gather') return undefined;
       if (isReady(master) && !isSilent(master, observation))
         return { severity: 'warning', ...wordsOf(kubelet) };
-      const headline = `${master.name} is not Ready, and cannot be examined`;
+      const headline = `${master.name} is not Ready and cannot be inspected`;
       return {
         severity: 'critical',
         ...(isReached(master) ? { headline } : {}),
@@ -55,23 +55,23 @@ export const nodeFindings = {
   },
 
   KubeletHung: {
-    headline: "NODE's kubelet hangs",
+    headline: "NODE's kubelet is unresponsive",
     find: ailing('hung'),
   },
 
   ContainerRuntimeHung: {
-    headline: 'the container runtime on NODE hangs',
+    headline: 'the container runtime on NODE is unresponsive',
     find: ailing('runtime-hung'),
   },
 
   KubeletCutOff: {
-    headline: "NODE's kubelet does not reach the API",
+    headline: "NODE's kubelet cannot reach the API",
     causedBy: [...cutOff, 'MasterUpdating'],
     find: ailing('cut-off'),
   },
 
   NodeNotReady: {
-    headline: ['NODE is not Ready', 'NODE looks Ready, but may not be'],
+    headline: ['NODE is not Ready', 'NODE appears Ready but may not be'],
     causedBy: [...cutOff, 'MasterUpdating'],
     find: (looks) => {
       const told = notReadyByOperators(looks);
@@ -80,9 +80,9 @@ export const nodeFindings = {
     },
   },
 
-  /** The operator adds no member there, and does not say why. */
+  /** The operator silently refuses to add a member on such a node. */
   MachineAddressStale: {
-    headline: 'the Machine of NODE has an old address',
+    headline: 'the Machine for NODE has a stale address',
     find: ({ etcd }) =>
       (etcd?.observation.masters ?? []).flatMap((master): Found[] => {
         const machine = valueOf(master.machine);
@@ -93,7 +93,7 @@ export const nodeFindings = {
           {
             severity: 'warning',
             node: master.name,
-            sentence: `The Machine of ${master.name} does not have its node's new address: until it does, the etcd operator adds no member there`,
+            sentence: `The Machine for ${master.name} does not have the node's new address, and the etcd operator will not add a member on the node until it does`,
             evidence: [{ fact, source: master.machine.source }],
           },
         ];
@@ -101,25 +101,25 @@ export const nodeFindings = {
   },
 
   MirrorPodMissing: {
-    headline: 'static pods of NODE are missing in the API',
+    headline: 'static pods of NODE are missing from the API',
     causedBy: [...cutOff, ...restarts],
     find: onEachMaster(({ master, kubelet }) => {
       if (kubelet.standing !== 'ailing' || !lacksOnlyPods(master)) return undefined;
       const [first, ...more] = missingMirrorPods(master);
-      const sentence = `the kubelet on ${master.name} works, but ${first}${more.length === 0 ? '' : `, and ${more.length} more like it`}`;
+      const sentence = `the kubelet on ${master.name} is working, but ${first}${more.length === 0 ? '' : `, and ${more.length} more with the same problem`}`;
       return { severity: 'warning', sentence, evidence: kubelet.evidence };
     }),
   },
 } satisfies Record<string, Entry>;
 
-/** The kubelet is in trouble, and this is what it has. */
+/** Finds kubelets that have the given fault. */
 function ailing(fault: Classification['fault']): Entry['find'] {
   return onEachMaster(({ master, kubelet }, { observation }) => {
     if (kubelet.fault !== fault) return undefined;
     const glance = atAGlance(master, observation);
-    // The node may well have no network.
+    // The node's network may be down, so do not list it as healthy.
     if (fault === 'cut-off') glance.working = workingBeside(observation);
-    // Its own connection is not what is wrong there.
+    // A restart does not help a kubelet that cannot reach the API.
     const remedy = { runbook: 'KubeletRestart', target: master.name };
     return {
       severity: 'critical',
@@ -134,7 +134,7 @@ const notReady = onEachMaster(({ master, kubelet }, looks) => {
   if (kubelet.standing !== 'ailing' || kubelet.fault || lacksOnlyPods(master)) return undefined;
   const said = ownWords(master);
   if (said === undefined) return { severity: isReady(master) ? 'warning' : 'critical', ...wordsOf(kubelet) };
-  // Every kubelet says so for some seconds after its start.
+  // Every kubelet reports NotReady for a few seconds after it starts.
   const isStarting = isYoung(valueOf(master.node)?.readySince, looks.observation.at, 1);
   return {
     severity: isStarting ? severityOfStart(looks) : 'critical',
@@ -144,19 +144,19 @@ const notReady = onEachMaster(({ master, kubelet }, looks) => {
   };
 });
 
-/** Nobody may take it for Ready. Without the API, that is the finding; and a must-gather may not have it. */
+/** An unreadable Node must not pass as Ready. An API outage is a separate finding; a must-gather may omit Nodes. */
 const unreadNodes = onEachMaster(({ master: { name, node } }, { observation: { api, origin } }) =>
   node.known || !api.known || origin === 'must-gather'
     ? undefined
     : {
         severity: 'warning',
-        headline: `the state of ${name} is not known`,
+        headline: `the state of ${name} is unknown`,
         sentence: `the Node ${name} could not be read: ${node.why}`,
         evidence: [factOf(node, `Node ${name}`, () => '')],
       },
 );
 
-/** Where the Node itself could not be read, its operators may have repeated what it says. */
+/** If the Node could not be read, operator messages may still quote its status. */
 function notReadyByOperators({ observation: { platform, masters } }: Looks): Found[] {
   const read = masters.filter(({ node }) => node.known).map(({ name }) => name);
   const { clusterOperators } = platform;
@@ -168,11 +168,11 @@ function notReadyByOperators({ observation: { platform, masters } }: Looks): Fou
     severity: 'critical',
     node,
     sentence: `the Node ${node} is not Ready: ${because}`,
-    evidence: [{ fact: `operators say of ${node}: ${because}`, source: clusterOperators.source }],
+    evidence: [{ fact: `operators report for ${node}: ${because}`, source: clusterOperators.source }],
   }));
 }
 
-/** A kubelet that says itself why its Node is not Ready often names the cause: no network plugin, a full disk. */
+/** The kubelet's NotReady message often gives the cause, such as a missing network plugin or a full disk. */
 function ownWords({ node }: MasterObservation): string | undefined {
   const seen = valueOf(node);
   return seen?.ready === 'False' && seen.readyMessage !== ''
@@ -184,7 +184,7 @@ function isReady({ node }: MasterObservation): boolean {
   return valueOf(node)?.ready === 'True';
 }
 
-/** A Node may say Ready for a moment longer than its kubelet's lease lasts. */
+/** A Node can stay Ready briefly after its Lease expires. */
 function isSilent({ node }: MasterObservation, observation: Observation): boolean {
   const renewedAt = valueOf(node)?.leaseRenewedAt;
   if (renewedAt === undefined) return false;

@@ -14,11 +14,11 @@ import {
 import { saysSlow } from './etcd-space.ts';
 import { cutOff, nodeFaults } from './possible-causes.ts';
 
-/** What is wrong beside the control plane, mostly because of it. */
+/** Faults outside the control plane, usually caused by a control plane fault. */
 export const platformFindings = {
-  /** Mostly since nothing may be evicted from a worker that is to restart. */
+  /** Usually because a worker node cannot be drained before its reboot. */
   ConfigurationStuck: {
-    headline: 'nodes do not take their new configuration',
+    headline: 'a machine config rollout is stuck',
     causedBy: [...cutOff, ...nodeFaults],
     find: ({ observation: { platform } }) =>
       (existing(platform.pools) ?? []).flatMap(({ name, degraded }): Found[] =>
@@ -27,8 +27,8 @@ export const platformFindings = {
           : [
               {
                 severity: 'warning',
-                headline: `nodes of the pool ${name} do not take their new configuration`,
-                sentence: `the pool ${name} says: ${degraded}`,
+                headline: `the machine config rollout in pool ${name} is stuck`,
+                sentence: `the pool ${name} reports: ${degraded}`,
                 evidence: [
                   { fact: `MachineConfigPool ${name}: ${degraded}`, source: platform.pools?.source ?? '' },
                 ],
@@ -37,9 +37,9 @@ export const platformFindings = {
       ),
   },
 
-  /** In their own words. What another finding has explained follows from that. */
+  /** Quotes the operators. If another finding explains the degradation, this finding becomes its effect. */
   OperatorDegraded: {
-    headline: 'operators of OpenShift are degraded',
+    headline: 'OpenShift operators are degraded',
     causedBy: [...cutOff, ...nodeFaults, 'ConfigurationStuck'],
     find: (looks) => {
       const { clusterOperators } = looks.observation.platform;
@@ -58,21 +58,21 @@ export const platformFindings = {
   },
 
   WorkersNotReady: {
-    headline: 'some workers are not Ready',
+    headline: 'some worker nodes are not Ready',
     causedBy: cutOff,
     find: ({ observation: { cluster, workers } }) => {
       const all = (workers && valueOf(workers)) ?? [];
       const silent = all.filter(({ ready }) => ready !== 'True');
       if (!workers || silent.length === 0) return [];
-      // Somebody has taken them out, or an update has: nobody needs to be woken for that.
+      // Nodes cordoned by an administrator or an update should not page anyone.
       const isIntended = silent.every(({ cordoned }) => cordoned);
-      // One that says itself that it is not Ready has a kubelet that works.
+      // Ready=False is reported by the kubelet, so the kubelet is working.
       const isStalled = silent.some(({ ready, cordoned }) => ready === 'Unknown' && !cordoned);
       const names = shortListOf(silent.map(({ name }) => name));
       return [
         {
           severity: isIntended ? 'info' : 'warning',
-          sentence: `${silent.length} of ${all.length} workers ${silent.length === 1 ? 'is' : 'are'} not Ready${isIntended ? ', and cordoned' : ''}: ${names}`,
+          sentence: `${silent.length} of ${all.length} worker nodes ${silent.length === 1 ? 'is' : 'are'} not Ready${isIntended ? ' (cordoned)' : ''}: ${names}`,
           evidence: silent.slice(0, 20).map(({ name, ready, cordoned }) => ({
             fact: `Node ${name}: Ready=${ready}${cordoned ? ', cordoned' : ''}`,
             source: workers.source,
@@ -84,14 +84,14 @@ export const platformFindings = {
   },
 
   BareMetalHostHangs: {
-    headline: 'a bare-metal host hangs',
+    headline: 'a bare-metal host is stuck',
     causedBy: [...cutOff, ...nodeFaults],
     find: ({ observation: { platform, at } }) => {
       const hosts = (existing(platform.hosts) ?? []).filter(
         ({ error, since }) => error !== '' || (since !== undefined && !isYoung(since, at, 30)),
       );
       if (!platform.hosts || hosts.length === 0) return [];
-      // Inspection needs metal3, whose only pod may not be able to end on a node that is gone.
+      // Inspection needs metal3, whose only pod can be stuck terminating on a failed node.
       const stuck = existing(platform.metal3)?.pods.find(({ terminating }) => terminating);
       const said = hosts.map(
         ({ name, state, error }) => `${name} is ${state}${error === '' ? '' : ` (${error})`}`,
@@ -100,7 +100,7 @@ export const platformFindings = {
         {
           severity: 'warning',
           ...(stuck ? { node: stuck.node } : {}),
-          sentence: `${hosts.length === 1 ? 'a bare-metal host makes' : 'bare-metal hosts make'} no progress: ${shortListOf(said)}${stuck ? `. metal3, which works on them, cannot end on ${stuck.node} and start elsewhere` : ''}`,
+          sentence: `${hosts.length === 1 ? 'a bare-metal host is' : 'bare-metal hosts are'} stuck: ${shortListOf(said)}${stuck ? `. The metal3 pod, which manages the hosts, is stuck terminating on ${stuck.node} and cannot start elsewhere` : ''}`,
           evidence: hosts.slice(0, 20).map(({ name, state, since, error }) => ({
             fact: `${name}: ${state} since ${since ?? 'an unknown time'}${error === '' ? '' : `, ${error}`}`,
             source: platform.hosts?.source ?? '',
@@ -111,17 +111,17 @@ export const platformFindings = {
   },
 
   NoRecentSnapshot: {
-    headline: 'there is no recent snapshot of etcd',
+    headline: 'there is no recent etcd snapshot',
     find: ({ observation: { newestSnapshot, at } }) => {
       const snapshot = newestSnapshot && valueOf(newestSnapshot);
       if (!newestSnapshot || snapshot === undefined) return [];
       if (snapshot !== 'none' && isYoung(snapshot.takenAt, at, 2 * 24 * 60)) return [];
       const newest =
-        snapshot === 'none' ? 'none was found' : `the newest is of ${snapshot.takenAt}, ${snapshot.where}`;
+        snapshot === 'none' ? 'none was found' : `the latest is from ${snapshot.takenAt}, ${snapshot.where}`;
       return [
         {
           severity: 'info',
-          sentence: `there is no snapshot of etcd from the last two days: ${newest}`,
+          sentence: `there is no etcd snapshot from the last two days: ${newest}`,
           evidence: [{ fact: newest, source: newestSnapshot.source }],
         },
       ];
@@ -140,7 +140,7 @@ function complaintOf(operators: ClusterOperator[], source: string): Found {
       names.length === 0
         ? `the operator ${first.name} is degraded`
         : `${first.name} and ${names.length} more ${names.length === 1 ? 'operator' : 'operators'} are degraded`,
-    sentence: `the operator ${first.name} says: ${said.replace(/\.$/, '')}${more}`,
+    sentence: `the operator ${first.name} reports: ${said.replace(/\.$/, '')}${more}`,
     evidence: operators.map(({ name, message, since = 'an unknown time' }) => ({
       fact: `${name}, since ${since}: ${message}`,
       source,
@@ -148,14 +148,14 @@ function complaintOf(operators: ClusterOperator[], source: string): Found {
   };
 }
 
-/** Another finding says it better, or an update is just replacing the operator, or installing it. */
+/** True if a more specific finding covers the operator, or an update is replacing or installing it. */
 function isExpected({ name, message, since }: ClusterOperator, looks: Looks): boolean {
   if (name === 'etcd' && saysSlow.test(message)) return true;
   const { platform, at } = looks.observation;
   return isUpdating(looks) && isYoung(since ?? existing(platform.version)?.since, at, updaterWaitsMinutes);
 }
 
-/** They have a part on every master, and complain about one that is in trouble, often without its name. */
+/** These operators run pods on every master and degrade when one fails, often without naming it. */
 const onEachMaster = [
   'etcd',
   'kube-apiserver',
@@ -170,7 +170,7 @@ const onEachMaster = [
   'dns',
 ];
 
-/** The one master that a message is about. */
+/** The master that a message refers to, if there is exactly one. */
 function nodeIn(message: string, { masters }: Looks): string | undefined {
   const known = masters.map(({ master }) => master.name).filter((name) => message.includes(name));
   const named = new Set([...known, ...notReadyBy(message).map(({ node }) => node)]);

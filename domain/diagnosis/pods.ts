@@ -4,10 +4,10 @@ import { listOf } from '../text.ts';
 import { type Entry, type Found, type MasterLook, onEachMaster } from './entry.ts';
 import { cutOff, nodeFaults } from './possible-causes.ts';
 
-/** Pods of the platform that fail, as the log of their kubelet tells. Only a must-gather has it. */
+/** Failing platform pods, detected in the kubelet log. That log is available only in a must-gather. */
 export const podFindings = {
   StaticPodSilent: {
-    headline: 'a static pod on NODE does not answer',
+    headline: 'a static pod on NODE is unresponsive',
     causedBy: [...cutOff, ...nodeFaults],
     find: onEachMaster((look) => {
       const [guard] = failing(look, 'health check');
@@ -16,18 +16,18 @@ export const podFindings = {
       const times = `${guard.times} ${guard.times === 1 ? 'health check' : 'health checks'}`;
       const where = `the static pod ${name} on ${look.master.name}`;
       return {
-        ...(guard.goesOn ? {} : { headline: `a static pod on ${look.master.name} was away for a moment` }),
+        ...(guard.goesOn ? {} : { headline: `a static pod on ${look.master.name} was briefly unresponsive` }),
         severity: guard.goesOn ? 'warning' : 'info',
         sentence: guard.goesOn
-          ? `${where} does not answer its health check`
-          : `${where} did not answer ${times}, the last at ${guard.lastAt}, and has answered since. That happens whenever it is restarted`,
+          ? `${where} is not responding to its health check`
+          : `${where} failed ${times}, most recently at ${guard.lastAt}, and has responded since. This happens on every restart`,
         evidence: evidenceOf(look, 'health check'),
       };
     }),
   },
 
   PodsCrashLooping: {
-    headline: 'pods on NODE fail again and again',
+    headline: 'pods on NODE are crash-looping',
     causedBy: [...cutOff, ...nodeFaults],
     find: onEachMaster((look) => {
       const pods = failing(look, 'crash loop').filter(({ goesOn }) => goesOn);
@@ -35,7 +35,7 @@ export const podFindings = {
       const names = listOf(pods.map(({ pod }) => pod));
       return {
         severity: 'info',
-        sentence: `the kubelet on ${look.master.name} starts ${names} again and again (CrashLoopBackOff)`,
+        sentence: `the kubelet on ${look.master.name} keeps restarting ${names} (CrashLoopBackOff)`,
         evidence: evidenceOf(look, 'crash loop'),
       };
     }),

@@ -1,9 +1,9 @@
-/** What several findings may follow from. Each list names findings. */
+/** Lists of finding names that several findings share as possible causes. */
 
-/** Without etcd the API ends too. */
+/** An etcd outage also takes down the API. */
 export const withoutEtcd = ['MastersMoved', 'EtcdDataUnreadable', 'EtcdQuorumLost', 'EtcdNoLeader'];
 
-/** What keeps every kubelet from telling the API how its node is. */
+/** Faults that prevent all kubelets from reporting node status to the API. */
 export const cutOff = [
   'EtcdOutOfSpace',
   'WritesRefused',
@@ -13,13 +13,13 @@ export const cutOff = [
   'NodesLostTogether',
 ];
 
-/** What a roll-out brings about on the master that it works on. */
+/** Rollouts that restart components on a master. */
 export const restarts = ['MasterUpdating', 'EtcdRollOut', 'RevisionRollOut'];
 
-/** Without its kubelet nobody starts a static pod again that has ended. */
+/** Without a working kubelet, a static pod that exits is not restarted. */
 export const withoutKubelet = ['KubeletStopped', 'KubeletHung', 'KubeletClientCredentialLost'];
 
-/** What takes a master out of the cluster, or a part of it. */
+/** Faults that take down a master or one of its components. */
 export const nodeFaults = [
   ...restarts,
   'ClusterWasOff',

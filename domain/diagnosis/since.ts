@@ -1,10 +1,10 @@
 import type { Found } from './entry.ts';
 
-/** What one look at a cluster found, as far as it says how bad things are. */
+/** The part of a health check result that determines its severity. */
 export interface Judged {
   at: string;
   findings: readonly Pick<Found, 'severity'>[];
-  /** Since when each look has found something as bad. Absent: not known. */
+  /** Since when every check has been at least this severe. Absent if unknown. */
   since?: string;
 }
 
@@ -12,13 +12,13 @@ const severities = ['healthy', 'warning', 'critical'] as const;
 
 export type Severity = (typeof severities)[number];
 
-/** Of the worst finding. A note is no fault. */
+/** The severity of the worst finding. `info` findings count as healthy. */
 export function severityOf({ findings }: Pick<Judged, 'findings'>): Severity {
   const isAny = (wanted: Severity) => findings.some(({ severity }) => severity === wanted);
   return severities.findLast(isAny) ?? 'healthy';
 }
 
-/** Since when each look has found something as bad as this one. Undefined: nothing is wrong. */
+/** Since when every check has been at least as severe as this one. Undefined if the cluster is healthy. */
 export function sinceWhen(look: Judged, before: Judged | undefined): string | undefined {
   const severity = severityOf(look);
   if (severity === 'healthy') return undefined;

@@ -4,7 +4,7 @@ import { forPagerDuty } from './pagerduty.ts';
 import { forSlack } from './slack.ts';
 import { forTeams } from './teams.ts';
 
-/** What each kind is sent; undefined: nothing, this time. `secret`: what the notifier's file holds. Only PagerDuty's is in the body. */
+/** The payload for each notifier kind; undefined sends nothing. Only PagerDuty puts `secret` in the body. */
 export const forms: Record<NotifierKind, (message: Message, secret: string) => object | undefined> = {
   slack: forSlack,
   teams: forTeams,

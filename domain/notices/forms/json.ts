@@ -1,6 +1,6 @@
 import type { Message } from '../notice.ts';
 
-/** Flat, with the fields that docs/notifications.md lists: programs of others read them. */
+/** A flat object with the fields listed in docs/notifications.md. External programs depend on them. */
 export function forAnybody({ run, ...message }: Message): object {
   const { runbook, workflowId, runId, status } = run ?? {};
   return { ...message, runbook, workflow: workflowId, run: runId, status };

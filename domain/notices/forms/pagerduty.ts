@@ -4,8 +4,8 @@ const summaryAtMost = 1_024;
 const keyAtMost = 255;
 
 /**
- * An event for PagerDuty's Events API v2. All that a run tells is one alert, which is resolved at the end. It stays open if the
- * fault does: undefined, because there is nothing to send then. `key`: the integration key.
+ * A PagerDuty Events API v2 event; `key` is the integration key. All notifications of a run share one alert, which is
+ * resolved when the run ends. If the fault remains, this returns undefined so that the alert stays open.
  */
 export function forPagerDuty(message: Message, key: string): object | undefined {
   const { event, id, at, cluster, sentence, details, until, command, needsSomebody, run, page } = message;

@@ -2,8 +2,8 @@ import type { Message } from '../notice.ts';
 import { momentOf } from '../words.ts';
 
 /**
- * For an incoming webhook. What comes from a cluster or a person is plain text, which Slack does not format: a name could otherwise
- * become a link, or call everybody in the channel.
+ * A Slack incoming webhook payload. Text from a cluster or a user is sent as plain text, because formatting could turn
+ * a name into a link or a channel-wide mention.
  */
 export function forSlack({ sentence, details, until, command, page }: Message): object {
   const rest = [
@@ -12,7 +12,7 @@ export function forSlack({ sentence, details, until, command, page }: Message): 
     ...(page === undefined ? [] : [`<${escaped(page)}|Open the run>`]),
   ];
   return {
-    // For notifications on a phone, and for screen readers.
+    // Used for mobile notifications and screen readers.
     text: escaped(command === undefined ? sentence : `${sentence} ${command}`),
     blocks: [
       plainText(sentence),
@@ -22,19 +22,19 @@ export function forSlack({ sentence, details, until, command, page }: Message): 
   };
 }
 
-/** Slack refuses a message with a longer text. */
+/** Slack rejects messages with longer text. */
 const textAtMost = 3_000;
 
 function plainText(text: string): object {
   return { type: 'section', text: { type: 'plain_text', text: text.slice(0, textAtMost), emoji: false } };
 }
 
-/** In the reader's own time zone. */
+/** Slack renders this in the reader's time zone. */
 function localTime(time: string): string {
   return `<!date^${Math.floor(Date.parse(time) / 1000)}^{time}, {date_long}|${momentOf(time)}>`;
 }
 
-/** The three characters that have a meaning of their own everywhere in Slack. */
+/** Escapes Slack's three control characters. */
 function escaped(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

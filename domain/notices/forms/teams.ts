@@ -2,15 +2,15 @@ import type { Message } from '../notice.ts';
 import { momentOf } from '../words.ts';
 
 /**
- * An Adaptive Card for the Teams workflow "When a Teams webhook request is received". Text runs are shown as they are, where a text
- * block would read Markdown in them.
+ * An Adaptive Card for the Teams workflow "When a Teams webhook request is received". It uses TextRun elements, which
+ * are shown verbatim, because a TextBlock would interpret Markdown.
  */
 export function forTeams({ sentence, details, until, command, page }: Message): object {
   const content = {
     $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
     type: 'AdaptiveCard',
     version: '1.4',
-    // Shown where a card is not: in the list of chats, and by screen readers.
+    // Used where the card is not rendered: in the chat list and by screen readers.
     speak: sentence,
     body: [
       line(sentence, { weight: 'Bolder' }),
