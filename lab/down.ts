@@ -15,14 +15,14 @@ export interface DownOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** Destroys the lab, complete or half started, and leaves the host as it was. No lab is success, too. */
+/** Destroys a running or partially started lab and restores the host. Succeeds if there is no lab. */
 export async function labDown({ progress, signal }: DownOptions): Promise<void> {
   const settings = labSettings();
   await withLock(settings.dir, { what: 'lab down', progress, signal }, async () => {
     const other = foreignLab(settings);
     if (other !== undefined) {
       throw new Error(
-        `The running lab belongs to ${other}, in another cache directory. Take it down from there.`,
+        `The running lab belongs to ${other}, in another cache directory. Run cpr lab down with that cache directory.`,
       );
     }
     if (!isAnythingLeft(settings)) return progress.say('The lab is down.');
@@ -30,15 +30,15 @@ export async function labDown({ progress, signal }: DownOptions): Promise<void> 
   });
 }
 
-/** True while anything of a lab is on this machine: its directory, or its cgroups after the directory was lost. */
+/** True if the lab's directory or cgroups still exist on this machine. */
 export function isAnythingLeft(settings: LabSettings): boolean {
   if (existsSync(settings.dir)) return true;
   return hierarchies().some(({ mountPoint }) => existsSync(join(mountPoint, settings.prefix)));
 }
 
 /**
- * Finds everything by its name, not in a record of an earlier command: that one may have been killed before it wrote
- * one. The saved state of the host is removed last.
+ * Finds resources by name, because an earlier command may have been killed before it recorded them. The saved host
+ * state is removed last.
  */
 export async function clean(settings: LabSettings): Promise<void> {
   await stopPlatform(settings);

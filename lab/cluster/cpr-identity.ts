@@ -15,14 +15,14 @@ const CPR_ACCOUNT = 'cpr';
 export const CPR_USER = `system:serviceaccount:${CPR_NAMESPACE}:${CPR_ACCOUNT}`;
 
 const RBAC_DIR = join(import.meta.dirname, '../../deploy/rbac');
-/** Longer than any lab lives. */
+/** Longer than the lifetime of any lab. */
 const TOKEN_SECONDS = 30 * 24 * 3600;
 
 export function inventoryPath(settings: LabSettings): string {
   return join(settings.dir, 'clusters.yaml');
 }
 
-/** Makes cpr's service account and roles, and writes its kubeconfig and inventory for the lab. */
+/** Creates cpr's service account and roles, and writes its kubeconfig and inventory for the lab. */
 export async function makeIdentity(
   settings: LabSettings,
   pki: ClusterPki,
@@ -39,7 +39,7 @@ export async function makeIdentity(
 
 function requireRbac(dir: string): void {
   if (existsSync(dir) && readdirSync(dir).some((file) => file.endsWith('.yaml'))) return;
-  throw new PermanentFailure(`${dir} has no manifests; it should hold the roles of the service account cpr.`);
+  throw new PermanentFailure(`${dir} has no manifests; expected the RBAC roles of the cpr service account.`);
 }
 
 async function mintToken(api: Api): Promise<string> {
@@ -65,7 +65,7 @@ function writeKubeconfig(settings: LabSettings, pki: ClusterPki, token: string):
   writeFileSync(join(settings.dir, 'cpr.kubeconfig'), content, { mode: 0o600 });
 }
 
-/** `clusters.yaml` for the lab, with short waits. */
+/** The lab's `clusters.yaml`, with short timeouts. */
 function inventory(settings: LabSettings, snapshots: Awaited<ReturnType<typeof snapshotPlace>>): string {
   const masters = MASTERS.map((node) => [node, { address: addressOf(settings, node) }] as const);
   return stringify(

@@ -12,7 +12,7 @@ const NAMESPACES = [
 
 const RBAC = 'rbac.authorization.k8s.io';
 
-/** What the cluster needs beyond the API server's defaults, as YAML for `kubectl apply`. */
+/** Objects that the cluster needs in addition to the API server's defaults, as YAML for `kubectl apply`. */
 export function clusterObjects(): string {
   const objects = [
     ...NAMESPACES.map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } })),
@@ -31,7 +31,7 @@ export function clusterObjects(): string {
         annotations: { 'kubernetes.io/service-account.name': BOOTSTRAPPER },
       },
     },
-    // It may make requests and read them; nothing approves them automatically.
+    // The bootstrapper can create and read CSRs, but they are not approved automatically.
     binding('system-bootstrap-node-bootstrapper', 'system:node-bootstrapper', {
       kind: 'ServiceAccount',
       name: BOOTSTRAPPER,

@@ -10,11 +10,11 @@ import { ETCD_BOOTSTRAP_MARK } from './node-files/paths.ts';
 
 const LONG_MS = 5 * 60_000;
 
-/** Turns booted nodes into a cluster that is ready to be broken. */
+/** Installs a cluster on booted nodes. */
 export async function install(lab: Lab, progress: Progress, signal: AbortSignal | undefined): Promise<void> {
   const wait = (text: string, probe: () => Promise<true | string>, usually: string) =>
     showWaiting(progress, text, probe, { withinMs: LONG_MS, signal, usually });
-  // An API that has just started may still refuse, so this work is repeated until it succeeds.
+  // An API server that has just started may still reject requests, so retry until the work succeeds.
   const repeat = (text: string, work: () => Promise<void>) =>
     wait(text, () => work().then(() => true as const), '2 s');
   await wait('container images imported on three masters', () => imagesImported(lab), '10 s');
@@ -22,14 +22,14 @@ export async function install(lab: Lab, progress: Progress, signal: AbortSignal 
   await wait(`API ready behind ${apiIntName(lab.settings)}`, () => apiReady(lab), '15 s');
   await repeat('namespaces, roles and the bootstrap account', () => makeObjects(lab, signal));
   await wait('three nodes Ready', () => approving(lab, () => notReady(lab.api, lab.masters)), '15 s');
-  await repeat('role labels; etcd may no longer start a new cluster', () => settle(lab));
+  await repeat('role labels set, etcd bootstrap disabled', () => settle(lab));
   await wait('twelve mirror pods Ready', () => approving(lab, () => missingMirrorPods(lab.api, 12)), '10 s');
   await wait(
-    'kubelets serve with approved certificates',
+    'kubelet serving certificates approved',
     () => approving(lab, () => unreachableKubelets(lab)),
     '5 s',
   );
-  await repeat("cpr's own identity and the inventory", () =>
+  await repeat('cpr service account and inventory', () =>
     makeIdentity(lab.settings, lab.pki, lab.api, (args) => lab.kubectl(args, { signal })),
   );
 }
@@ -44,7 +44,7 @@ async function imagesImported(lab: Lab): Promise<true | string> {
   return true;
 }
 
-/** Mostly because the disk is full: nobody should wait five minutes for that. */
+/** Fails fast instead of waiting five minutes. The usual cause is a full disk. */
 async function requireNotFailed(lab: Lab, node: string): Promise<void> {
   const unit = 'lab-images.service';
   if ((await lab.sh(node, ['systemctl', 'is-failed', '--quiet', unit])).code !== 0) return;
@@ -65,7 +65,7 @@ async function apiReady(lab: Lab): Promise<true | string> {
 
 async function makeObjects(lab: Lab, signal: AbortSignal | undefined): Promise<void> {
   await lab.kubectl(['apply', '-f', '-'], { input: clusterObjects(), signal });
-  // The kubelets were refused until now, and may wait up to 32 s before they ask again.
+  // The kubelets were rejected until now and may back off for up to 32 s before they retry.
   for (const node of lab.masters) await lab.sh(node, ['systemctl', 'restart', '--no-block', 'kubelet']);
 }
 
@@ -77,7 +77,7 @@ async function settle(lab: Lab): Promise<void> {
   }
 }
 
-/** During installation every master may bootstrap, and never afterwards. */
+/** Masters may bootstrap only during installation. */
 async function approving(lab: Lab, probe: () => Promise<true | string>): Promise<true | string> {
   await approvePending(lab.api, { clientsOf: lab.masters });
   return probe();

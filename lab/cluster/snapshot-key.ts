@@ -4,14 +4,14 @@ import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import type { LabSettings } from '../settings.ts';
 
 /**
- * The private key for the lab's encrypted copies of snapshots. It lies beside them, as no real one should, and is deleted
- * with the lab.
+ * The private key for the lab's encrypted snapshot copies. It is stored next to them, which is unsafe in production,
+ * and is deleted with the lab.
  */
 function snapshotKeyPath(settings: LabSettings): string {
   return join(settings.dir, 'snapshots.identity');
 }
 
-/** `snapshots` in the lab's inventory; makes the key pair the first time. */
+/** The `snapshots` section of the lab's inventory. Generates the key pair on first use. */
 export async function snapshotPlace(
   settings: LabSettings,
 ): Promise<{ directory: string; recipient: string; keep: number }> {

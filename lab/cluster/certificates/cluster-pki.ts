@@ -10,11 +10,11 @@ import {
   type Signer,
 } from './issue.ts';
 
-/** The API has the first address in it. */
+/** The API has the first address in this range. */
 export const SERVICE_NETWORK = '172.30.0.0/16';
 const SERVICE_ADDRESS = '172.30.0.1';
 
-/** OpenShift's certificate authorities. */
+/** OpenShift's CAs. */
 const SIGNERS = [
   'kube-apiserver-lb-signer',
   'kube-apiserver-localhost-signer',
@@ -33,7 +33,7 @@ const SIGNERS = [
 
 type SignerName = (typeof SIGNERS)[number];
 
-/** The authorities in each bundle. */
+/** The CAs in each bundle. */
 const BUNDLES = {
   'kube-apiserver-server-ca': [
     'kube-apiserver-lb-signer',
@@ -65,7 +65,7 @@ export function openPki(settings: LabSettings): ClusterPki {
   return { read: (file) => readFileSync(join(pkiDir(settings), file), 'utf8') };
 }
 
-/** Makes the authorities, certificates and bundles of a new cluster; existing ones stay. */
+/** Creates the CAs, certificates and bundles for a new cluster, unless they already exist. */
 export async function makePki(settings: LabSettings): Promise<ClusterPki> {
   const dir = pkiDir(settings);
   mkdirSync(dir, { recursive: true, mode: 0o700 });
@@ -97,7 +97,7 @@ async function makeSigners(): Promise<Map<SignerName, Signer>> {
 
 function signerOf(signers: ReadonlyMap<SignerName, Signer>, name: SignerName): Signer {
   const signer = signers.get(name);
-  if (!signer) throw new Error(`There is no signer ${name}.`);
+  if (!signer) throw new Error(`Unknown signer ${name}.`);
   return signer;
 }
 
@@ -109,8 +109,8 @@ function leaves(settings: LabSettings): Leaves {
 }
 
 /**
- * As in OpenShift: each certificate names only what it is for, and the server chooses by the name that the client
- * asks for. One certificate with every name in it would hide every mistake in a server name or an address.
+ * As in OpenShift, each certificate has only the names for its purpose, and the server selects one by SNI.
+ * A single certificate with all names would hide mistakes in server names and addresses.
  */
 function apiServing(settings: LabSettings): Leaves {
   const service = [

@@ -21,7 +21,7 @@ export interface KeyPair {
   key: string;
 }
 
-/** A certificate authority that can sign. */
+/** A CA with its signing key. */
 export interface Signer extends KeyPair {
   certificate: X509Certificate;
   signingKey: webcrypto.CryptoKey;
@@ -34,12 +34,12 @@ export interface Request {
   use: readonly ('client' | 'server')[];
   dnsNames?: readonly string[];
   addresses?: readonly string[];
-  /** For faults. Default: from a minute ago until the signer expires. */
+  /** Used by faults. Default validity: from a minute ago until the signer expires. */
   notBefore?: Date;
   notAfter?: Date;
 }
 
-/** What a signer's key is: OpenShift's etcd operator signs with RSA only. */
+/** Key algorithm of a signer. OpenShift's etcd operator signs only with RSA. */
 export type KeyKind = 'EC' | 'RSA';
 
 const CURVE = { name: 'ECDSA', namedCurve: 'P-256' } as const;
@@ -51,11 +51,11 @@ const RSA = {
   hash: 'SHA-256',
 } as const;
 const TEN_YEARS_MS = 3650 * 24 * 3600 * 1000;
-/** Even with a shared clock, a certificate that is valid only from this second may be refused. */
+/** Even with a shared clock, a certificate that becomes valid in the current second may be rejected. */
 const BACKDATE_MS = 60_000;
 const EXTENDED = { client: ExtendedKeyUsage.clientAuth, server: ExtendedKeyUsage.serverAuth } as const;
 
-/** A new self-signed authority. */
+/** Creates a self-signed CA. */
 export async function makeSigner(commonName: string, kind: KeyKind = 'EC'): Promise<Signer> {
   const keys = await crypto.subtle.generateKey(kind === 'RSA' ? RSA : CURVE, true, ['sign', 'verify']);
   const certificate = await X509CertificateGenerator.createSelfSigned({
@@ -77,7 +77,7 @@ export async function makeSigner(commonName: string, kind: KeyKind = 'EC'): Prom
   return { cert: pem(certificate), key, certificate, signingKey: keys.privateKey };
 }
 
-/** An existing authority, from its files. */
+/** Loads an existing CA. */
 export async function loadSigner({ cert, key }: KeyPair): Promise<Signer> {
   const [der] = PemConverter.decode(key);
   if (!der) throw new Error('The signer has no private key.');
@@ -87,7 +87,7 @@ export async function loadSigner({ cert, key }: KeyPair): Promise<Signer> {
   return { cert, key, certificate, signingKey };
 }
 
-/** A leaf certificate with a new key. */
+/** Issues a leaf certificate with a new key. */
 export async function issue(signer: Signer, request: Request): Promise<KeyPair> {
   const keys = await crypto.subtle.generateKey(CURVE, true, ['sign', 'verify']);
   const certificate = await X509CertificateGenerator.create({
@@ -104,7 +104,7 @@ export async function issue(signer: Signer, request: Request): Promise<KeyPair> 
   return { cert: pem(certificate), key: await privatePem(keys.privateKey) };
 }
 
-/** The key with which service account tokens are signed: RSA, as OpenShift's. */
+/** Creates the service account token signing key: RSA, as in OpenShift. */
 export function makeServiceAccountKey(): { publicKey: string; privateKey: string } {
   return generateKeyPairSync('rsa', {
     modulusLength: 2048,

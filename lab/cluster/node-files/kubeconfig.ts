@@ -6,7 +6,7 @@ export interface KubeconfigParts {
   ca: string;
   user: string;
   credential: { cert: string; key: string } | { token: string };
-  /** For a server address that its certificate does not name. */
+  /** For a server address that is not in the server's certificate. */
   tlsServerName?: string;
 }
 
@@ -34,8 +34,8 @@ export function kubeconfig({ server, ca, user, credential, tlsServerName }: Kube
 }
 
 /**
- * Never a token beside a client certificate: it would be silently ignored, and a test of the token's rights would show
- * those of the certificate.
+ * Never combine a token with a client certificate: the token would be silently ignored, and a test of its permissions
+ * would show the certificate's.
  */
 function userOf(credential: KubeconfigParts['credential']): Record<string, string> {
   if ('token' in credential) return { token: credential.token };

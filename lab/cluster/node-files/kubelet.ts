@@ -28,7 +28,7 @@ export function kubeletConfig(cgroupDriver: string): string {
     failSwapOn: false,
     // The limit cannot be raised without CAP_SYS_RESOURCE, and may be as low as 20000.
     maxOpenFiles: 16_384,
-    // Without a registry a deleted image could never be pulled again.
+    // Without a registry, a deleted image cannot be pulled again.
     imageGCHighThresholdPercent: 100,
     imageMaximumGCAge: '0s',
     evictionHard: {
@@ -41,7 +41,7 @@ export function kubeletConfig(cgroupDriver: string): string {
   });
 }
 
-/** Flags, restart policy and interval are those of OpenShift's on-premises unit, which listens on the node's address only. */
+/** Flags and restart settings match OpenShift's on-premises unit, which listens only on the node's address. */
 export function kubeletUnit(node: string): string {
   return `[Unit]
 Description=Kubernetes Kubelet
@@ -70,8 +70,8 @@ WantedBy=multi-user.target
 }
 
 /**
- * Imports the images once, before the first start of the kubelet. Each is also named by its digest, since pods use that
- * name and there is no registry to resolve it.
+ * Imports the images once, before the kubelet first starts. Each image is also tagged with its digest, because pods
+ * refer to it by digest and there is no registry to resolve it.
  */
 export const IMAGES_UNIT = `[Unit]
 Description=Import the container images of the control plane (first boot)

@@ -19,11 +19,11 @@ export function endpointFiles(settings: LabSettings): NodeFile[] {
 interface Endpoint {
   /** Default: all masters. */
   masters?: readonly string[];
-  /** Drops one in so many new connections. */
+  /** Drops one in N new connections. */
   dropsOneIn?: number;
 }
 
-/** With the masters' present addresses. */
+/** Uses the masters' current addresses. */
 export function haproxyConfig(
   settings: LabSettings,
   { masters = MASTERS, dropsOneIn }: Endpoint = {},

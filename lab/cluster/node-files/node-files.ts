@@ -27,7 +27,7 @@ import * as paths from './paths.ts';
 const SERVER_CA = 'kube-apiserver-server-ca.crt';
 const WANTS = 'etc/systemd/system/multi-user.target.wants';
 
-/** Everything that a node has on its disk before its first boot. */
+/** All files on a node's disk before its first boot. */
 export function filesOf(input: ManifestInput, pki: ClusterPki, node: string): NodeFile[] {
   const { settings } = input;
   const common = [...sshNodeFiles(settings, node), { path: 'etc/hosts', content: hosts(settings) }];
@@ -40,7 +40,7 @@ function ownFiles(input: ManifestInput, pki: ClusterPki, node: string): NodeFile
   return masterFiles(input, pki, node);
 }
 
-/** The kubelet alone, with no pod to run by itself. */
+/** Only the kubelet, with no static pods. */
 function workerFiles(settings: LabSettings, pki: ClusterPki): NodeFile[] {
   return [
     ...kubeletFiles(pki, WORKER),
@@ -49,7 +49,7 @@ function workerFiles(settings: LabSettings, pki: ClusterPki): NodeFile[] {
   ];
 }
 
-/** The kubelet, the manifests, and all files that these name. */
+/** The kubelet, the static pod manifests, and all files that they refer to. */
 export function masterFiles(input: ManifestInput, pki: ClusterPki, node: string): NodeFile[] {
   const manifests = Object.entries(staticPods(input, node));
   return [
@@ -60,7 +60,7 @@ export function masterFiles(input: ManifestInput, pki: ClusterPki, node: string)
   ];
 }
 
-/** `/etc/hosts` of every node, of the addresses as they are now. */
+/** `/etc/hosts` for every node, with the current addresses. */
 export function hosts(settings: LabSettings): string {
   const names = KNOWN_NODES.map((node) => {
     const endpoint = node === INFRA ? ` ${apiIntName(settings)} api.${settings.domain}` : '';
@@ -69,7 +69,7 @@ export function hosts(settings: LabSettings): string {
   return `127.0.0.1 localhost\n${names.join('')}`;
 }
 
-/** OpenShift's static-pod-resources: what the pods mount, under the names of the secrets it comes from. */
+/** OpenShift's static-pod-resources: the files that the pods mount, named after their source secrets. */
 function secretFiles(settings: LabSettings, pki: ClusterPki): NodeFile[] {
   const pair = (dir: string, name: string) => [
     secret(`${dir}/tls.crt`, pki.read(`${name}.crt`)),
@@ -141,7 +141,7 @@ function kubeconfigFiles(settings: LabSettings, pki: ClusterPki): NodeFile[] {
   ];
 }
 
-/** With which a kubelet asks for its first certificate. */
+/** The bootstrap kubeconfig, which a kubelet uses to request its first certificate. */
 function bootstrapFile(settings: LabSettings, pki: ClusterPki): NodeFile {
   const server = internalUrl(settings);
   const content = kubeconfigOf(pki, { user: 'kubelet', certificate: 'node-bootstrapper', server });
@@ -184,7 +184,7 @@ function kubeletFiles(pki: ClusterPki, node: string): NodeFile[] {
   ];
 }
 
-/** Each node has a /24 of the pod network. Without one a node is never Ready. */
+/** Each node gets a /24 of the pod network. Without it the node never becomes Ready. */
 function podNetwork(index: number): string {
   const ranges = [[{ subnet: `10.128.${index}.0/24` }]];
   return JSON.stringify({

@@ -1,4 +1,4 @@
-/** OpenShift's file layout on a master; all absolute. */
+/** OpenShift's file layout on a master. All paths are absolute. */
 export const RESOURCES = '/etc/kubernetes/static-pod-resources';
 export const MANIFESTS = '/etc/kubernetes/manifests';
 
@@ -11,13 +11,13 @@ export const ETCD_CERTS = `${RESOURCES}/etcd-certs`;
 export const ETCD_CA = `${ETCD_CERTS}/configmaps/etcd-all-bundles/server-ca-bundle.crt`;
 export const ETCD_SECRETS = `${ETCD_CERTS}/secrets/etcd-all-certs`;
 
-/** What a master's etcdctl uses. */
+/** The TLS files that etcdctl uses on a master. */
 export function etcdCredential(node: string): { ca: string; cert: string; key: string } {
   const own = `${ETCD_SECRETS}/etcd-peer-${node}`;
   return { ca: ETCD_CA, cert: `${own}.crt`, key: `${own}.key` };
 }
 
-/** Exists only during installation: only then may etcd start a new cluster. */
+/** Exists only during installation, the only time that etcd may bootstrap a new cluster. */
 export const ETCD_BOOTSTRAP_MARK = `${RESOURCES}/etcd-bootstrap`;
 export const NODE_KUBECONFIGS = `${API_CERTS}/secrets/node-kubeconfigs`;
 

@@ -69,7 +69,7 @@ export function etcdPod({ settings, images, platform }: ManifestInput, node: str
   });
 }
 
-/** Answers the guard pod on 9980, by a local read of the member beside it. */
+/** Serves the guard pod's probe on port 9980, using a local read from the member in the same pod. */
 function readyz(node: string, common: Record<string, unknown>): Record<string, unknown> {
   return {
     name: 'etcd-readyz',
@@ -85,7 +85,7 @@ function readyz(node: string, common: Record<string, unknown>): Record<string, u
   };
 }
 
-/** The same test as OpenShift's etcd-ensure-env-vars, with much the same messages. */
+/** The same check as OpenShift's etcd-ensure-env-vars, with similar messages. */
 function ensureEnvVars(node: string, common: Record<string, unknown>): Record<string, unknown> {
   const name = `NODE_${variable(node)}`;
   const script = [

@@ -10,7 +10,7 @@ import {
   RESOURCES_MOUNT,
 } from './pod.ts';
 
-/** Chosen by the name that the client asks for; without a name it gets the first one. */
+/** Selected by SNI. The first is the default. */
 export const SERVING_CERTIFICATES = [
   'service-network-serving',
   'localhost-serving',
@@ -71,7 +71,7 @@ function identityFlags({ settings }: ManifestInput, node: string): string[] {
     '--shutdown-delay-duration=0s',
     '--goaway-chance=0.001',
     '--profiling=false',
-    // OpenShift's guard pods ask for a user namespace, which the nodes' containerd cannot make.
+    // OpenShift's guard pods request a user namespace, which containerd on the nodes cannot create.
     '--feature-gates=UserNamespacesSupport=false',
     '--v=2',
   ];

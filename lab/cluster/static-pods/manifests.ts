@@ -28,7 +28,7 @@ function controllerManagerPod(input: ManifestInput): Pod {
     port: 10257,
     podDir: KCM_POD,
     args: [
-      // As in OpenShift: there are no bootstrap tokens in kube-system, and nobody cleans any up.
+      // As in OpenShift, kube-system has no bootstrap tokens and no token cleaner.
       '--controllers=*,-bootstrapsigner,-tokencleaner,-ttl',
       `--cluster-signing-cert-file=${KCM_CERTS}/secrets/csr-signer/tls.crt`,
       `--cluster-signing-key-file=${KCM_CERTS}/secrets/csr-signer/tls.key`,
@@ -64,7 +64,7 @@ function leaderElected(
   { command, podName, port, podDir, args }: LeaderElected,
 ): Pod {
   const kubeconfig = `${podDir}/configmaps/${command}-kubeconfig/kubeconfig`;
-  // Started together with the API server on a booting node; a crash loop's back-off would cost minutes.
+  // These pods start together with the API server at boot, and a crash-loop backoff would cost minutes.
   const waitForApi = 'until nc -w 1 localhost 6443 </dev/null >/dev/null 2>&1; do sleep 0.5; done';
   return controlPlanePod({
     name: podName,

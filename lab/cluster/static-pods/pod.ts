@@ -31,7 +31,7 @@ interface PodParts {
   volumes: Record<string, string>;
 }
 
-/** With what all control plane pods have in common. */
+/** Adds the fields that all control plane pods share. */
 export function controlPlanePod(parts: PodParts): Pod {
   const { name, namespace, labels, gracePeriod, initContainers, containers, volumes } = parts;
   return {

@@ -8,42 +8,41 @@ import { on } from '../shared/node-health.ts';
 import { beginRollOut } from '../shared/roll-out.ts';
 import { changeAddress, etcdAddressChange } from './address-change.ts';
 
-/** Too short for the operator: its member cache still holds three healthy members when the node is back. */
+/** Too short for the operator to detect: its member cache still has three healthy members when the node returns. */
 const UNNOTICED_MS = 5_000;
 
-/** The operator of main heals this alone within minutes, and a recovery must notice that. */
+/** The `main` operator repairs this automatically within minutes, and a recovery must detect that. */
 export const etcdAddressChangeFast: Fault = {
   name: 'etcd-address-change-fast',
-  sentence: 'The node came back with another address within seconds, before the etcd operator missed it.',
+  sentence:
+    'The node returned with a new address within seconds, before the etcd operator detected the outage.',
   symptom:
-    'At first like etcd-address-change; with platform main the operator may replace the member by itself within minutes.',
+    'Initially the same as etcd-address-change; on platform main the operator may replace the member automatically within minutes.',
   heal: etcdAddressChange.heal,
   break: (lab, node, options) => changeAddress(lab, node, { ...options, downMs: UNNOTICED_MS }),
   healByForce,
 };
 
-/** Certificates and removal wait for a roll-out, which waits for the member. */
+/** Deadlock: certificate renewal and member removal wait for a rollout, which waits for the member. */
 export const etcdAddressChangeMidRollOut: Fault = {
   name: 'etcd-address-change-mid-roll-out',
   sentence:
-    "The node's address changed while a revision was being rolled out, and its certificates keep the old one.",
+    "The node's address changed during a revision rollout, and its certificates still have the old address.",
   symptom:
-    'The pod is made for the new address, the certificates in etcd-all-certs name the old one; the operator skips both ' +
-    'certificates and removal "due to revision in progress", and the roll-out never ends.',
+    'The pod is configured for the new address, but the certificates in etcd-all-certs have the old address; the operator skips ' +
+    'certificate renewal and member removal "due to revision in progress", and the rollout never completes.',
   heal: etcdAddressChange.heal,
 
   async break(lab, node, options) {
     const { progress, signal } = options;
     if (lab.platform !== 'main')
-      throw new Error(
-        'Only the operator of platform main can be trapped like this. Bring the lab up with --platform main.',
-      );
+      throw new Error('This fault requires platform main. Start the lab with --platform main.');
     if (lab.address(node) === addressOf(lab.settings, node)) {
-      const text = 'a roll-out under way';
+      const text = 'rollout in progress';
       await during(progress, text, () => beginRollOut(lab, node, signal), { usually: '30 s' });
     }
     await changeAddress(lab, node, { ...options, downMs: UNNOTICED_MS });
-    const text = `${node}: its pod is made for the new address`;
+    const text = `${node}: etcd pod configured for the new address`;
     const made = async () =>
       (await on(lab, node, 'cat', `${MANIFESTS}/etcd-pod.yaml`)).includes(`"${lab.address(node)}"`) ||
       'not yet';

@@ -23,20 +23,20 @@ import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.
 
 const NAME = 'etcd-address-change';
 /**
- * Long enough for the operator to notice (30 to 90 s): when the node is back, its quorum guard is closed. After a few
- * seconds main's operator would still count three members, and heal alone.
+ * Long enough for the operator to detect the outage (30 to 90 s), so the quorum guard is blocking when the node
+ * returns. After only a few seconds, the `main` operator would still count three members and recover automatically.
  */
 const DOWN_MS = 100_000;
 
-/** The case of the operating procedure: a master comes back with another address, and its member keeps the old one. */
+/** The operating procedure's scenario: a master returns with a new address, and its member keeps the old address. */
 export const etcdAddressChange: Fault = {
   name: NAME,
   sentence:
-    'The node was off and came back with another address; its etcd member is still known under the old one.',
+    'The node was powered off and returned with a new address; its etcd member is still registered with the old address.',
   symptom:
-    'The etcd pod was made for another InternalIP than the Node has: etcd-ensure-env-vars fails, and etcd does not ' +
-    'start. Its peers list the old address; two of three members are healthy, and the API works.',
-  heal: 'Give the node its first address again, and restore the files of its member; replace the member if it was removed.',
+    "The etcd pod's configured IP differs from the Node's InternalIP: etcd-ensure-env-vars fails, and etcd does not " +
+    'start. Its peers list the old address; two of three members are healthy, and the API is available.',
+  heal: "Restore the node's original address and its member's files; replace the member if it was removed.",
 
   async break(lab, node, options) {
     await changeAddress(lab, node, { ...options, downMs: lab.platform === 'none' ? 0 : DOWN_MS });
@@ -55,7 +55,7 @@ export async function changeAddress(
     await saveFiles(lab, NAME, node, [`${MANIFESTS}/etcd-pod.yaml`, ETCD_SECRETS]);
     await rebootAs(lab, node, { progress, signal, downMs, to: otherAddress(old) });
   }
-  const text = `${node}: its Node is at ${lab.address(node)}, its etcd does not start`;
+  const text = `${node}: Node reports ${lab.address(node)}, etcd fails to start`;
   const probe = () => symptomIsThere(lab, node);
   await showWaiting(progress, text, probe, { withinMs: 5 * 60_000, signal, usually: '20 s' });
 }
@@ -71,18 +71,18 @@ export async function rebootAs(
   node: string,
   { progress, signal, downMs, to }: FaultOptions & { downMs: number; to: string },
 ): Promise<void> {
-  await during(progress, `${node}: off`, async () => {
+  await during(progress, `${node}: powered off`, async () => {
     await pullPlug(lab.settings, node);
-    // The network namespace survives, and the kernel would still answer for the node.
+    // The network namespace survives, so the kernel would still respond at the node's address.
     await plugCable(lab.settings, node, 'down');
   });
   if (downMs > 0) {
-    const text = `${node}: stays off until its absence is noticed`;
+    const text = `${node}: powered off until the outage is detected`;
     await during(progress, text, () => sleep(downMs, undefined, { signal }), {
       usually: `${downMs / 1000} s`,
     });
   }
-  await during(progress, `${node}: back at ${to}`, async () => {
+  await during(progress, `${node}: powered on at ${to}`, async () => {
     await moveNode(lab, node, to);
     await plugCable(lab.settings, node, 'up');
     await startNode(lab.settings, node);
@@ -102,14 +102,14 @@ interface ContainerState {
   terminated?: { exitCode: number };
 }
 
-/** True when the init container has failed because of the address, and etcd does not run. */
+/** True if the init container failed because of the address and etcd is not running. */
 async function symptomIsThere(lab: Lab, node: string): Promise<true | string> {
   const { status } = await lab.api.get<NodeObject>(`/api/v1/nodes/${node}`);
   const internal = status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
-  if (internal !== lab.address(node)) return `the Node says ${internal}`;
+  if (internal !== lab.address(node)) return `the Node reports ${internal}`;
   if (await etcdContainer(lab, node)) {
     await restartPod(lab, node);
-    return 'etcd runs';
+    return 'etcd is running';
   }
   const pod = await lab.api.get<EtcdPod>(`/api/v1/namespaces/openshift-etcd/pods/etcd-${node}`);
   return hasRefused(pod) || 'etcd-ensure-env-vars has not failed yet';
@@ -121,8 +121,8 @@ function hasRefused({ status }: EtcdPod): boolean {
 }
 
 /**
- * A kubelet that has just started may give its first pods the old address, which the API still has for the node. etcd then
- * runs without its peers until its pod restarts; that restart begins the incident, so it is done at once.
+ * A newly started kubelet may give its first pods the old address, which the API still has for the node. etcd then
+ * runs without peers until its pod restarts. That restart triggers the incident, so force it immediately.
  */
 export async function restartPod(lab: Lab, node: string): Promise<void> {
   const sandboxes = (await crictl(lab, node, 'pods', '-q', '--name', `^etcd-${node}$`)).split('\n');
@@ -132,7 +132,7 @@ export async function restartPod(lab: Lab, node: string): Promise<void> {
 async function healByForce(lab: Lab, node: string, { progress, signal }: FaultOptions): Promise<void> {
   const since = new Date();
   const old = addressOf(lab.settings, node);
-  // An interrupted break has left the node off.
+  // An interrupted `lab break` may have left the node powered off.
   await plugCable(lab.settings, node, 'up');
   await startNode(lab.settings, node);
   if (lab.address(node) !== old && !(await isEtcdHealthy(lab, node))) {
@@ -144,7 +144,7 @@ async function healByForce(lab: Lab, node: string, { progress, signal }: FaultOp
   forget(lab, NAME, node);
 }
 
-/** The old files fit again, unless the peers' list of members was changed in the meantime. */
+/** The old files are valid again, unless the member list changed in the meantime. */
 async function comeBack(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
   if (isSaved(lab, NAME, node)) await restoreFiles(lab, NAME, node);
   const mine = peerUrlOf(lab.address(node));

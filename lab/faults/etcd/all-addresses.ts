@@ -13,14 +13,14 @@ import { otherAddress, rebootAs, restartPod } from './address-change.ts';
 
 const NAME = 'all-addresses-changed';
 
-/** As after a move to another subnet, or a DHCP server that has forgotten its leases. */
+/** Simulates a move to another subnet, or a DHCP server that lost its leases. */
 export const allAddressesChanged: Fault = {
   name: NAME,
-  sentence: 'All three masters were off and came back with other addresses, so no etcd member starts.',
+  sentence: 'All three masters were powered off and returned with new addresses, so no etcd member starts.',
   symptom:
-    'On every master etcd-ensure-env-vars fails, since the pod was made for another address; the API is gone; ssh and name ' +
-    'service know the new addresses.',
-  heal: 'Give every master its first address again, and restore the files of its member.',
+    'etcd-ensure-env-vars fails on every master because the pod is configured for the old address; the API is down; SSH and name ' +
+    'resolution use the new addresses.',
+  heal: "Restore each master's original address and its member's files.",
 
   async break(lab, _node, { progress, signal }) {
     for (const master of lab.masters) {
@@ -29,14 +29,14 @@ export const allAddressesChanged: Fault = {
       await saveFiles(lab, NAME, master, [`${MANIFESTS}/etcd-pod.yaml`, ETCD_SECRETS]);
       await rebootAs(lab, master, { progress, signal, downMs: 0, to: otherAddress(old) });
     }
-    const text = 'no etcd runs on any master';
+    const text = 'etcd is down on every master';
     await showWaiting(progress, text, () => noneRuns(lab), { withinMs: 5 * 60_000, signal, usually: '30 s' });
   },
 
   async healByForce(lab, _node, { progress, signal }) {
     const since = new Date();
     for (const master of lab.masters) {
-      // An interrupted break has left the master off.
+      // An interrupted `lab break` may have left the master powered off.
       await plugCable(lab.settings, master, 'up');
       await startNode(lab.settings, master);
       const old = addressOf(lab.settings, master);
@@ -61,7 +61,7 @@ export const allAddressesChanged: Fault = {
   },
 };
 
-/** A kubelet that starts while the API is up may give its pod the old address once more: see `restartPod`. */
+/** A kubelet that starts while the API is up may give its pod the old address again: see `restartPod`. */
 async function noneRuns(lab: Lab): Promise<true | string> {
   const running: string[] = [];
   for (const master of lab.masters) {
@@ -69,5 +69,5 @@ async function noneRuns(lab: Lab): Promise<true | string> {
     running.push(master);
     await restartPod(lab, master);
   }
-  return running.length === 0 || `etcd runs on ${running.join(', ')}`;
+  return running.length === 0 || `etcd is running on ${running.join(', ')}`;
 }

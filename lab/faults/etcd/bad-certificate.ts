@@ -12,23 +12,23 @@ import { untilCannotStart } from './data.ts';
 const NAME = 'etcd-bad-certificate';
 
 /**
- * Only the files on the node are damaged, not their secrets. The operator compares the secrets' annotations and never the
- * files, so it does nothing until another revision is installed.
+ * Corrupts only the files on the node, not the secrets. The operator compares the secrets' annotations, never the
+ * files, so it takes no action until another revision is installed.
  */
 export const etcdBadCertificate: Fault = {
   name: NAME,
   sentence: "The certificates of the node's etcd member do not match their keys, so it cannot serve.",
   symptom:
-    'etcd on the node ends at every start with "private key does not match public key"; the pod is in CrashLoopBackOff; ' +
-    'two of three members are healthy, and the API works.',
-  heal: 'Restore the certificates from the copies outside the node.',
+    'etcd on the node exits on startup with "private key does not match public key"; the pod is in CrashLoopBackOff; ' +
+    'two of three members are healthy, and the API is available.',
+  heal: 'Restore the certificates from the off-node backup.',
 
   async break(lab, node, { progress, signal }) {
-    await during(progress, `${node}: certificates of etcd replaced`, async () => {
-      // The keys, too: a roll-out in the meantime may replace them.
+    await during(progress, `${node}: etcd certificates replaced`, async () => {
+      // Back up the keys too, because a rollout could replace them in the meantime.
       if (await isEtcdHealthy(lab, node)) await saveFiles(lab, NAME, node, [`${ETCD_SECRETS}/*-${node}.*`]);
       await spoil(lab, node);
-      // etcd reads the files only for new connections, and would keep its old ones.
+      // etcd reads the files only for new connections and would keep the existing ones.
       const etcd = await etcdContainer(lab, node);
       if (etcd) await crictl(lab, node, 'stop', etcd.id);
     });
@@ -55,7 +55,7 @@ export const etcdBadCertificate: Fault = {
   },
 };
 
-/** Valid in form and with the right names, but for another key. */
+/** Installs well-formed certificates with the correct names but the wrong key. */
 async function spoil(lab: Lab, node: string): Promise<void> {
   const signer = await makeSigner('somebody-elses-signer');
   const { cert } = await issue(signer, {

@@ -12,17 +12,17 @@ const MANIFEST = `${MANIFESTS}/etcd-pod.yaml`;
 /** A flag in both of the lab's etcd manifests, and its misspelling. */
 const [GOOD, BAD] = ['--strict-reconfig-check=true', '--strict-reconfig-chekc=true'];
 
-/** As after an edit by hand: the pod starts, but etcd does not. The operator compares revisions and never this file. */
+/** Simulates a manual edit: the pod starts, but etcd does not. The operator compares revisions, never this file. */
 export const etcdBadManifest: Fault = {
   name: NAME,
-  sentence: "The manifest of the node's etcd was edited by hand, and etcd does not know one of its flags.",
+  sentence: "The node's etcd manifest was edited manually and contains an unknown flag.",
   symptom:
-    'etcd on the node ends at every start with "unknown flag"; the pod is in CrashLoopBackOff; ' +
-    'two of three members are healthy, and the API works.',
-  heal: 'Restore the manifest from the copy outside the node.',
+    'etcd on the node exits on startup with "unknown flag"; the pod is in CrashLoopBackOff; ' +
+    'two of three members are healthy, and the API is available.',
+  heal: 'Restore the manifest from the off-node backup.',
 
   async break(lab, node, { progress, signal }) {
-    await during(progress, `${node}: etcd's manifest edited`, () => spoil(lab, node));
+    await during(progress, `${node}: etcd manifest edited`, () => spoil(lab, node));
     await untilCannotStart(lab, node, { progress, signal });
   },
 
@@ -41,7 +41,7 @@ export const etcdBadManifest: Fault = {
 async function spoil(lab: Lab, node: string): Promise<void> {
   if ((await on(lab, node, 'cat', MANIFEST)).includes(BAD)) return;
   await saveFiles(lab, NAME, node, [MANIFEST]);
-  // Renamed into place, so that the kubelet never reads half a manifest.
+  // Rename into place, so that the kubelet never reads a partial manifest.
   const edit = `sed 's/${GOOD}/${BAD}/' ${MANIFEST} > ${MANIFEST}.tmp && chmod 600 ${MANIFEST}.tmp && mv ${MANIFEST}.tmp ${MANIFEST}`;
   await on(lab, node, 'sh', '-c', edit);
   if ((await on(lab, node, 'cat', MANIFEST)).includes(BAD)) return;
