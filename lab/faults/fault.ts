@@ -1,27 +1,27 @@
 import type { Lab } from '../handle.ts';
 import type { Progress } from '../host/progress.ts';
 
-/** Something that breaks in real clusters, reproduced in the lab. */
+/** A real-world failure that the lab can reproduce. */
 export interface Fault {
   /** As on the command line: `cpr lab break kubelet-anonymous master-1`. */
   name: string;
-  /** What is broken, in one sentence; docs/lab.md has the same. */
+  /** One-sentence description, also listed in docs/lab.md. */
   sentence: string;
-  /** What a person sees. */
+  /** What the user observes. */
   symptom: string;
   /** What `healByForce` does, in one sentence. */
   heal: string;
-  /** A worker can have it, too. */
+  /** The fault can also be injected into a worker node. */
   onWorkers?: true;
-  /** Resolves once the symptom shows. May be repeated. */
+  /** Resolves once the symptom appears. Idempotent. */
   break(lab: Lab, node: string, options: FaultOptions): Promise<void>;
-  /** Heals without any runbook; resolves once the node is healthy. May be repeated. */
+  /** Removes the fault without a runbook, and resolves once the node is healthy. Idempotent. */
   healByForce(lab: Lab, node: string, options: FaultOptions): Promise<void>;
 }
 
 export interface FaultOptions {
   progress: Progress;
   signal?: AbortSignal | undefined;
-  /** Wait until the cluster has noticed, too: after about 45 s the Node is no longer Ready. */
+  /** Also wait until the Node is no longer Ready, which takes about 45 s. */
   untilNodeNotReady?: boolean;
 }

@@ -41,7 +41,6 @@ import { installerPodPending, metal3Stuck } from './platform/stuck-pods.ts';
 
 export type { Fault } from './fault.ts';
 
-/** Everything that the lab can break, by name. */
 export const faults: readonly Fault[] = [
   kubeletAnonymous,
   kubeletStopped,
@@ -99,9 +98,11 @@ export const faults: readonly Fault[] = [
   nodeFrozen,
 ];
 
-/** Throws an error that lists all faults when there is none of that name. */
+/** Throws an error that lists all faults if the name is unknown. */
 export function faultNamed(name: string): Fault {
   const fault = faults.find((candidate) => candidate.name === name);
   if (fault) return fault;
-  throw new Error(`There is no fault ${name}; there are ${faults.map((known) => known.name).join(', ')}.`);
+  throw new Error(
+    `Unknown fault ${name}. Available faults: ${faults.map((known) => known.name).join(', ')}.`,
+  );
 }

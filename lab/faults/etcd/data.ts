@@ -7,27 +7,27 @@ import { rejoin } from '../shared/etcd-rejoin.ts';
 import { putManifestBack, takeManifest } from '../shared/manifest.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 
-/** Shell command on a node whose etcd does not run. */
+/** Shell command for a node whose etcd is stopped. */
 export const OVERWRITE_DATABASE =
   'dd if=/dev/urandom of=/var/lib/etcd/member/snap/db bs=4096 count=16 conv=notrunc,fsync status=none';
 
-/** etcd refuses to start without data a member that its peers still list. */
+/** etcd refuses to start a member that has no data but is still in its peers' member list. */
 export const etcdDataLost: Fault = dataFault({
   name: 'etcd-data-lost',
   sentence: "The node's etcd data directory is empty; its peers still list the member.",
   symptom:
-    'etcd on the node ends at every start, since its peers list it as a member that must have data; ' +
-    'the pod is in CrashLoopBackOff; two of three members are healthy, and the API works.',
+    'etcd on the node exits on startup because its peers list it as an existing member, which must have data; ' +
+    'the pod is in CrashLoopBackOff; two of three members are healthy, and the API is available.',
   spoil: 'rm -rf /var/lib/etcd/*',
 });
 
-/** As with a disk that has lost writes. */
+/** Simulates a disk that lost writes. */
 export const etcdDataCorrupt: Fault = dataFault({
   name: 'etcd-data-corrupt',
   sentence: "The first pages of the node's etcd database are overwritten with garbage.",
   symptom:
-    'etcd on the node ends at every start: it cannot open its database; the pod is in CrashLoopBackOff; ' +
-    'two of three members are healthy, and the API works.',
+    'etcd on the node exits on startup because it cannot open its database; the pod is in CrashLoopBackOff; ' +
+    'two of three members are healthy, and the API is available.',
   spoil: OVERWRITE_DATABASE,
 });
 
@@ -35,7 +35,7 @@ interface DataFault {
   name: string;
   sentence: string;
   symptom: string;
-  /** Shell command on the node, while etcd does not run. */
+  /** Shell command that runs on the node while etcd is stopped. */
   spoil: string;
 }
 
@@ -44,12 +44,12 @@ function dataFault({ name, sentence, symptom, spoil }: DataFault): Fault {
     name,
     sentence,
     symptom,
-    heal: 'Remove the member, empty its data directory, add it again and let it copy the data from its peers.',
+    heal: 'Remove the member, empty its data directory, and add it again so that it replicates from its peers.',
 
     async break(lab, node, { progress, signal }) {
       if (!(await isEtcdHealthy(lab, node))) await requireOwnDoing(lab, node);
       const manifest = { fault: name, file: 'etcd-pod.yaml', container: 'etcd', signal };
-      await during(progress, `${node}: etcd stopped, its data damaged, etcd started again`, async () => {
+      await during(progress, `${node}: etcd stopped, data damaged, etcd restarted`, async () => {
         await takeManifest(lab, node, manifest);
         await on(lab, node, 'sh', '-c', spoil);
         await putManifestBack(lab, node, manifest);
@@ -60,7 +60,7 @@ function dataFault({ name, sentence, symptom, spoil }: DataFault): Fault {
     async healByForce(lab, node, { progress, signal }) {
       const since = new Date();
       if (!(await isEtcdHealthy(lab, node))) {
-        const text = `${node}: member replaced by hand`;
+        const text = `${node}: member replaced manually`;
         await during(progress, text, () => rejoin(lab, node, name, signal), { usually: '15 s' });
       }
       await untilHealthy(lab, node, since, { progress, signal });
@@ -68,10 +68,12 @@ function dataFault({ name, sentence, symptom, spoil }: DataFault): Fault {
   };
 }
 
-/** Never damages the data of a member that fails for another reason. */
+/** Avoids damaging the data of a member that is unhealthy for another reason. */
 async function requireOwnDoing(lab: Lab, node: string): Promise<void> {
   if ((await hasFailedToStart(lab, node)) === true) return;
-  throw new Error(`${node}: its etcd member is already unhealthy. Heal that fault first.`);
+  throw new Error(
+    `${node}: the etcd member is already unhealthy. Remove that fault first with cpr lab heal.`,
+  );
 }
 
 export async function untilCannotStart(
@@ -91,10 +93,10 @@ async function hasFailedToStart(lab: Lab, node: string): Promise<true | string> 
   );
   const statuses = items.flatMap(({ status }) => status?.containerStatuses ?? []);
   const etcd = statuses.find(({ name }) => name === 'etcd');
-  if (!etcd) return 'there is no mirror pod of etcd';
+  if (!etcd) return 'etcd mirror pod not found';
   const code = etcd.state?.terminated?.exitCode ?? etcd.lastState?.terminated?.exitCode ?? 0;
   if (!etcd.ready && etcd.restartCount > 0 && code !== 0) return true;
-  return `the container etcd was restarted ${etcd.restartCount} times; it is ${etcd.ready ? '' : 'not '}ready`;
+  return `the etcd container restarted ${etcd.restartCount} times and is ${etcd.ready ? '' : 'not '}ready`;
 }
 
 interface EtcdPod {

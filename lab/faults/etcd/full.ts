@@ -8,18 +8,17 @@ import { etcdContainer } from '../shared/etcd-members.ts';
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 
 const QUOTA = 64 * 1024 ** 2;
-/** Goes into the script that starts etcd, below its first line. Of two such flags the last one counts, but etcd refuses flag and variable together. */
+/** Inserted after line 1 of etcd's start script. The last flag wins, but etcd rejects flag and variable together. */
 const QUOTA_LINE = 'unset ETCD_QUOTA_BACKEND_BYTES; set -- "$@" --quota-backend-bytes=';
 const START = `${ETCD_SCRIPTS}/etcd-start.sh`;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const PREFIX = 'etcd-full';
-/** More than fit, so that a fault that fills nothing ends. */
+/** More writes than the quota allows, so that the loop ends even if etcd never fills up. */
 const MOST_WRITES = 2000;
 
 export const etcdFull: Fault = fullFault({
   name: 'etcd-full',
-  sentence:
-    "One large object was updated again and again, until its history has filled the node's etcd up to its quota.",
+  sentence: "One large object was updated repeatedly until its history filled the node's etcd quota.",
   async fill(api) {
     const path = `${CONFIG_MAPS}/${PREFIX}`;
     await create(api, CONFIG_MAPS, configMap(PREFIX, 'first'));
@@ -29,7 +28,7 @@ export const etcdFull: Fault = fullFault({
 
 export const etcdFullOfObjects: Fault = fullFault({
   name: 'etcd-full-of-objects',
-  sentence: "So many objects were created that they have filled the node's etcd up to its quota.",
+  sentence: "Objects were created until they filled the node's etcd quota.",
   fill: (api) =>
     Promise.resolve((number) =>
       create(api, CONFIG_MAPS, configMap(`${PREFIX}-${number}`, textOf(number, 200_000))),
@@ -39,37 +38,35 @@ export const etcdFullOfObjects: Fault = fullFault({
 interface Full {
   name: string;
   sentence: string;
-  /** Returns what makes one write. */
+  /** Returns a function that performs one write. */
   fill: (api: Lab['api']) => Promise<(number: number) => Promise<unknown>>;
 }
 
 /**
- * The node's member has a small quota, since two gigabytes on each would fill the disk of the lab's host, too. One that is full stops the
- * writes of all.
+ * Only this node's member gets a small quota, because 2 GB per member would also fill the host's disk. One full member
+ * blocks writes on all members.
  */
 function fullFault({ name, sentence, fill }: Full): Fault {
   return {
     name,
     sentence,
     symptom:
-      'Every write to the API fails with "etcdserver: mvcc: database space exceeded"; etcdctl alarm list shows NOSPACE, and disarming it ' +
-      'does not last; reads work, and Nodes stay Ready.',
+      'Every API write fails with "etcdserver: mvcc: database space exceeded"; etcdctl alarm list shows NOSPACE, and the alarm ' +
+      'returns after it is disarmed; reads work, and Nodes stay Ready.',
     heal: 'Delete the objects, compact and defragment every member, disarm the alarm, and restore the quota.',
 
     async break(lab, node, { progress, signal }) {
-      // History that is there already would fill it sooner, and with something else.
-      await during(progress, 'etcd emptied', () => makeRoom(lab));
-      await during(progress, `${node}: etcd with a quota of 64 MiB`, () =>
-        lowerQuota(lab, node, QUOTA, signal),
-      );
+      // Existing history would fill the quota sooner, and with unrelated data.
+      await during(progress, 'etcd space reclaimed', () => makeRoom(lab));
+      await during(progress, `${node}: etcd quota set to 64 MiB`, () => lowerQuota(lab, node, QUOTA, signal));
       const work = () => fillUp(lab, fill, signal);
-      await during(progress, `${node}: etcd filled up to its quota`, work, { usually: '20 s' });
+      await during(progress, `${node}: etcd filled to its quota`, work, { usually: '20 s' });
     },
 
     async healByForce(lab, node, { progress, signal }) {
       const since = new Date();
-      await during(progress, 'etcd emptied', () => makeRoom(lab));
-      await during(progress, `${node}: etcd with its own quota`, () => restoreQuota(lab, node, signal));
+      await during(progress, 'etcd space reclaimed', () => makeRoom(lab));
+      await during(progress, `${node}: etcd quota restored`, () => restoreQuota(lab, node, signal));
       await untilHealthy(lab, node, since, { progress, signal });
     },
   };
@@ -91,7 +88,10 @@ async function hasSmallQuota(lab: Lab, node: string): Promise<boolean> {
   return (await on(lab, node, 'cat', START)).includes(QUOTA_LINE);
 }
 
-/** The container alone, which the kubelet starts again at once. Under the alarm etcdctl calls no member healthy, but each answers reads. */
+/**
+ * Stops only the container, which the kubelet restarts immediately. Probes with a read, because etcdctl reports every
+ * member as unhealthy while the alarm is active.
+ */
 async function restartEtcd(lab: Lab, node: string, signal: AbortSignal | undefined): Promise<void> {
   const before = await etcdContainer(lab, node);
   if (before) await crictl(lab, node, 'stop', before.id);
@@ -104,7 +104,7 @@ async function restartEtcd(lab: Lab, node: string, signal: AbortSignal | undefin
   await waitUntil(`${node}: etcd restarted`, answers, { withinMs: 3 * 60_000, everyMs: 1000, signal });
 }
 
-/** Writes until etcd refuses. */
+/** Writes until etcd rejects a write. */
 async function fillUp({ api }: Lab, fill: Full['fill'], signal: AbortSignal | undefined): Promise<void> {
   try {
     const write = await fill(api);
@@ -116,7 +116,7 @@ async function fillUp({ api }: Lab, fill: Full['fill'], signal: AbortSignal | un
     if (error instanceof ApiError && error.message.includes('database space exceeded')) return;
     throw error;
   }
-  throw new Error(`etcd took ${MOST_WRITES} writes, and is not full`);
+  throw new Error(`etcd is still not full after ${MOST_WRITES} writes`);
 }
 
 async function makeRoom(lab: Lab): Promise<void> {
@@ -137,7 +137,7 @@ function configMap(name: string, text: string): object {
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { text } };
 }
 
-/** Another one for each number. */
+/** Returns different text for each number. */
 function textOf(number: number, length: number): string {
   return `${number} `.repeat(length).slice(0, length);
 }

@@ -9,9 +9,9 @@ const MANIFEST: ManifestFault = { fault: 'etcd-member-stopped', file: 'etcd-pod.
 export const etcdMemberStopped: Fault = {
   name: MANIFEST.fault,
   sentence:
-    "The node's etcd member is stopped; the other two hold the quorum, and one more failure is an outage.",
-  symptom: 'etcdctl endpoint health fails for the node; its etcd mirror pod is gone; the API works.',
-  heal: "Restore etcd's manifest on the node.",
+    "The node's etcd member is stopped; the other two maintain quorum, and one more failure causes an outage.",
+  symptom: 'etcdctl endpoint health fails for the node; its etcd mirror pod is gone; the API is available.',
+  heal: 'Restore the etcd manifest on the node.',
 
   async break(lab, node, { progress, signal }) {
     await during(progress, `${node}: etcd stopped`, () => takeManifest(lab, node, { ...MANIFEST, signal }));

@@ -9,17 +9,18 @@ import { on } from '../shared/node-health.ts';
 /** The lab's last address, which no node has. */
 const NOBODY = 254;
 
-/** As after a manual replacement that was given up after `member add`. */
+/** Simulates a manual replacement that was abandoned after `member add`. */
 export const etcdLearnerLeft: Fault = {
   name: 'etcd-learner-left',
-  sentence: 'Somebody has added a learner to etcd at an address that no node has, and it never started.',
-  symptom: 'etcdctl member list shows a fourth member, unstarted; the operator adds and promotes nobody.',
+  sentence: 'An etcd learner was added at an address that no node has, and it never started.',
+  symptom:
+    'etcdctl member list shows a fourth, unstarted member; the operator does not add or promote any member.',
   heal: 'Remove the learner.',
 
   async break(lab, node, { progress, signal }) {
     const asker = survivorOf(lab, node);
     const add = () => addLearner(lab, node, asker);
-    await showWaiting(progress, 'a learner added that never starts', add, { withinMs: 60_000, signal });
+    await showWaiting(progress, 'unstarted learner added', add, { withinMs: 60_000, signal });
   },
 
   async healByForce(lab, node) {
@@ -40,18 +41,18 @@ async function addLearner(lab: Lab, node: string, asker: string): Promise<true> 
   return true;
 }
 
-/** The alarm is real: etcd refuses every write. Nodes stay Ready, since nobody can write that they are not. */
+/** The alarm is real: etcd rejects every write. Nodes stay Ready because their status cannot be updated. */
 export const etcdNoSpace: Fault = {
   name: 'etcd-no-space',
-  sentence: "The node's etcd member has raised the alarm NOSPACE, and etcd takes no more writes.",
+  sentence: "The node's etcd member raised the NOSPACE alarm, and etcd rejects writes.",
   symptom:
-    'Every write to the API fails with "etcdserver: mvcc: database space exceeded"; etcdctl alarm list shows NOSPACE; ' +
+    'Every API write fails with "etcdserver: mvcc: database space exceeded"; etcdctl alarm list shows NOSPACE; ' +
     'reads work, and Nodes stay Ready.',
   heal: 'Disarm the alarm.',
 
   async break(lab, node, { progress }) {
-    await during(progress, `${node}: alarm NOSPACE raised`, () => raise(lab, node));
-    // Ask the member that has raised it: another one may be broken.
+    await during(progress, `${node}: NOSPACE alarm raised`, () => raise(lab, node));
+    // Query the member that raised the alarm, because another member may be broken.
     const alarms = await lab.etcdctl(node, ['alarm', 'list']);
     if (!alarms.includes('NOSPACE')) throw new Error(`the alarm is not raised: ${alarms.trim() || 'none'}`);
   },
@@ -61,11 +62,11 @@ export const etcdNoSpace: Fault = {
   },
 };
 
-/** Through the JSON gateway, since etcdctl cannot raise an alarm. */
+/** Uses the JSON gateway, because etcdctl cannot raise an alarm. */
 async function raise(lab: Lab, node: string): Promise<void> {
   const status = await lab.etcdctl(node, ['endpoint', 'status', '-w', 'fields']);
   const [, memberID] = /"MemberID" : (\d+)/.exec(status) ?? [];
-  if (memberID === undefined) throw new Error(`${node}: its member does not say its id: ${status}`);
+  if (memberID === undefined) throw new Error(`${node}: no member ID in the endpoint status: ${status}`);
   const body = JSON.stringify({ action: 'ACTIVATE', memberID, alarm: 'NOSPACE' });
   const { ca, cert, key } = etcdCredential(node);
   const tls = ['--cacert', ca, '--cert', cert, '--key', key];
@@ -73,6 +74,6 @@ async function raise(lab: Lab, node: string): Promise<void> {
     const url = `https://localhost:${port}/v3/maintenance/alarm`;
     await on(lab, node, 'curl', '-sS', '--fail-with-body', '--max-time', '10', ...tls, '-d', body, url);
   };
-  // With OpenShift's own flags the gateway has a port of its own.
+  // With OpenShift's flags, the gateway listens on a separate port.
   await ask(2379).catch(() => ask(2381));
 }

@@ -8,36 +8,36 @@ import { type ManifestFault, putManifestBack, takeManifest } from '../shared/man
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 import { OVERWRITE_DATABASE } from './data.ts';
 
-/** The API is gone in both, so the masters are asked, and their kubelets must not be restarted. */
+/** Both faults take the API down, so they query the masters directly and must not restart the kubelets. */
 export const etcdQuorumLost: Fault = outage({
   name: 'etcd-quorum-lost',
-  sentence: "The data of two etcd members is gone; only the node's own member is left, without a quorum.",
+  sentence: "Two etcd members lost their data; only the node's member remains, without quorum.",
   symptom:
-    'etcdctl endpoint status on the node says "no leader", and nothing else answers there; etcd on the two others ends at ' +
-    'every start; the API says "storage is (re)initializing", then nothing.',
+    'etcdctl endpoint status on the node reports "no leader", and no other request gets a response; etcd on the other two exits on ' +
+    'startup; the API returns "storage is (re)initializing", then stops responding.',
   victims: ({ masters }, node) => masters.filter((master) => master !== node),
   spoil: 'rm -rf /var/lib/etcd/*',
   shows: async (lab, node) => {
     const status = await lab.etcdctl(node, ['endpoint', 'status', '-w', 'json']);
-    return status.includes('no leader') || 'the member that is left still has a leader';
+    return status.includes('no leader') || 'the surviving member still has a leader';
   },
 });
 
 export const etcdAllCorrupt: Fault = outage({
   name: 'etcd-all-corrupt',
-  sentence: 'The etcd databases of all three masters are unreadable, as after a power cut.',
-  symptom: 'etcd on every master ends at every start: it cannot open its database; the API is gone.',
+  sentence: 'The etcd databases of all three masters are unreadable, as after a power failure.',
+  symptom: 'etcd on every master exits on startup because it cannot open its database; the API is down.',
   victims: ({ masters }) => masters,
   spoil: OVERWRITE_DATABASE,
   shows: () => Promise.resolve(true),
 });
 
 interface Outage extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
-  /** Whose data is damaged. */
+  /** The masters whose data is damaged. */
   victims: (lab: Lab, node: string) => readonly string[];
-  /** Shell command on a victim, while its etcd does not run. */
+  /** Shell command that runs on each victim while its etcd is stopped. */
   spoil: string;
-  /** Besides victims that cannot start. */
+  /** Checks for symptoms other than the victims failing to start. */
   shows: (lab: Lab, node: string) => Promise<true | string>;
 }
 
@@ -47,23 +47,23 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
     name,
     sentence,
     symptom,
-    heal: 'Stop the members that were damaged, give them back their data from the copies outside the nodes, and start them.',
+    heal: 'Stop the damaged members, restore their data from the off-node backups, and start them.',
 
     async break(lab, node, { progress, signal }) {
       const damaged = victims(lab, node);
       const since = Date.now();
       await stillDamaged(lab, name, damaged);
       for (const master of damaged) await requireGoodData(lab, name, master);
-      await during(progress, `${damaged.join(', ')}: data of etcd damaged`, async () => {
+      await during(progress, `${damaged.join(', ')}: etcd data damaged`, async () => {
         await whileStopped(lab, damaged, { ...manifest, signal }, async (master) => {
           await keepData(lab, name, master);
           await on(lab, master, 'sh', '-c', spoil);
         });
       });
-      const text = 'etcd has no quorum, and the API is gone';
+      const text = 'etcd has no quorum, and the API is down';
       const probe = async () => {
         for (const master of damaged)
-          if (!(await hasEnded(lab, master, since))) return `${master}: etcd runs`;
+          if (!(await hasEnded(lab, master, since))) return `${master}: etcd is running`;
         const shown = await shows(lab, node);
         return shown === true ? apiIsGone(lab) : shown;
       };
@@ -73,7 +73,7 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
     async healByForce(lab, node, { progress, signal }) {
       const since = new Date();
       const damaged = await stillDamaged(lab, name, victims(lab, node));
-      await during(progress, `${damaged.join(', ')}: data put back`, () =>
+      await during(progress, `${damaged.join(', ')}: data restored`, () =>
         whileStopped(lab, damaged, { ...manifest, signal }, (master) => putDataBack(lab, name, master)),
       );
       await during(progress, 'etcd healthy', () => untilAllHealthy(lab, signal), { usually: '20 s' });
@@ -83,7 +83,7 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
   };
 }
 
-/** All of them at once: while they stop one by one, the others would write on. */
+/** Stops all members at the same time. Otherwise the remaining members would keep writing. */
 async function whileStopped(
   lab: Lab,
   masters: readonly string[],
@@ -95,13 +95,15 @@ async function whileStopped(
   await Promise.all(masters.map((master) => putManifestBack(lab, master, manifest)));
 }
 
-/** What another fault has damaged would be kept as good data. */
+/** Otherwise data that another fault damaged would be backed up as valid. */
 async function requireGoodData(lab: Lab, fault: string, master: string): Promise<void> {
   if (isDataKept(lab, fault, master) || (await isEtcdHealthy(lab, master))) return;
-  throw new Error(`${master}: its etcd member is already unhealthy. Heal that fault first.`);
+  throw new Error(
+    `${master}: the etcd member is already unhealthy. Remove that fault first with cpr lab heal.`,
+  );
 }
 
-/** True when the newest etcd container was made since then, and has ended. The kubelet may wait for minutes before it tries another. */
+/** True if the newest etcd container was created after `sinceMs` and has exited. The next restart can take minutes. */
 async function hasEnded(lab: Lab, master: string, sinceMs: number): Promise<boolean> {
   const list = JSON.parse(await crictl(lab, master, 'ps', '-a', '-o', 'json', '--name', '^etcd$')) as {
     containers: { createdAt: string; state: string }[];
@@ -114,7 +116,7 @@ async function hasEnded(lab: Lab, master: string, sinceMs: number): Promise<bool
 
 function apiIsGone({ api }: Lab): Promise<true | string> {
   return api.get('/readyz').then(
-    () => 'the API answers',
+    () => 'the API still responds',
     () => true as const,
   );
 }

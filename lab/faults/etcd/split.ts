@@ -11,33 +11,33 @@ const MANIFEST: ManifestFault = { fault: 'etcd-split', file: 'etcd-pod.yaml', co
 const SNAPSHOT = '/run/lab-snapshot.db';
 const RESTORED = '/var/lib/etcd/lab-restored';
 
-/** As after a restore that was meant for one master and done beside two others that worked. */
+/** Simulates a single-master restore that was performed while the other two members were still running. */
 export const etcdSplit: Fault = {
   name: MANIFEST.fault,
   sentence:
-    'Somebody has restored a snapshot on the node alone: its etcd member is a cluster of its own, which takes writes.',
+    'A snapshot was restored on this node only: its etcd member forms a separate cluster that accepts writes.',
   symptom:
-    'The member of the node lists itself alone, with another cluster id; the logs of the other two say "cluster ID ' +
-    'mismatch"; every member says that it is healthy.',
-  heal: 'Empty the data directory of the node, let it join the other two again, and restart every API server.',
+    'The member on the node lists only itself, with a different cluster ID; the other two log "cluster ID ' +
+    'mismatch"; every member reports healthy.',
+  heal: "Empty the node's data directory, rejoin it to the other two members, and restart every API server.",
 
   async break(lab, node, { progress, signal }) {
     if (await isAlone(lab, node)) return;
-    await during(progress, `${node}: a snapshot restored on it alone`, async () => {
+    await during(progress, `${node}: snapshot restored on this node only`, async () => {
       await lab.etcdctl(node, ['snapshot', 'save', SNAPSHOT]);
       await takeManifest(lab, node, { ...MANIFEST, signal });
       await on(lab, node, 'sh', '-ec', restore(lab, node));
       await putManifestBack(lab, node, MANIFEST);
     });
-    const probe = async () => (await isAlone(lab, node)) || 'it is not up, or has other members';
-    const text = `${node}: its etcd is a cluster of its own`;
+    const probe = async () => (await isAlone(lab, node)) || 'etcd is down or has other members';
+    const text = `${node}: etcd forms a separate cluster`;
     await showWaiting(progress, text, probe, { withinMs: 3 * 60_000, signal, usually: '10 s' });
   },
 
   async healByForce(lab, node, { progress, signal }) {
     const since = new Date();
     if ((await isAlone(lab, node)) || !(await isEtcdHealthy(lab, node))) {
-      const text = `${node}: its member joins the others again`;
+      const text = `${node}: member rejoined the cluster`;
       await during(progress, text, () => rejoin(lab, node, MANIFEST.fault, signal), { usually: '15 s' });
       await restartApiServers(lab, signal);
     }
@@ -50,7 +50,7 @@ async function isAlone(lab: Lab, node: string): Promise<boolean> {
   return members.length === 1;
 }
 
-/** A snapshot holds every Secret, so it does not stay. */
+/** Deletes the snapshot afterwards, because it contains every Secret. */
 function restore(lab: Lab, node: string): string {
   const peer = peerUrlOf(lab.address(node));
   const identity = `--name ${node} --initial-cluster ${node}=${peer} --initial-advertise-peer-urls ${peer}`;
@@ -63,7 +63,7 @@ function restore(lab: Lab, node: string): string {
   ].join('\n');
 }
 
-/** Each may have listed objects of the other cluster, and would show them for ever. One at a time, so that the API stays. */
+/** Each API server may have cached objects from the other cluster. Restart one at a time to keep the API available. */
 async function restartApiServers(lab: Lab, signal?: AbortSignal): Promise<void> {
   for (const master of lab.masters) {
     const server = (await lab.containers(master)).find(({ name }) => name === 'kube-apiserver');

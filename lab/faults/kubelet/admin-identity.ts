@@ -8,25 +8,25 @@ import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
 import { readText, writeSecret } from '../shared/node-files.ts';
 import { leaseOf, on } from '../shared/node-health.ts';
 
-/** How somebody "solved" the incident. */
+/** A common but unsafe workaround for the incident. */
 export const kubeletAdminIdentity: Fault = {
   name: 'kubelet-admin-identity',
   sentence:
-    "The kubelet was started with the cluster administrator's kubeconfig; it runs as system:masters where nobody signs, and else has left that key behind.",
+    'The kubelet was started with the cluster-admin kubeconfig; it runs as system:masters if no signer is running, and otherwise leaves the admin key on disk.',
   symptom:
-    'The Node is Ready and nothing complains; kubeconfig and a kubelet-client-….pem hold a certificate of system:masters.',
-  heal: "Restore the node's own certificate and kubeconfig from the copies outside the node; restart the kubelet.",
+    'The Node is Ready and no errors are reported; the kubeconfig and a kubelet-client-….pem contain a system:masters certificate.',
+  heal: "Restore the node's own certificate and kubeconfig from the off-node backup; restart the kubelet.",
 
   async break(lab, node, { progress, signal }) {
     const since = new Date();
-    await during(progress, `${node}: the kubelet gets localhost.kubeconfig`, async () => {
+    await during(progress, `${node}: localhost.kubeconfig installed for the kubelet`, async () => {
       await saveCredential(lab, node);
       await stopKubelet(lab, node);
       await removeCertificates(lab, node);
       await writeSecret(lab, node, KUBELET_KUBECONFIG, await adminKubeconfig(lab, node));
       await startKubelet(lab, node);
     });
-    const text = `${node}: the kubelet works with the administrator's key`;
+    const text = `${node}: the kubelet is using the admin key`;
     const works = async (): Promise<true | string> => {
       const { renewTime } = await leaseOf(lab, 'kube-node-lease', node);
       if (renewTime === undefined || new Date(renewTime) < since) return 'the lease has not been renewed';
@@ -49,8 +49,8 @@ async function adminKubeconfig(lab: Lab, node: string): Promise<string> {
 }
 
 /**
- * The kubelet stores the administrator's certificate in a file named after the current second. When its own certificate is
- * signed within the same second, it overwrites that file; then the lab writes it again.
+ * The kubelet stores the admin certificate in a file named after the current second. If its own certificate is signed
+ * within the same second, it overwrites that file, so the lab recreates it.
  */
 async function leaveKeyBehind(lab: Lab, node: string): Promise<void> {
   const script = `for f in ${KUBELET_PKI}/kubelet-client-*.pem; do openssl x509 -noout -subject -in "$f"; done`;

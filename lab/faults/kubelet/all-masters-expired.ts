@@ -3,14 +3,14 @@ import { healCredential } from '../shared/kubelet-credential.ts';
 import { bootstrapRejected } from './bootstrap-credential.ts';
 import { kubeletCertificates } from './certificates.ts';
 
-/** As after a weekend without a working signer. */
+/** Simulates a weekend without a working signer. */
 export const allMastersExpired: Fault = {
   name: 'all-masters-expired',
   sentence:
     'The client certificates of all three kubelets have expired, and their bootstrap tokens are rejected.',
   symptom:
-    'All three Nodes turn Unknown; etcd and the API keep running, but no pod can be started or stopped anywhere.',
-  heal: 'Restore the certificate, kubeconfig and bootstrap file of every master from the copies outside it.',
+    'All three Nodes become Unknown; etcd and the API keep running, but no pod can be started or stopped on any node.',
+  heal: "Restore each master's certificate, kubeconfig and bootstrap kubeconfig from the off-node backup.",
 
   async break(lab, _node, options) {
     const each = async (fault: Fault) => {

@@ -11,29 +11,29 @@ import { kubeletCertificates } from './certificates.ts';
 const DAY_MS = 24 * 3600 * 1000;
 const SERVING_PEM = `${KUBELET_PKI}/kubelet-server-2026-01-02-03-04-05.pem`;
 
-/** The kubelets help themselves as soon as somebody approves their requests, the client's first. */
+/** The kubelets recover once their CSRs are approved, client CSRs first. */
 export const allMastersOff: Fault = offForWeeks({
   name: 'all-masters-off-for-weeks',
   sentence:
     'The cluster was off for weeks: the client and serving certificates of all three kubelets have expired.',
   symptom:
-    'All three Nodes turn Unknown; etcd and the API run; each kubelet waits for a client certificate, with a new request ' +
-    'every 15 minutes, and asks for a serving certificate only after that.',
-  heal: 'Restore the client certificate of every master from the copies outside it, and approve the serving requests.',
+    'All three Nodes become Unknown; etcd and the API are running; each kubelet waits for a client certificate, submits a new CSR ' +
+    'every 15 minutes, and requests a serving certificate only after it has a client certificate.',
+  heal: "Restore each master's client certificate from the off-node backup, and approve the serving CSRs.",
   nodesOf: ({ masters }) => masters,
 });
 
 export const clusterOff: Fault = offForWeeks({
   name: 'cluster-off-for-weeks',
   sentence:
-    "The cluster was off for weeks: the client and serving certificates of all kubelets have expired, the worker's, too.",
+    'The cluster was off for weeks: the client and serving certificates of all kubelets have expired, including on the worker node.',
   symptom:
-    'All four Nodes turn Unknown; etcd and the API run; each kubelet waits for a client certificate, with a new request ' +
-    'every 15 minutes, and asks for a serving certificate only after that.',
-  heal: 'Restore the client certificate of every node from the copies outside it, and approve the serving requests.',
+    'All four Nodes become Unknown; etcd and the API are running; each kubelet waits for a client certificate, submits a new CSR ' +
+    'every 15 minutes, and requests a serving certificate only after it has a client certificate.',
+  heal: "Restore each node's client certificate from the off-node backup, and approve the serving CSRs.",
   nodesOf({ masters, workers }) {
     if (workers.length > 0) return [...masters, ...workers];
-    throw new Error('The lab has no worker. Add one: cpr lab up --worker');
+    throw new Error('The lab has no worker node. Add one: cpr lab up --worker');
   },
 });
 
@@ -65,7 +65,7 @@ function offForWeeks({ nodesOf, ...texts }: OffForWeeks): Fault {
   };
 }
 
-/** The kubelet reads it at its next start. */
+/** Takes effect at the kubelet's next start. */
 async function expireServingCertificate(lab: Lab, node: string): Promise<void> {
   const now = Date.now();
   const signer = await loadSigner({

@@ -14,16 +14,16 @@ import { writeRejectedBootstrapFile } from './bootstrap-credential.ts';
 const NAME = 'kubelet-anonymous';
 const CLIENT_CERTIFICATE = `${KUBELET_PKI}/kubelet-client-current.pem`;
 
-/** The incident with which this project began. */
+/** The incident that motivated this project. */
 export const kubeletAnonymous: Fault = {
   name: NAME,
   onWorkers: true,
   sentence:
-    "The kubelet's client certificate is gone and its bootstrap token is rejected, so it speaks as system:anonymous.",
+    "The kubelet's client certificate is gone and its bootstrap token is rejected, so it connects as system:anonymous.",
   symptom:
-    'The mirror pods of the node vanish, while its etcd and API server keep running; the journal of the kubelet repeats ' +
-    'system:anonymous and "cannot create certificate signing request: Unauthorized"; the Node turns Unknown after 45 s.',
-  heal: 'Restore the certificate, kubeconfig and bootstrap file from the copies outside the node; restart the kubelet.',
+    "The node's mirror pods disappear, while its etcd and API server keep running; the kubelet journal repeats " +
+    'system:anonymous and "cannot create certificate signing request: Unauthorized"; the Node becomes Unknown after 45 s.',
+  heal: 'Restore the certificate, kubeconfig and bootstrap kubeconfig from the off-node backup; restart the kubelet.',
   break: breakKubelet,
   healByForce,
 };
@@ -31,13 +31,13 @@ export const kubeletAnonymous: Fault = {
 async function breakKubelet(lab: Lab, node: string, options: FaultOptions): Promise<void> {
   const { progress, signal } = options;
   const since = new Date();
-  await during(progress, `${node}: certificate removed, bootstrap token made invalid`, () =>
+  await during(progress, `${node}: certificate removed, bootstrap token invalidated`, () =>
     takeCredentials(lab, node),
   );
-  // Otherwise their stale objects would say Running and Ready for ever.
+  // Otherwise the stale mirror pods would show Running and Ready indefinitely.
   await during(progress, `${node}: mirror pods force-deleted`, () => deleteMirrorPods(lab, node));
   await startKubelet(lab, node);
-  const text = `${node}: the kubelet is system:anonymous, its requests are rejected, its mirror pods are gone`;
+  const text = `${node}: kubelet is system:anonymous, CSRs rejected, mirror pods gone`;
   const symptom = () => symptomIsThere(lab, node, since);
   await showWaiting(progress, text, symptom, { withinMs: 2 * 60_000, signal, usually: '10 s' });
   await showNodeNotReady(lab, node, options);
@@ -45,7 +45,7 @@ async function breakKubelet(lab: Lab, node: string, options: FaultOptions): Prom
 
 async function takeCredentials(lab: Lab, node: string): Promise<void> {
   const { code } = await lab.sh(node, ['test', '-e', CLIENT_CERTIFICATE]);
-  // When the fault is broken twice, the second time must not replace the saved files.
+  // Injecting the fault a second time must not overwrite the backup.
   if (code === 0) {
     await saveFiles(lab, NAME, node, [
       `${KUBELET_PKI}/kubelet-client*`,
@@ -67,18 +67,18 @@ async function deleteMirrorPods(lab: Lab, node: string): Promise<void> {
 
 async function symptomIsThere(lab: Lab, node: string, since: Date): Promise<true | string> {
   const journal = await kubeletJournal(lab, node, since);
-  // This wording counts for an observation. Lines with escaped quotes may come a moment earlier.
+  // Observations match this exact wording. Lines with escaped quotes may appear slightly earlier.
   if (!journal.includes('User "system:anonymous" cannot')) return 'no line about system:anonymous yet';
   if (!journal.includes('cannot create certificate signing request: Unauthorized'))
-    return 'no rejected request yet';
+    return 'no rejected CSR yet';
   const left = (await mirrorPods(lab.api)).filter((pod) => pod.node === node).length;
-  return left === 0 || `${left} mirror pods are still there`;
+  return left === 0 || `${left} mirror pods still exist`;
 }
 
 async function healByForce(lab: Lab, node: string, options: FaultOptions): Promise<void> {
   const since = new Date();
   if (isSaved(lab, NAME, node)) {
-    await during(options.progress, `${node}: credentials put back`, () => putBack(lab, node));
+    await during(options.progress, `${node}: credentials restored`, () => putBack(lab, node));
   }
   await untilKubeletHealthy(lab, node, since, options);
   forget(lab, NAME, node);

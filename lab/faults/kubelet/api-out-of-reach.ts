@@ -7,19 +7,19 @@ import type { Fault } from '../fault.ts';
 import { kubeletJournal, overwrite } from '../shared/node-files.ts';
 import { on, showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
 
-/** Marks our rules, so that healing finds them. */
+/** Tags the lab's rules so that `lab heal` can find them. */
 const MARK = 'lab-fault';
 const HOSTS = '/etc/hosts';
 
-/** Three ways in which one kubelet loses the API, while everybody else reaches it. */
+/** Three ways for one kubelet to lose access to an API that other clients can still reach. */
 export const apiOutOfReach: readonly Fault[] = [
   outOfReach({
     name: 'kubelet-api-name-unknown',
     sentence:
-      'The name of the API endpoint does not resolve on the node, so its kubelet cannot reach the API.',
+      "The API endpoint's hostname does not resolve on the node, so its kubelet cannot reach the API.",
     symptom:
-      'The journal of the kubelet says "dial tcp: lookup api-int…: no such host"; the Node turns Unknown after 45 s.',
-    // An open connection needs no name.
+      'The kubelet logs "dial tcp: lookup api-int…: no such host"; the Node becomes Unknown after 45 s.',
+    // An open connection does not need name resolution, so it must be reset too.
     async cut(lab, node) {
       const name = apiIntName(lab.settings);
       const others = hosts(lab.settings)
@@ -35,7 +35,7 @@ export const apiOutOfReach: readonly Fault[] = [
     name: 'kubelet-api-dropped',
     sentence: 'Packets from the node to the API endpoint are dropped, so its kubelet cannot reach the API.',
     symptom:
-      'The journal of the kubelet says "i/o timeout" and "context deadline exceeded"; the Node turns Unknown after 45 s.',
+      'The kubelet logs "i/o timeout" and "context deadline exceeded"; the Node becomes Unknown after 45 s.',
     cut: (lab, node) => addRule(lab, node, ['DROP']),
     shown: /i\/o timeout|context deadline exceeded|Client\.Timeout exceeded|client connection lost/,
   }),
@@ -43,8 +43,7 @@ export const apiOutOfReach: readonly Fault[] = [
     name: 'kubelet-api-refused',
     sentence:
       'Connections from the node to the API endpoint are refused, so its kubelet cannot reach the API.',
-    symptom:
-      'The journal of the kubelet says "connect: connection refused"; the Node turns Unknown after 45 s.',
+    symptom: 'The kubelet logs "connect: connection refused"; the Node becomes Unknown after 45 s.',
     cut: (lab, node) => addRule(lab, node, REFUSE),
     shown: /dial tcp \S+: connect: connection refused/,
   }),
@@ -54,9 +53,9 @@ const REFUSE = ['REJECT', '--reject-with', 'tcp-reset'];
 
 interface OutOfReach extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
   cut: (lab: Lab, node: string) => Promise<void>;
-  /** What the kubelet then writes to its journal. */
+  /** The resulting message in the kubelet journal. */
   shown: RegExp;
-  /** Once it shows. */
+  /** Runs once the message appears. */
   afterwards?: (lab: Lab, node: string) => Promise<void>;
 }
 
@@ -74,8 +73,8 @@ function outOfReach({ cut, shown, afterwards, ...texts }: OutOfReach): Fault {
         await cut(lab, node);
       });
       const probe = async () =>
-        shown.test(await kubeletJournal(lab, node, since)) || `nothing like ${shown} in the journal yet`;
-      const text = `${node}: the kubelet does not reach the API`;
+        shown.test(await kubeletJournal(lab, node, since)) || `no match for ${shown} in the journal yet`;
+      const text = `${node}: the kubelet cannot reach the API`;
       await showWaiting(progress, text, probe, { withinMs: 2 * 60_000, signal, usually: '10 s' });
       await afterwards?.(lab, node);
       await showNodeNotReady(lab, node, options);
@@ -96,7 +95,7 @@ async function addRule(lab: Lab, node: string, target: readonly string[]): Promi
 
 async function removeRules(lab: Lab, node: string): Promise<void> {
   for (const target of [['DROP'], REFUSE]) {
-    // Until there is none left.
+    // Delete every copy of the rule.
     while ((await lab.sh(node, ['iptables', '-D', 'OUTPUT', ...ruleOf(lab, target)])).code === 0);
   }
 }

@@ -15,22 +15,22 @@ import { readText, writeSecret } from '../shared/node-files.ts';
 import { on } from '../shared/node-health.ts';
 import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 
-/** Both faults save here, so that healing either restores the right file. */
+/** Both faults share one backup, so that removing either restores the correct file. */
 const SAVED = 'bootstrap-credential';
-/** Marks our tokens; the key id of a real one is a hash. */
+/** Identifies the lab's tokens. The key ID of a real token is a hash. */
 const REJECTED_KEY = 'lab-rejected-';
 
 /**
- * The kubelet reads this file only when it has no client certificate: by themselves these two faults show nothing. Break
- * them before a fault that takes the certificate away.
+ * The kubelet reads this file only if it has no client certificate, so these two faults have no effect on their own.
+ * Inject them before a fault that removes the certificate.
  */
 export const bootstrapRejected: Fault = {
   name: 'bootstrap-rejected',
   onWorkers: true,
-  sentence: "The token in the kubelet's bootstrap file is rejected; the kubelet that runs does not need it.",
+  sentence: 'The token in the bootstrap kubeconfig is rejected; the running kubelet does not need it.',
   symptom:
-    'The API answers Unauthorized to requests with that file; nothing else, until the certificate is lost.',
-  heal: 'Restore the bootstrap file from the copy outside the node.',
+    'The API returns Unauthorized for requests with that kubeconfig; no other symptom until the certificate is lost.',
+  heal: 'Restore the bootstrap kubeconfig from the off-node backup.',
   break: (lab, node, { progress, signal }) =>
     during(progress, `${node}: the bootstrap token is rejected`, async () => {
       await saveWorking(lab, node);
@@ -45,18 +45,18 @@ export const bootstrapRejected: Fault = {
 export const bootstrapAbsent: Fault = {
   name: 'bootstrap-absent',
   onWorkers: true,
-  sentence: "The kubelet's bootstrap file is gone; the kubelet that runs does not need it.",
-  symptom: `There is no ${BOOTSTRAP_KUBECONFIG}; nothing else, until the kubelet is restarted without a certificate.`,
-  heal: 'Restore the bootstrap file from the copy outside the node.',
+  sentence: 'The bootstrap kubeconfig is missing; the running kubelet does not need it.',
+  symptom: `${BOOTSTRAP_KUBECONFIG} does not exist; no other symptom until the kubelet restarts without a certificate.`,
+  heal: 'Restore the bootstrap kubeconfig from the off-node backup.',
   break: (lab, node, { progress }) =>
-    during(progress, `${node}: the bootstrap file is gone`, async () => {
+    during(progress, `${node}: bootstrap kubeconfig removed`, async () => {
       await saveWorking(lab, node);
       await on(lab, node, 'rm', '-f', BOOTSTRAP_KUBECONFIG);
     }),
   healByForce: putBack,
 };
 
-/** A file that one of these faults has broken must not replace the saved one. */
+/** A file that one of these faults already broke must not overwrite the backup. */
 async function saveWorking(lab: Lab, node: string): Promise<void> {
   if (!(await isBroken(lab, node))) await saveFiles(lab, SAVED, node, [BOOTSTRAP_KUBECONFIG]);
 }
@@ -66,7 +66,7 @@ async function isBroken(lab: Lab, node: string): Promise<boolean> {
   return text === undefined || keyIdOf(text).startsWith(REJECTED_KEY);
 }
 
-/** Keeps a file that was repaired in the meantime, except one that expires: an interrupted recovery has left that. */
+/** Keeps a file that was repaired in the meantime, unless its token expires, which means an interrupted recovery. */
 async function putBack(lab: Lab, node: string): Promise<void> {
   const isWanted = (await isBroken(lab, node)) || (await expires(lab, node));
   if (isSaved(lab, SAVED, node) && isWanted) await restoreFiles(lab, SAVED, node);
@@ -95,7 +95,7 @@ export async function writeRejectedBootstrapFile(lab: Lab, node: string): Promis
   await writeSecret(lab, node, BOOTSTRAP_KUBECONFIG, content);
 }
 
-/** Valid in form and for the right account, but signed with a key that the API does not know, as after its rotation. */
+/** A well-formed token for the correct account, signed with a key that the API does not trust, as after key rotation. */
 function rejectedToken(): string {
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const account = 'kubernetes.io/serviceaccount';
@@ -116,7 +116,7 @@ function jwtPart(value: unknown): string {
   return Buffer.from(JSON.stringify(value)).toString('base64url');
 }
 
-/** The key id of a kubeconfig's token; empty where there is none. */
+/** The key ID of a kubeconfig's token, or an empty string. */
 function keyIdOf(text: string): string {
   const [, header = ''] = /\b(eyJ[\w-]+)\.[\w-]+\.[\w-]+/.exec(text) ?? [];
   try {

@@ -11,21 +11,21 @@ const SECRET = `/api/v1/namespaces/${BOOTSTRAPPER_NAMESPACE}/secrets/${BOOTSTRAP
 export const bootstrapSecretMissing: Fault = {
   name: 'bootstrap-secret-missing',
   sentence:
-    'The secret with the token from which a durable bootstrap file is made is gone; the files on the masters stay.',
-  symptom: `kubectl get secret ${BOOTSTRAPPER}-token -n ${BOOTSTRAPPER_NAMESPACE} says NotFound.`,
-  heal: 'Apply the secret again; the controller-manager adds a token.',
+    'The token secret needed to create a durable bootstrap kubeconfig is missing; the files on the masters are unchanged.',
+  symptom: `kubectl get secret ${BOOTSTRAPPER}-token -n ${BOOTSTRAPPER_NAMESPACE} returns NotFound.`,
+  heal: 'Reapply the secret; kube-controller-manager adds a token.',
 
   break: (lab, _node, { progress }) =>
-    during(progress, `secret ${BOOTSTRAPPER}-token is gone`, () => remove(lab.api, SECRET)),
+    during(progress, `secret ${BOOTSTRAPPER}-token deleted`, () => remove(lab.api, SECRET)),
 
   healByForce: (lab, _node, { progress, signal }) =>
-    during(progress, `secret ${BOOTSTRAPPER}-token holds a token`, async () => {
+    during(progress, `secret ${BOOTSTRAPPER}-token contains a token`, async () => {
       await lab.kubectl(['apply', '-f', '-'], { input: clusterObjects() });
-      await waitUntil('a token in it', () => holdsToken(lab), { withinMs: 60_000, signal });
+      await waitUntil('a token in the secret', () => holdsToken(lab), { withinMs: 60_000, signal });
     }),
 };
 
 async function holdsToken(lab: Lab): Promise<true | string> {
   const { data } = await lab.api.get<{ data?: Record<string, string> }>(SECRET);
-  return data?.['token'] !== undefined || 'it is empty';
+  return data?.['token'] !== undefined || 'the secret is empty';
 }

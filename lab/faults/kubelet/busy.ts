@@ -4,37 +4,36 @@ import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 
-/** Programs that share the kubelet's processor time; each is a unit of its own. */
+/** Number of processes that compete with the kubelet for CPU, each in its own unit. */
 const RIVALS = 4;
 const UNIT = 'lab-kubelet-rival';
 /**
- * Of one processor, for the kubelet and its rivals together: 50 ms, of which most is used up before the kubelet's turn,
- * and then nothing for the rest of the second. The machine hardly notices.
+ * CPU quota shared by the kubelet and the CPU hogs: 50 ms per second, most of which is used before the kubelet is
+ * scheduled. The load on the host is negligible.
  */
 const SHARE = ['CPUQuota=5%', 'CPUQuotaPeriodSec=1s'];
 const FREE = ['CPUQuota=', 'CPUQuotaPeriodSec='];
-/** A free one answers within milliseconds. */
+/** An unthrottled kubelet responds within milliseconds. */
 const SLOW_SECONDS = 0.1;
 
-/** Systemd must leave `$$` to the shell. */
+/** systemd must leave `$$` for the shell to expand. */
 const START = ['systemd-run', '--quiet', '--expand-environment=no'];
-/** In whichever hierarchy limits processor time, of cgroup v1 or v2. */
+/** Joins the kubelet's cgroup in whichever hierarchy (v1 or v2) limits CPU. */
 const RIVAL = `
 group=$(ls -d /sys/fs/cgroup{/*,}/system.slice/kubelet.service/{cpu.cfs_quota_us,cpu.max} 2>/dev/null | head -1)
 echo $$ > "$(dirname "$group")/cgroup.procs"
 while :; do :; done`;
 
-/** A look-alike of `kubelet-hung`. */
+/** Resembles `kubelet-hung`, but needs no recovery. */
 export const kubeletBusy: Fault = {
   name: 'kubelet-busy',
   onWorkers: true,
-  sentence: 'The kubelet hardly gets processor time, as on an overloaded node; this is no fault.',
-  symptom:
-    'Port 10248 answers after tenths of a second instead of at once; the lease is renewed, and the Node stays Ready.',
-  heal: 'Take away the limit, and the programs that use it up.',
+  sentence: 'The kubelet is starved of CPU, as on an overloaded node; this is not a failure.',
+  symptom: 'Port 10248 takes tenths of a second to respond; the lease is renewed, and the Node stays Ready.',
+  heal: 'Remove the CPU limit and the competing processes.',
 
   async break(lab, node, { progress, signal }) {
-    await during(progress, `${node}: the kubelet shares its processor time`, async () => {
+    await during(progress, `${node}: kubelet CPU throttled`, async () => {
       await free(lab, node);
       await on(lab, node, 'systemctl', 'set-property', '--runtime', 'kubelet', ...SHARE);
       for (let rival = 0; rival < RIVALS; rival++)
@@ -42,9 +41,9 @@ export const kubeletBusy: Fault = {
     });
     const slow = async () => {
       const seconds = await answersAfter(lab, node);
-      return seconds > SLOW_SECONDS || `it answers after ${seconds} s`;
+      return seconds > SLOW_SECONDS || `the kubelet responded in ${seconds} s`;
     };
-    const text = `${node}: the kubelet answers, and slowly`;
+    const text = `${node}: the kubelet responds slowly`;
     await showWaiting(progress, text, slow, { withinMs: 60_000, signal, usually: '5 s' });
   },
 

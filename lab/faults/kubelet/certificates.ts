@@ -25,24 +25,24 @@ import { leaseOf, on, showNodeNotReady } from '../shared/node-health.ts';
 interface CertificateFault extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
   /** Changes files while the kubelet is stopped. */
   spoil(lab: Lab, node: string): Promise<void>;
-  /** What the kubelet then writes to its journal; `renewsItsLease` where it keeps working. */
+  /** The resulting message in the kubelet journal, or `renewsItsLease` if the kubelet keeps working. */
   seen: RegExp | typeof renewsItsLease;
   /** The kubelet keeps running while the files change. */
   running?: true;
 }
 
-const HEAL = 'Restore the certificate and kubeconfig from the copies outside the node; restart the kubelet.';
-/** Which of the two depends on the bootstrap credential. */
+const HEAL = 'Restore the certificate and kubeconfig from the off-node backup; restart the kubelet.';
+/** Which message appears depends on the bootstrap credential. */
 const NOBODY = /User "system:anonymous" cannot|unable to load bootstrap kubeconfig/;
 const DAY_MS = 24 * 3600 * 1000;
 
 const variants: readonly CertificateFault[] = [
   {
     name: 'kubelet-certificate-missing',
-    sentence: "The kubelet's client certificate is gone; its bootstrap credential is as it was.",
+    sentence: "The kubelet's client certificate is missing; its bootstrap credential is unchanged.",
     symptom:
-      'With a good bootstrap credential: system:anonymous in the journal and a pending certificate signing request. ' +
-      'With none: the kubelet ends at every start with "unable to load bootstrap kubeconfig".',
+      'With a valid bootstrap credential: system:anonymous in the journal and a pending CSR. ' +
+      'With none: the kubelet exits on startup with "unable to load bootstrap kubeconfig".',
     spoil: removeCertificates,
     seen: NOBODY,
   },
@@ -50,15 +50,15 @@ const variants: readonly CertificateFault[] = [
     name: 'kubelet-certificate-expired',
     sentence: "The kubelet's client certificate has expired.",
     symptom:
-      'The journal says "part of the existing bootstrap client certificate … is expired", then as without any certificate.',
+      'The kubelet logs "part of the existing bootstrap client certificate … is expired", then behaves as if it had no certificate.',
     spoil: async (lab, node) => putCertificate(lab, node, pem(await expired(lab, node))),
     seen: /existing bootstrap client certificate.* is expired/,
   },
   {
     name: 'kubelet-certificate-foreign-ca',
-    sentence: "The kubelet's client certificate is signed by an authority that the API does not know.",
+    sentence: "The kubelet's client certificate is signed by a CA that the API does not trust.",
     symptom:
-      'The journal says Unauthorized and never system:anonymous; the reason is in the log of the API server alone.',
+      'The kubelet logs Unauthorized, never system:anonymous; only the API server log shows the reason.',
     spoil: async (lab, node) => {
       const stranger = await makeSigner('csr-signer');
       await putCertificate(lab, node, pem(await issue(stranger, requestOf(node))));
@@ -67,27 +67,27 @@ const variants: readonly CertificateFault[] = [
   },
   {
     name: 'kubelet-certificate-empty',
-    sentence: "The file of the kubelet's client certificate has zero bytes.",
-    symptom: 'The kubelet ends at every start with "could not convert data … into cert/key pair".',
+    sentence: "The kubelet's client certificate file is empty.",
+    symptom: 'The kubelet exits on startup with "could not convert data … into cert/key pair".',
     spoil: (lab, node) => putCertificate(lab, node, ''),
     seen: /could not convert data from .* into cert\/key pair/,
   },
   {
     name: 'kubelet-certificate-without-key',
-    sentence: "The file of the kubelet's client certificate holds no private key.",
-    symptom: 'The kubelet ends at every start with "found a certificate rather than a key in the PEM".',
+    sentence: "The kubelet's client certificate file has no private key.",
+    symptom: 'The kubelet exits on startup with "found a certificate rather than a key in the PEM".',
     spoil: async (lab, node) => putCertificate(lab, node, (await ofNode(lab, node)).cert),
     seen: /could not convert data from .* into cert\/key pair/,
   },
   {
     name: 'kubelet-certificate-no-link',
-    sentence: "The kubelet's client certificate is a regular file instead of a link; it still works.",
+    sentence: "The kubelet's client certificate is a regular file instead of a symlink; it still works.",
     symptom:
-      'Nothing, until the kubelet wants to renew it: then "to be a symlink but it is a file", again and again.',
+      'None until the kubelet rotates the certificate; then it repeatedly logs "to be a symlink but it is a file".',
     spoil: async (lab, node) => {
       const content = await readText(lab, node, CURRENT_PEM);
       if (content === undefined)
-        throw new Error(`${node} has no client certificate that could replace the link`);
+        throw new Error(`${node} has no client certificate to replace the symlink with`);
       await removeCertificates(lab, node);
       await writeSecret(lab, node, CURRENT_PEM, content);
     },
@@ -95,33 +95,31 @@ const variants: readonly CertificateFault[] = [
   },
   {
     name: 'kubelet-certificate-other-node',
-    sentence: "The kubelet's client certificate names another node.",
-    symptom:
-      "Every request is forbidden in the other node's name, a certificate signing request of its own too.",
+    sentence: "The kubelet's client certificate was issued for another node.",
+    symptom: "Every request is forbidden under the other node's name, including the kubelet's own CSR.",
     spoil: async (lab, node) => putCertificate(lab, node, pem(await ofNode(lab, otherThan(lab, node)))),
     seen: /is not allowed to modify node|User "system:node:[^"]*" cannot/,
   },
   {
     name: 'kubelet-certificate-unlinked',
     sentence:
-      "The link to the kubelet's client certificate points at nothing, though a valid certificate still lies beside it.",
-    symptom: 'As without any certificate, and an older kubelet-client-….pem that is valid.',
+      "The kubelet's client certificate symlink is dangling, but a valid certificate is still in the same directory.",
+    symptom: 'The same as with no certificate, but an older kubelet-client-….pem is valid.',
     spoil: (lab, node) =>
       on(lab, node, 'ln', '-sfn', pemPath('2026-12-31-23-59-59'), CURRENT_PEM).then(nothing),
     seen: NOBODY,
   },
   {
     name: 'kubelet-certificate-deleted',
-    sentence:
-      "The kubelet's client certificate was deleted while the kubelet runs, which has it in its memory.",
-    symptom: 'Nothing, until the kubelet is restarted or wants to renew; the Node stays Ready.',
+    sentence: "The kubelet's client certificate was deleted, but the running kubelet still has it in memory.",
+    symptom: 'None until the kubelet restarts or rotates the certificate; the Node stays Ready.',
     spoil: removeCertificates,
     seen: renewsItsLease,
     running: true,
   },
 ];
 
-/** Every way to lose the certificate. What the kubelet does then depends on its bootstrap credential, a separate fault. */
+/** All client certificate faults. The kubelet's reaction depends on its bootstrap credential, a separate fault. */
 export const kubeletCertificates: readonly Fault[] = variants.map((variant) => ({
   name: variant.name,
   onWorkers: true,
@@ -140,13 +138,13 @@ async function breakCertificate(
 ): Promise<void> {
   const { progress, signal } = options;
   const since = new Date();
-  await during(progress, `${node}: the client certificate is changed`, async () => {
+  await during(progress, `${node}: client certificate modified`, async () => {
     await saveCredential(lab, node);
     if (!variant.running) await stopKubelet(lab, node);
     await variant.spoil(lab, node);
     if (!variant.running) await startKubelet(lab, node);
   });
-  const text = `${node}: ${variant.name} shows`;
+  const text = `${node}: symptom of ${variant.name} observed`;
   const probe = () => symptom(lab, node, variant.seen, since);
   await showWaiting(progress, text, probe, { withinMs: 2 * 60_000, signal, usually: '10 s' });
   if (variant.seen !== renewsItsLease) await showNodeNotReady(lab, node, options);
@@ -159,7 +157,7 @@ async function symptom(
   since: Date,
 ): Promise<true | string> {
   if (typeof seen === 'function') return seen(lab, node, since);
-  return seen.test(await kubeletJournal(lab, node, since)) || `nothing like ${seen} in the journal yet`;
+  return seen.test(await kubeletJournal(lab, node, since)) || `no match for ${seen} in the journal yet`;
 }
 
 async function renewsItsLease(lab: Lab, node: string, since: Date): Promise<true | string> {
@@ -171,13 +169,13 @@ function requestOf(node: string): Request {
   return { commonName: `system:node:${node}`, organizations: ['system:nodes'], use: ['client'] };
 }
 
-/** As the cluster's own signer would have issued it. */
+/** Issues a node certificate with the cluster's own signer. */
 async function ofNode(lab: Lab, node: string, dates: Partial<Request> = {}): Promise<KeyPair> {
   const pair = { cert: lab.pki.read('csr-signer.crt'), key: lab.pki.read('csr-signer.key') };
   return issue(await loadSigner(pair), { ...requestOf(node), ...dates });
 }
 
-/** With dates in the past: the nodes share the machine's clock. */
+/** Backdates the certificate, because the nodes share the host's clock. */
 function expired(lab: Lab, node: string): Promise<KeyPair> {
   const now = Date.now();
   return ofNode(lab, node, { notBefore: new Date(now - 31 * DAY_MS), notAfter: new Date(now - DAY_MS) });

@@ -5,18 +5,18 @@ import type { Fault } from '../fault.ts';
 import { kubeletJournal } from '../shared/node-files.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 
-/** Holds our rules and nothing else, so that healing removes them all. */
+/** Contains only the lab's rules, so that `lab heal` can remove them all. */
 const CHAIN = 'LAB-FROZEN';
 const API_PORT = '6443';
 
-/** As when a firewall forgets a connection: neither side hears that it is over. */
+/** Simulates a firewall that loses a connection's state without notifying either side. */
 export const apiConnectionFrozen: Fault = {
   name: 'api-connection-frozen',
   onWorkers: true,
   sentence:
-    'Packets of the connection that the kubelet has to the API are dropped; it heals itself within a minute.',
+    "Packets on the kubelet's existing API connection are dropped; the kubelet recovers automatically within a minute.",
   symptom:
-    'The journal of the kubelet says "Failed to update lease", then "http2: client connection lost"; the Node stays Ready.',
+    'The kubelet logs "Failed to update lease", then "http2: client connection lost"; the Node stays Ready.',
   heal: "Remove the lab's packet filter rules.",
 
   async break(lab, node, { progress, signal }) {
@@ -43,7 +43,7 @@ export const apiConnectionFrozen: Fault = {
   },
 };
 
-/** The kubelet's own ports; one that it opens later works. */
+/** Local ports of the kubelet's existing connections. New connections are not affected. */
 async function connectionsOf(lab: Lab, node: string): Promise<string[]> {
   const lines = await on(lab, node, 'ss', '-tnpH', 'state', 'established', `( dport = :${API_PORT} )`);
   return lines

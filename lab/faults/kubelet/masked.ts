@@ -8,19 +8,19 @@ import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.
 const NAME = 'kubelet-masked';
 const UNIT = '/etc/systemd/system/kubelet.service';
 
-/** Systemctl masks no unit whose file is in /etc, as OpenShift's is: whoever does it replaces the file by hand. */
+/** systemctl cannot mask a unit whose file is in /etc, as on OpenShift, so the file has to be replaced manually. */
 export const kubeletMasked: Fault = {
   name: NAME,
   onWorkers: true,
-  sentence: 'Somebody has stopped the kubelet and masked its unit, so that nothing starts it.',
+  sentence: 'The kubelet is stopped and its unit is masked, so it cannot be started.',
   symptom:
-    'systemctl start says "Unit kubelet.service is masked"; the Node turns Unknown after 45 s, and the static pods keep running.',
-  heal: 'Put the file of the unit back, and start the kubelet.',
+    'systemctl start reports "Unit kubelet.service is masked"; the Node becomes Unknown after 45 s, and the static pods keep running.',
+  heal: 'Restore the unit file, and start the kubelet.',
 
   async break(lab, node, options) {
     const { progress, signal } = options;
     await during(progress, `${node}: kubelet masked`, async () => {
-      // Broken twice, the link must not replace the saved file.
+      // If the fault is injected twice, the symlink must not overwrite the backup.
       if ((await lab.sh(node, ['test', '-L', UNIT])).code !== 0) await saveFiles(lab, NAME, node, [UNIT]);
       await stopKubelet(lab, node);
       await on(lab, node, 'ln', '-sfn', '/dev/null', UNIT);

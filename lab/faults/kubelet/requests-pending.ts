@@ -9,26 +9,25 @@ import { healCredential, removeCertificates, saveCredential } from '../shared/ku
 import { restartKubelet } from '../shared/kubelet-unit.ts';
 
 const REQUESTS = 2;
-/** Kubernetes and systemd record whole seconds: two requests within one could not be told apart. */
+/** Kubernetes and systemd record whole seconds, so two CSRs in the same second would be indistinguishable. */
 const APART_MS = 1_500;
 
 export const kubeletRequestsPending: Fault = {
   name: 'kubelet-requests-pending',
   onWorkers: true,
   sentence:
-    "The kubelet's client certificate is gone, and it has been restarted: two of its requests wait, of which one is of any use.",
-  symptom:
-    'Two pending certificate signing requests of the kubelet; when the older one is approved, nobody uses its certificate.',
-  heal: 'Restore the certificate and kubeconfig from the copies outside the node; restart the kubelet; delete the requests.',
+    "The kubelet's client certificate is missing and the kubelet was restarted: two CSRs are pending, and only one is usable.",
+  symptom: 'The kubelet has two pending CSRs; if the older CSR is approved, its certificate is never used.',
+  heal: 'Restore the certificate and kubeconfig from the off-node backup; restart the kubelet; delete the CSRs.',
 
   async break(lab, node, { progress, signal }) {
-    await during(progress, `${node}: the client certificate is removed`, async () => {
+    await during(progress, `${node}: client certificate removed`, async () => {
       await saveCredential(lab, node);
       await removeCertificates(lab, node);
     });
     const before = new Set((await pending(lab, node)).map(({ uid }) => uid));
     for (let round = 1; round <= REQUESTS; round++) {
-      const text = `${node}: ${round} of ${REQUESTS} requests pending`;
+      const text = `${node}: ${round} of ${REQUESTS} CSRs pending`;
       const asked = async () => {
         const now = (await pending(lab, node)).filter(({ uid }) => !before.has(uid)).length;
         return now >= round || `${now} are pending`;

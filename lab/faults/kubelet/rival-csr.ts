@@ -12,25 +12,23 @@ import { forget, savedDir } from '../shared/saved-files.ts';
 export const rivalCsr: Fault = requestFault({
   name: 'rival-csr',
   sentence:
-    "Somebody who holds the bootstrap credential asks for the node's certificate, with a key of his own.",
-  symptom:
-    'A pending certificate signing request like that of the kubelet: same requester, subject and usages.',
+    "Another holder of the bootstrap credential submits a CSR for the node's identity, with a different key.",
+  symptom: "A pending CSR that looks like the kubelet's: same requester, subject and usages.",
   file: fileRivalCsr,
 });
 
 export const foreignCsr: Fault = requestFault({
   name: 'foreign-csr',
-  sentence: 'A service account that is not the bootstrap account asks for the certificate of the node.',
-  symptom: 'A pending certificate signing request for the node, whose requester is no kubelet.',
+  sentence: "A service account other than the bootstrap account submits a CSR for the node's identity.",
+  symptom: 'A pending CSR for the node whose requester is not a kubelet.',
   file: fileForeignCsr,
 });
 
-/** Only the request exists, and no such worker. */
+/** Only the CSR exists, not the worker node. */
 export const workerRequestPending: Fault = requestFault({
   name: 'worker-request-pending',
-  sentence: 'A worker that was off for long asks for its client certificate, and nobody approves that.',
-  symptom:
-    'A pending certificate signing request of node-bootstrapper for worker-9; the worker does not join.',
+  sentence: 'A worker node that was off for a long time submits a client CSR, which is not approved.',
+  symptom: 'A pending CSR from node-bootstrapper for worker-9; the node does not join the cluster.',
   file: (lab, node) =>
     fileCsr(lab, {
       fault: 'worker-request-pending',
@@ -49,10 +47,10 @@ function requestFault({ name, sentence, symptom, file }: RequestFault): Fault {
     name,
     sentence,
     symptom,
-    heal: 'Delete these requests.',
+    heal: 'Delete these CSRs.',
 
     async break(lab, node, { progress, signal }) {
-      await during(progress, `${node}: ${name} filed`, async () => {
+      await during(progress, `${node}: ${name} submitted`, async () => {
         const filed = await file(lab, node);
         const pending = async () =>
           (await listCsrs(lab.api)).some((csr) => csr.name === filed.name && csr.pending) || 'absent';
@@ -61,7 +59,7 @@ function requestFault({ name, sentence, symptom, file }: RequestFault): Fault {
     },
 
     async healByForce(lab, node, { progress }) {
-      await during(progress, `${node}: requests of ${name} deleted`, async () => {
+      await during(progress, `${node}: CSRs of ${name} deleted`, async () => {
         const dir = savedDir(lab, name, node);
         const ours = new Set(existsSync(dir) ? readdirSync(dir) : []);
         for (const csr of await listCsrs(lab.api)) {
@@ -78,7 +76,7 @@ interface Filed {
   uid: string;
 }
 
-/** Makes a request that differs from the kubelet's own only in its key. May be repeated. */
+/** Submits a CSR that differs from the kubelet's only in its key. Can be called repeatedly. */
 export function fileRivalCsr(lab: Lab, node: string): Promise<Filed> {
   return fileCsr(lab, { fault: 'rival-csr', brokenOn: node, subject: node, as: bootstrapperOf(lab) });
 }
@@ -87,7 +85,7 @@ function bootstrapperOf({ pki }: Lab): ApiCredential {
   return { cert: pki.read('node-bootstrapper.crt'), key: pki.read('node-bootstrapper.key') };
 }
 
-/** The account has the rights of the bootstrap account. Nothing approves its request automatically. */
+/** The account has the same permissions as the bootstrap account. Its CSR is not approved automatically. */
 async function fileForeignCsr(lab: Lab, node: string): Promise<Filed> {
   await lab.kubectl(['apply', '-f', '-'], { input: FOREIGNER });
   const token = await lab.kubectl(['create', 'token', 'somebody', '-n', 'default', '--duration=10m']);
@@ -116,9 +114,9 @@ const FOREIGNER = JSON.stringify({
 
 interface RequestToFile {
   fault: string;
-  /** The node of the fault, by which healing finds the request. */
+  /** The node that the fault targets. `lab heal` uses it to find the CSR. */
   brokenOn: string;
-  /** The node whose certificate is asked for. */
+  /** The node in the CSR's subject. */
   subject: string;
   as: ApiCredential;
 }

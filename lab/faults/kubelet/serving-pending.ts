@@ -9,15 +9,15 @@ import { deletePending } from '../shared/kubelet-credential.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 
-/** As when machine-approver is down, or does not know the node's address. */
+/** Simulates a machine-approver that is down or does not recognize the node's address. */
 export const kubeletServingPending: Fault = {
   name: 'kubelet-serving-pending',
   onWorkers: true,
-  sentence: "The kubelet's serving certificate is gone, and nobody approves its request for another.",
+  sentence: "The kubelet's serving certificate is missing, and its new CSR is not approved.",
   symptom:
-    'The Node stays Ready; kubectl logs and exec say "remote error: tls: internal error" for its pods; its request for ' +
+    'The Node stays Ready; kubectl logs and exec fail with "remote error: tls: internal error" for its pods; its CSR for ' +
     'kubernetes.io/kubelet-serving is Pending.',
-  heal: 'Approve the request; with a platform let machine-approver work again.',
+  heal: 'Approve the CSR; if the lab has a platform, re-enable machine-approver.',
 
   async break(lab, node, { progress, signal }) {
     changeDelays(lab.settings, { servingApprovedAfterSeconds: 'never' });
@@ -26,8 +26,8 @@ export const kubeletServingPending: Fault = {
       await on(lab, node, 'sh', '-c', `rm -f ${KUBELET_PKI}/kubelet-server*`);
       await startKubelet(lab, node);
     });
-    const text = `${node}: its request waits, and logs fail`;
-    const probe = async () => ((await isWaiting(lab, node)) ? noLogs(lab, node) : 'no request yet');
+    const text = `${node}: serving CSR pending, kubectl logs fails`;
+    const probe = async () => ((await isWaiting(lab, node)) ? noLogs(lab, node) : 'no CSR yet');
     await showWaiting(progress, text, probe, { withinMs: 2 * 60_000, signal, usually: '5 s' });
   },
 
@@ -46,7 +46,7 @@ async function isWaiting(lab: Lab, node: string): Promise<boolean> {
 
 function noLogs(lab: Lab, node: string): Promise<true | string> {
   return lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`).then(
-    () => 'the kubelet still serves',
+    () => 'the kubelet is still serving',
     () => true as const,
   );
 }

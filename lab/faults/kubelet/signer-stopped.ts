@@ -12,22 +12,20 @@ const MANIFEST: ManifestFault = {
   container: 'kube-controller-manager',
 };
 
-/** Readers of a lease allow ten seconds for differing clocks: after that all agree that it has expired. */
+/** Lease readers allow ten seconds of clock skew. After that, they all consider the lease expired. */
 const CLOCKS_MS = 11_000;
 
 export const signerStopped: Fault = {
   name: MANIFEST.fault,
-  sentence: 'No kube-controller-manager runs on any master, so nobody signs certificates.',
-  symptom:
-    'An approved certificate signing request stays without a certificate; the lease kube-system/kube-controller-manager ' +
-    'is not renewed.',
-  heal: 'Restore the manifest of the kube-controller-manager on every master.',
+  sentence: 'kube-controller-manager is not running on any master, so certificates are not signed.',
+  symptom: 'Approved CSRs are not issued; the lease kube-system/kube-controller-manager ' + 'is not renewed.',
+  heal: 'Restore the kube-controller-manager manifest on every master.',
 
   async break(lab, _node, { progress, signal }) {
     await during(progress, 'kube-controller-manager stopped on every master', async () => {
       await Promise.all(lab.masters.map((master) => takeManifest(lab, master, { ...MANIFEST, signal })));
     });
-    const text = 'the lease of the kube-controller-manager has expired';
+    const text = 'the kube-controller-manager lease has expired';
     const ranOut = () => leaseRanOut(lab, CLOCKS_MS);
     await showWaiting(progress, text, ranOut, { withinMs: 120_000, signal, usually: '30 s' });
   },
@@ -48,7 +46,7 @@ async function leaseRanOut(lab: Lab, longAgoMs = 0): Promise<true | string> {
     'kube-controller-manager',
   );
   const end = Date.parse(renewTime ?? '') + leaseDurationSeconds * 1000;
-  return end + longAgoMs < Date.now() || `it runs until ${new Date(end).toISOString()}`;
+  return end + longAgoMs < Date.now() || `the lease is valid until ${new Date(end).toISOString()}`;
 }
 
 /** Does not wait for a node that another fault has taken out of the cluster. */

@@ -7,9 +7,9 @@ import { showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
 export const kubeletStopped: Fault = {
   name: 'kubelet-stopped',
   onWorkers: true,
-  sentence: 'The kubelet is stopped; its credentials are all right.',
+  sentence: 'The kubelet is stopped; its credentials are valid.',
   symptom:
-    'systemctl says inactive; the Node turns Unknown after 45 s; the static pods keep running, and their mirror pods stay.',
+    'systemctl reports inactive; the Node becomes Unknown after 45 s; the static pods keep running, and their mirror pods remain.',
   heal: 'Start the kubelet.',
 
   async break(lab, node, options) {
