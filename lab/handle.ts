@@ -21,30 +21,30 @@ export interface Lab {
   name: string;
   dir: string;
   settings: LabSettings;
-  /** `clusters.yaml` that makes cpr work on this lab, with cpr's own identity. */
+  /** Path of the `clusters.yaml` that points cpr at this lab, using cpr's own identity. */
   inventory: string;
   masters: readonly string[];
   /** One after `cpr lab up --worker`, otherwise none. */
   workers: readonly string[];
-  /** What `cpr lab up --platform` has put around the control plane. */
+  /** The platform selected with `cpr lab up --platform`. */
   platform: Platform;
-  /** Who plays the etcd operator there. */
+  /** Which etcd operator implementation runs. */
   etcdOperator: EtcdOperator;
   apiUrl: string;
   /** As system:admin. */
   api: Api;
   pki: ClusterPki;
-  /** Where the node is now; a fault may have moved it. */
+  /** The node's current address, which a fault may have changed. */
   address(node: string): string;
-  /** As root inside the node, without ssh. Throws when the node is down, not for an exit code. */
+  /** Runs as root inside the node, without SSH. Throws if the node is down, but not on a non-zero exit code. */
   sh(node: string, argv: readonly string[], options?: RunOptions): Promise<RunResult>;
-  /** As `core` over ssh; exit code 255 means that ssh itself failed. */
+  /** Runs as `core` over SSH. Exit code 255 means that ssh itself failed. */
   ssh(node: string, argv: readonly string[], options?: RunOptions): Promise<RunResult>;
-  /** As system:admin through the endpoint; resolves to its standard output, throws for an exit code. */
+  /** Runs as system:admin through the endpoint. Resolves to stdout, and throws on a non-zero exit code. */
   kubectl(args: readonly string[], options?: RunOptions): Promise<string>;
-  /** With the node's own certificates; asks that node's member unless `args` name other endpoints. */
+  /** Uses the node's certificates, and queries the node's member unless `args` specifies other endpoints. */
   etcdctl(node: string, args: readonly string[], options?: RunOptions): Promise<string>;
-  /** What the masters' API servers have logged, oldest first. */
+  /** Audit events from all masters' API servers, oldest first. */
   auditEvents(filter?: AuditFilter): Promise<AuditEvent[]>;
   /** Running containers of a master, by pod and name. */
   containers(node: string): Promise<Container[]>;
@@ -66,10 +66,10 @@ export interface Container {
   restarts: number;
 }
 
-/** What `lab.json` says about a lab. */
+/** Contents of `lab.json`. */
 export interface LabState {
   phase: 'starting' | 'up';
-  /** It has a worker that once was Ready. */
+  /** The lab has a worker node that has been Ready at least once. */
   worker?: boolean;
   startedAt: string;
   platform: Platform;
@@ -78,8 +78,8 @@ export interface LabState {
 }
 
 /**
- * The running lab. Undefined also while it starts, and when it was left half started; a lab is still running when a
- * fault has switched a node off.
+ * Returns the running lab, or undefined if it is down, starting or partially started. A lab still counts as running
+ * if a fault has powered off a node.
  */
 export async function openLab(settings: LabSettings = labSettings()): Promise<Lab | undefined> {
   const state = readState(settings);
@@ -92,7 +92,7 @@ export interface LabStatus {
   state: 'down' | 'half up' | 'up';
   /** One line per node: running or not. */
   nodes: { name: string; address: string; running: boolean }[];
-  /** Absent without one. `running`: the process that stands in for its operators runs. */
+  /** Absent without a platform. `running`: whether the stand-in operator process is running. */
   platform?: { name: string; running: boolean };
 }
 
@@ -131,7 +131,7 @@ export function readState(settings: LabSettings): LabState | undefined {
   return { platform: 'none', etcdOperator: 'stand-in', ...recorded };
 }
 
-/** Needs only the lab's files: it need not be running. */
+/** Needs only the lab's files, not a running lab. */
 export function labOf(settings: LabSettings, state: LabState): Lab {
   const { foundations, platform, etcdOperator } = state;
   const pki = openPki(settings);
@@ -185,7 +185,7 @@ async function etcdctl(
 ): Promise<string> {
   const { ca, cert, key } = etcdCredential(node);
   const env = { ETCDCTL_CACERT: ca, ETCDCTL_CERT: cert, ETCDCTL_KEY: key };
-  // etcdctl refuses an endpoint that is given as flag and as variable.
+  // etcdctl rejects an endpoint that is set both as a flag and as a variable.
   const named = args.some((arg) => arg.startsWith('--endpoints'));
   const endpoints = named ? [] : ['--endpoints=https://localhost:2379'];
   const argv = ['etcdctl', '--dial-timeout=2s', '--command-timeout=10s', ...endpoints, ...args];
@@ -193,7 +193,7 @@ async function etcdctl(
 }
 
 async function auditEvents(sh: Lab['sh'], { user, since }: AuditFilter = {}): Promise<AuditEvent[]> {
-  // Rotated logs lie beside the current one; the shell resolves the pattern, and takes a missing file as empty.
+  // The shell glob includes rotated logs. A missing file counts as empty.
   const script = user === undefined ? 'cat "$1"/*.log' : 'cat "$1"/*.log | grep -F -- "$2"';
   const perMaster = await Promise.all(
     MASTERS.map(async (master) => {
@@ -235,5 +235,5 @@ async function containers(sh: Lab['sh'], node: string): Promise<Container[]> {
 
 function outputOf({ code, stdout, stderr }: RunResult, what: string): string {
   if (code === 0) return stdout;
-  throw new Error(`${what} ended with exit code ${code}: ${(stderr.trim() || stdout.trim()).slice(-2000)}`);
+  throw new Error(`${what} exited with code ${code}: ${(stderr.trim() || stdout.trim()).slice(-2000)}`);
 }

@@ -7,19 +7,19 @@ import { pipeline } from 'node:stream/promises';
 import { explainFullDisk, requireWritable } from './disk.ts';
 import { type LockOptions, withLock } from './lock.ts';
 
-/** Where everything that is built or downloaded once is kept. Deleting it costs a rebuild and nothing else. */
+/** Cache for built and downloaded artifacts. Deleting it only causes a rebuild. */
 export function cacheDir(env: NodeJS.ProcessEnv = process.env): string {
   return join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'control-plane-recovery');
 }
 
-/** Eight hexadecimal digits over the given parts: the version in the name of a cached directory. */
+/** An eight-digit hex hash of `parts`, used as the version in a cache directory's name. */
 export function keyOf(...parts: readonly (string | Uint8Array)[]): string {
   const hash = createHash('sha256');
   for (const part of parts) hash.update(`${part.length}:`).update(part);
   return hash.digest('hex').slice(0, 8);
 }
 
-/** Of a file's content: "sha256:…". */
+/** Digest of a file's content: "sha256:…". */
 export async function digestOf(file: string, algorithm = 'sha256'): Promise<string> {
   const hash = createHash(algorithm);
   await pipeline(createReadStream(file), hash);
@@ -27,14 +27,14 @@ export async function digestOf(file: string, algorithm = 'sha256'): Promise<stri
 }
 
 export interface OnceOptions extends LockOptions {
-  /** Bytes that the build needs at its peak; checked before it starts. */
+  /** Peak disk space in bytes, checked before the build starts. */
   needs?: number;
 }
 
 /**
- * Returns `target`, a file or directory, and builds it first where it is missing. `build` writes to a temporary path,
- * which is renamed to `target` once it is complete; what an interrupted build leaves is removed by the next one. Two
- * processes never build the same target at once.
+ * Returns `target`, a file or directory, building it first if it is missing. `build` writes to a temporary path that
+ * is renamed to `target` on completion; the next build cleans up after an interrupted build. A lock prevents
+ * concurrent builds of the same target.
  */
 export async function buildOnce(
   target: string,
@@ -60,7 +60,7 @@ export async function exists(path: string): Promise<boolean> {
   );
 }
 
-/** Of builds that were interrupted: while this process holds the lock, no other one is building. */
+/** Safe because no other process can be building while this process holds the lock. */
 async function removeLeftovers(target: string): Promise<void> {
   const prefix = `${basename(target)}.tmp-`;
   for (const name of await readdir(dirname(target))) {

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { access, constants, mkdir, rm, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/** The disk is full or cannot be written: another way of making the same thing would fail, too. */
+/** The disk is full or not writable, so a fallback would fail too. */
 export class DiskError extends Error {}
 
 /**
- * Runs `work`, which writes to `path`. When the disk is or becomes full, removes what was written and throws a sentence
- * that says where, and how much space is needed.
+ * Runs `work`, which writes to `path`. If the disk is or becomes full, removes the partial output and throws an error
+ * with the location and the required space.
  */
 export async function explainFullDisk(
   what: string,
@@ -26,8 +26,8 @@ export async function explainFullDisk(
 }
 
 /**
- * Throws a sentence when the file system of `path` (which need not exist yet) has less than `needs` bytes free;
- * `variable` is the one that moves `path` elsewhere.
+ * Throws if the file system of `path` (which need not exist yet) has less than `needs` bytes free. `variable` is the
+ * environment variable that relocates `path`.
  */
 export async function requireSpace(
   what: string,
@@ -43,7 +43,7 @@ export async function requireSpace(
   );
 }
 
-/** Bytes that this user may still write on the file system of the nearest existing parent of `path`. */
+/** Bytes available to this user on the file system of the nearest existing parent of `path`. */
 async function freeBytes(path: string): Promise<number> {
   let place = path;
   while (!existsSync(place) && dirname(place) !== place) place = dirname(place);
@@ -51,7 +51,7 @@ async function freeBytes(path: string): Promise<number> {
   return bavail * bsize;
 }
 
-/** Makes `dir` where it is missing; throws a sentence when this user cannot write there. */
+/** Creates `dir` if it is missing, and throws if this user cannot write to it. */
 export async function requireWritable(dir: string): Promise<void> {
   try {
     await mkdir(dir, { recursive: true });
@@ -59,13 +59,13 @@ export async function requireWritable(dir: string): Promise<void> {
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : String(error);
     throw new DiskError(
-      `${dir} cannot be written (${code}). Make it writable for this user, or set XDG_CACHE_HOME to a directory that is.`,
+      `Cannot write to ${dir} (${code}). Make it writable for this user, or set XDG_CACHE_HOME to a writable directory.`,
       { cause: error },
     );
   }
 }
 
-/** Tools report a full disk each in their own way: as an errno, or as text on stderr. */
+/** Tools report a full disk either as an errno or as text on stderr. */
 export function isDiskFull(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   return (
@@ -76,7 +76,7 @@ export function isDiskFull(error: unknown): boolean {
   );
 }
 
-/** "1.4 GB", "350 MB": decimal units, as disks are sold and `df -H` counts. */
+/** "1.4 GB", "350 MB": decimal units, as in `df -H`. */
 function size(bytes: number): string {
   if (bytes >= 1e9) return `${(bytes / 1e9).toFixed(1)} GB`;
   return `${Math.ceil(bytes / 1e6)} MB`;
@@ -86,7 +86,7 @@ async function fullSentence(what: string, path: string, needs: number | undefine
   const amount = needs === undefined ? '' : ` (it needs about ${size(needs)})`;
   const free = size(await freeBytes(path));
   return (
-    `The disk filled up while making ${what} at ${dirname(path)}${amount}; ${free} free now. ` +
+    `The disk filled up while creating ${what} at ${dirname(path)}${amount}; ${free} free now. ` +
     'The incomplete files were removed. Free some space, or set XDG_CACHE_HOME to a directory on a larger disk, ' +
     'and run the same command again.'
   );

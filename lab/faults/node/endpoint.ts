@@ -8,24 +8,24 @@ import type { Fault, FaultOptions } from '../fault.ts';
 import { overwrite } from '../shared/node-files.ts';
 import { on } from '../shared/node-health.ts';
 
-const HEAL = 'Restore the configuration of the load balancer.';
+const HEAL = 'Restore the load balancer configuration.';
 const DROPS_ONE_IN = 3;
 
-/** As when the broken master holds the API's virtual address: requests reach only this one. */
+/** Simulates the broken master holding the API's virtual IP, so that it receives all requests. */
 export const endpointOnNode: Fault = {
   name: 'endpoint-on-node',
-  sentence: 'The API endpoint sends everybody to this master alone.',
-  symptom: "Nothing, as long as this master's API server works; every request is in its log.",
+  sentence: 'The API endpoint routes all requests to this master.',
+  symptom: "None while this master's API server is healthy; every request appears in its log.",
   heal: HEAL,
   break: (lab, node, { progress }) =>
-    during(progress, `the endpoint is ${node} alone`, () => configure(lab, { masters: [node] })),
+    during(progress, `the endpoint routes only to ${node}`, () => configure(lab, { masters: [node] })),
   healByForce,
 };
 
 export const endpointFlaky: Fault = {
   name: 'endpoint-flaky',
-  sentence: 'The API endpoint drops one new connection in three, whichever master is behind it.',
-  symptom: 'kubectl sometimes says "EOF" or "connection reset by peer", and works when you try again.',
+  sentence: 'The API endpoint drops one new connection in three, regardless of the backend.',
+  symptom: 'kubectl intermittently fails with "EOF" or "connection reset by peer", and succeeds on retry.',
   heal: HEAL,
   async break(lab, _node, { progress, signal }) {
     await during(progress, 'the endpoint drops connections', async () => {
@@ -38,9 +38,9 @@ export const endpointFlaky: Fault = {
 
 export const apiEndpointDown: Fault = {
   name: 'api-endpoint-down',
-  sentence: 'The load balancer before the API is stopped; the API servers on the masters work.',
+  sentence: 'The API load balancer is stopped; the API servers on the masters are healthy.',
   symptom:
-    'kubectl says "connection refused", and after 40 s every Node is NotReady: kubelets use the same endpoint.',
+    'kubectl fails with "connection refused", and every Node is NotReady after 40 s because kubelets use the same endpoint.',
   heal: 'Start the load balancer.',
   async break(lab, _node, { progress, signal }) {
     await during(progress, 'the endpoint is stopped', async () => {
@@ -58,11 +58,11 @@ const UP_S = 14;
 
 export const apiEndpointFlapping: Fault = {
   name: 'api-endpoint-flapping',
-  sentence: 'The load balancer before the API stops for six seconds, again and again.',
-  symptom: 'kubectl says "connection refused" for a moment, then works, then does not.',
-  heal: 'End whatever stops the load balancer, and start it.',
+  sentence: 'The API load balancer repeatedly stops for six seconds.',
+  symptom: 'kubectl alternates between failing with "connection refused" and succeeding.',
+  heal: 'Stop the loop that interrupts the load balancer, and start the load balancer.',
   async break(lab, _node, { progress, signal }) {
-    await during(progress, 'the endpoint comes and goes', async () => {
+    await during(progress, 'the endpoint is flapping', async () => {
       const loop = `while :; do systemctl stop haproxy; sleep ${DOWN_S}; systemctl start haproxy; sleep ${UP_S}; done`;
       await lab.sh(INFRA, ['systemctl', 'stop', FLAPPING_UNIT]);
       await on(
@@ -85,14 +85,14 @@ export const apiEndpointFlapping: Fault = {
 function refused(lab: Lab): () => Promise<true | string> {
   return () =>
     lab.api.get('/readyz').then(
-      () => 'answered',
+      () => 'the endpoint responded',
       (): true => true,
     );
 }
 
-/** Waits only for the other nodes: the kubelet of this one may have another fault. */
+/** Waits only for the other nodes, because this node's kubelet may have another fault. */
 async function startAgain(lab: Lab, node: string, { progress, signal }: FaultOptions): Promise<void> {
-  await during(progress, 'the endpoint is there, and the other kubelets have found it', async () => {
+  await during(progress, 'the endpoint is up, and the other kubelets have reconnected', async () => {
     // The unit may not exist.
     await lab.sh(INFRA, ['systemctl', 'stop', FLAPPING_UNIT]);
     await on(lab, INFRA, 'systemctl', 'start', 'haproxy');
@@ -103,10 +103,10 @@ async function startAgain(lab: Lab, node: string, { progress, signal }: FaultOpt
 }
 
 async function healByForce(lab: Lab, _node: string, { progress }: FaultOptions): Promise<void> {
-  await during(progress, 'the endpoint is all three masters', () => configure(lab, {}));
+  await during(progress, 'the endpoint routes to all three masters', () => configure(lab, {}));
 }
 
-/** A reload keeps open connections; both faults concern only new ones. */
+/** A reload keeps open connections. Both faults affect only new connections. */
 async function configure(lab: Lab, endpoint: Parameters<typeof haproxyConfig>[1]): Promise<void> {
   await overwrite(lab, INFRA, `/${HAPROXY_CONFIG}`, haproxyConfig(lab.settings, endpoint));
   await on(lab, INFRA, 'systemctl', 'reload', 'haproxy');

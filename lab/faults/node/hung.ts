@@ -5,16 +5,16 @@ import type { Fault } from '../fault.ts';
 import { restartKubelet } from '../shared/kubelet-unit.ts';
 import { on, showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
 
-/** As `timeout` ends when the time is over. */
+/** Exit code of `timeout` when the command times out. */
 const TIMED_OUT = 124;
 
-/** Its process is there and does nothing, as in a dead-lock: systemd calls it active. */
+/** Simulates a deadlock: the process exists but makes no progress, and systemd reports it as active. */
 export const kubeletHung: Fault = hung({
   name: 'kubelet-hung',
   unit: 'kubelet',
-  sentence: 'The kubelet hangs: its process is there and does nothing.',
+  sentence: 'The kubelet is hung: its process exists but is unresponsive.',
   symptom:
-    'systemctl says active, port 10248 accepts connections and does not answer, the journal is silent; the Node turns ' +
+    'systemctl reports active, port 10248 accepts connections but does not respond, and nothing is logged; the Node becomes ' +
     'Unknown after 45 s, and the static pods keep running.',
   heal: 'Restart the kubelet.',
   asked: ['curl', '-s', 'http://127.0.0.1:10248/healthz'],
@@ -24,9 +24,9 @@ export const kubeletHung: Fault = hung({
 export const runtimeHung: Fault = hung({
   name: 'runtime-hung',
   unit: 'containerd',
-  sentence: "The node's container runtime hangs; the kubelet works, and the containers run on.",
+  sentence: "The node's container runtime is hung; the kubelet and the containers keep running.",
   symptom:
-    'crictl times out; the kubelet renews its lease and says "Skipping pod synchronization"; the Node turns NotReady after ' +
+    'crictl times out; the kubelet renews its lease and logs "Skipping pod synchronization"; the Node becomes NotReady after ' +
     'two minutes, with "container runtime is down".',
   heal: 'Restart the container runtime.',
   asked: ['crictl', '--timeout=60s', 'ps'],
@@ -37,7 +37,7 @@ export const runtimeHung: Fault = hung({
 
 interface Hung extends Pick<Fault, 'name' | 'sentence' | 'symptom' | 'heal'> {
   unit: string;
-  /** Answers at once while the unit works. */
+  /** A command that returns immediately while the unit is healthy. */
   asked: readonly string[];
   restart: (lab: Lab, node: string) => Promise<void>;
 }
@@ -49,13 +49,13 @@ function hung({ unit, asked, restart, ...texts }: Hung): Fault {
 
     async break(lab, node, options) {
       const { progress, signal } = options;
-      await during(progress, `${node}: ${unit} hangs`, async () => {
+      await during(progress, `${node}: ${unit} is hung`, async () => {
         await on(lab, node, 'systemctl', 'kill', '--kill-whom=main', '--signal=SIGSTOP', unit);
         const silent = async () => {
           const { code } = await lab.sh(node, ['timeout', '3', ...asked]);
-          return code === TIMED_OUT || 'it answers';
+          return code === TIMED_OUT || 'still responding';
         };
-        await waitUntil(`${node}: ${unit} is silent`, silent, { withinMs: 30_000, signal });
+        await waitUntil(`${node}: ${unit} is unresponsive`, silent, { withinMs: 30_000, signal });
       });
       await showNodeNotReady(lab, node, options);
     },

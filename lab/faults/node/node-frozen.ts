@@ -7,9 +7,10 @@ import { showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
 export const nodeFrozen: Fault = {
   name: 'node-frozen',
   onWorkers: true,
-  sentence: 'The node hangs: every process on it stands still, while its address still accepts connections.',
-  symptom: 'ssh hangs until it times out; the Node turns Unknown after 45 s; etcd has two of three members.',
-  heal: 'Let the processes continue.',
+  sentence: 'The node is hung: all its processes are frozen, but its address still accepts connections.',
+  symptom:
+    'ssh hangs until it times out; the Node becomes Unknown after 45 s; etcd has two of three members.',
+  heal: 'Unfreeze the processes.',
 
   async break(lab, node, options) {
     const { progress, signal } = options;
@@ -17,7 +18,7 @@ export const nodeFrozen: Fault = {
       setFrozen(hierarchies(), lab.settings.prefix, node, true);
       const cut = async () =>
         lab.ssh(node, ['true'], { signal, timeoutMs: 2000 }).then(
-          ({ code }) => code === 255 || 'ssh still answers',
+          ({ code }) => code === 255 || 'SSH still responds',
           () => true as const,
         );
       await waitUntil(`${node}: ssh hangs`, cut, { withinMs: 30_000, signal });

@@ -9,19 +9,19 @@ import { switchOff } from '../shared/power.ts';
 export const nodeOff: Fault = {
   name: 'node-off',
   onWorkers: true,
-  sentence: 'The node has lost its power: nothing on it runs, nothing answers at its address.',
+  sentence: 'The node lost power: nothing runs on it, and its address is unreachable.',
   symptom:
-    'ssh says "No route to host"; the Node turns Unknown after 45 s and its mirror pods stay Running; ' +
+    'ssh fails with "No route to host"; the Node becomes Unknown after 45 s and its mirror pods stay Running; ' +
     'etcd has two of three members.',
-  heal: 'Switch the node on again; what was synced to its disk is there.',
+  heal: 'Power the node on; data that was synced to its disk is preserved.',
 
   async break(lab, node, options) {
     const { progress, signal } = options;
-    await during(progress, `${node}: off`, async () => {
+    await during(progress, `${node}: powered off`, async () => {
       await switchOff(lab, [node]);
       const probe = async () =>
-        (await lab.ssh(node, ['true'], { signal })).code === 255 || 'ssh still answers';
-      await waitUntil(`${node}: off`, probe, { withinMs: 30_000, signal });
+        (await lab.ssh(node, ['true'], { signal })).code === 255 || 'SSH still responds';
+      await waitUntil(`${node}: powered off`, probe, { withinMs: 30_000, signal });
     });
     await showNodeNotReady(lab, node, options);
   },

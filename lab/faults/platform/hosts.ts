@@ -4,15 +4,16 @@ import { makeCordonedWorker, removeWorker } from '../../platform/workers.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
 
-/** Beside the real one of `lab up --worker`. */
+/** Distinct from the real worker node of `lab up --worker`. */
 const WORKER = 'worker-9';
 const TWO_HOURS_MS = 2 * 3600_000;
 
 export const hostStates: readonly Fault[] = [
   platformState({
     name: 'host-inspecting',
-    sentence: "The node's BareMetalHost has been in inspection for two hours, which takes minutes.",
-    symptom: 'The host says inspecting, without an error; the provisioning service waits for it.',
+    sentence:
+      "The node's BareMetalHost has been inspecting for two hours; inspection normally takes minutes.",
+    symptom: 'The host is in state inspecting, with no error; the provisioning service is waiting for it.',
     heal: 'Report the host as provisioned again.',
     to: ({ api }, node) => {
       const now = new Date();
@@ -29,9 +30,9 @@ export const hostStates: readonly Fault[] = [
   }),
   platformState({
     name: 'worker-cordoned',
-    sentence: 'A worker is cordoned, as for maintenance; this is no fault.',
-    symptom: `The Node ${WORKER} is Ready and takes no new pods.`,
-    heal: 'Remove the worker.',
+    sentence: 'A worker node is cordoned, as for maintenance; this is not a failure.',
+    symptom: `The Node ${WORKER} is Ready but unschedulable.`,
+    heal: 'Remove the worker node.',
     to: ({ api }) => makeCordonedWorker(api, WORKER),
     back: ({ api }) => removeWorker(api, WORKER),
   }),

@@ -14,13 +14,13 @@ const AUTHENTICATION = `${CLUSTER_OPERATORS}/authentication`;
 const SLOW = 'disk metrics exceeded';
 const AN_HOUR_MS = 3600_000;
 
-/** What operators report while the masters themselves are well. */
+/** Operator conditions that occur while the masters themselves are healthy. */
 export const operatorReports: readonly Fault[] = [
   platformState({
     name: 'operator-degraded',
-    sentence: 'An operator that has nothing to do with the masters is Degraded, for a reason of its own.',
-    symptom: 'ClusterOperator authentication is Degraded, and says that its route does not answer.',
-    heal: 'Report it as settled again.',
+    sentence: 'An operator is Degraded for a reason that is unrelated to the masters.',
+    symptom: 'ClusterOperator authentication is Degraded and reports that its route does not respond.',
+    heal: 'Clear the Degraded condition.',
     to: (lab) =>
       report(lab, {
         type: 'Degraded',
@@ -33,32 +33,33 @@ export const operatorReports: readonly Fault[] = [
   }),
   platformState({
     name: 'etcd-disk-slow',
-    sentence:
-      "etcd's operator has heard from the monitoring that a write to a member's disk takes 3.5 seconds.",
+    sentence: "Monitoring reports to the etcd operator that a write to a member's disk takes 3.5 seconds.",
     symptom: `ClusterOperator etcd is Degraded, with "FSyncControllerDegraded: etcd ${SLOW} known thresholds".`,
-    heal: 'Let the monitoring report fast disks.',
+    heal: 'Make monitoring report normal disk latency.',
     async to(lab, _node, { progress, signal }) {
-      // As if it had lasted for long.
+      // Skip the delay before the operator reports Degraded.
       changeDelays(lab.settings, { fsyncSeconds: 3.53792, degradedAfterSeconds: 0 });
-      const said = async () => (await etcdSays(lab)).includes(SLOW) || 'the operator has not said it yet';
-      const text = "etcd's operator complains of the disks";
+      const said = async () =>
+        (await etcdSays(lab)).includes(SLOW) || 'the operator has not reported slow disks yet';
+      const text = 'the etcd operator reports slow disks';
       await during(progress, text, () => waitUntil(text, said, { withinMs: 60_000, signal }));
     },
     async back(lab, _node, { progress, signal }) {
       resetDelays(lab.settings, 'fsyncSeconds', 'degradedAfterSeconds');
-      const silent = async () => !(await etcdSays(lab)).includes(SLOW) || 'the operator still says it';
-      const text = "etcd's operator is content with the disks";
+      const silent = async () =>
+        !(await etcdSays(lab)).includes(SLOW) || 'the operator still reports slow disks';
+      const text = 'the etcd operator no longer reports slow disks';
       await during(progress, text, () => waitUntil(text, silent, { withinMs: 60_000, signal }));
     },
   }),
   platformState({
     name: 'etcd-rolling-out',
-    sentence: "etcd's operator rolls out a new revision, one master after the other; this is no fault.",
+    sentence: 'The etcd operator is rolling out a new revision, one master at a time; this is not a failure.',
     symptom:
-      'etcds/cluster says NodeInstallerProgressing, and each etcd restarts once; it ends after some minutes.',
+      'etcds/cluster reports NodeInstallerProgressing, and each etcd member restarts once; the rollout takes a few minutes.',
     heal: 'Wait until every master has the revision.',
     to: (lab, _node, { progress, signal }) =>
-      during(progress, 'a roll-out under way', () => beginRollOut(lab, 'lab', signal), { usually: '10 s' }),
+      during(progress, 'rollout in progress', () => beginRollOut(lab, 'lab', signal), { usually: '10 s' }),
     back: (lab, _node, { progress, signal }) => untilOperatorSettled(lab, progress, signal),
   }),
 ];
@@ -67,7 +68,7 @@ interface ClusterOperator {
   status: { conditions: Condition[] };
 }
 
-/** Since an hour ago. */
+/** Backdates the condition by an hour. */
 async function report({ api }: Lab, verdict: Verdict): Promise<void> {
   const { status } = await api.get<ClusterOperator>(AUTHENTICATION);
   const since = seconds(new Date(Date.now() - AN_HOUR_MS));

@@ -11,16 +11,16 @@ const REQUESTS_EACH = 10;
 const AT_ONCE = 16;
 const MARK = 'lab.test/stale-requests';
 const LONG_AGO = '2026-01-02T03:04:05Z';
-/** Above the lab's own addresses: nobody is there. */
+/** Start of the unused range above the lab's own addresses. */
 const FIRST_ADDRESS = 30;
 
 export const nodesWithStaleRequests: Fault = {
   name: 'nodes-with-stale-requests',
-  sentence: `${NODES} workers are gone for good, and left ${NODES * REQUESTS_EACH} certificate signing requests that nobody waits for.`,
+  sentence: `${NODES} worker nodes are permanently gone and left ${NODES * REQUESTS_EACH} stale CSRs.`,
   symptom:
-    'kubectl get csr fills screens with Pending requests, each like that of a real kubelet; the Nodes are Unknown, and ' +
-    'nothing answers at their addresses.',
-  heal: 'Delete these Nodes and requests.',
+    'kubectl get csr lists pages of Pending CSRs that look like those of real kubelets; the Nodes are Unknown, and ' +
+    'their addresses are unreachable.',
+  heal: 'Delete these Nodes and CSRs.',
 
   break: (lab, _node, { progress, signal }) =>
     connected(lab, async ({ admin, bootstrapper }) => {
@@ -31,7 +31,7 @@ export const nodesWithStaleRequests: Fault = {
       );
       await during(progress, `${NODES} Nodes without a machine`, () => allOf(nodes, signal));
       const requests = names.map((name) => () => fileRequests(bootstrapper, name));
-      await during(progress, `${NODES * REQUESTS_EACH} requests`, () => allOf(requests, signal));
+      await during(progress, `${NODES * REQUESTS_EACH} CSRs`, () => allOf(requests, signal));
     }),
 
   healByForce: (lab, _node, { progress, signal }) =>
@@ -40,7 +40,9 @@ export const nodesWithStaleRequests: Fault = {
         const marked = await admin.get<List>(`${path}?labelSelector=${encodeURIComponent(MARK)}`);
         const names = marked.items.map(({ metadata }) => metadata.name);
         const deletions = names.map((name) => () => remove(admin, `${path}/${name}`));
-        await during(progress, `${names.length} of ${path} deleted`, () => allOf(deletions, signal));
+        await during(progress, `${names.length} objects deleted from ${path}`, () =>
+          allOf(deletions, signal),
+        );
       }
     }),
 };
@@ -54,7 +56,7 @@ interface Callers {
   bootstrapper: Api;
 }
 
-/** With connections that are used again: thousands of handshakes would take longer than the work. */
+/** Reuses connections, because thousands of TLS handshakes would take longer than the requests. */
 async function connected({ pki, settings }: Lab, work: (callers: Callers) => Promise<void>): Promise<void> {
   const agent = new Agent({ keepAlive: true, maxSockets: AT_ONCE });
   const open = (user: string) => {
@@ -68,7 +70,7 @@ async function connected({ pki, settings }: Lab, work: (callers: Callers) => Pro
   }
 }
 
-/** As after months: known to the cluster, and Unknown. */
+/** Creates a Node that has been Unknown for months. */
 async function makeNode(api: Api, name: string, address: string): Promise<void> {
   const labels = { 'node-role.kubernetes.io/worker': '', 'kubernetes.io/hostname': name, [MARK]: '' };
   await create(api, '/api/v1/nodes', { apiVersion: 'v1', kind: 'Node', metadata: { name, labels } });
@@ -83,7 +85,7 @@ async function makeNode(api: Api, name: string, address: string): Promise<void> 
 }
 
 async function fileRequests(api: Api, node: string): Promise<void> {
-  // One key for all: only who looks very closely could tell, and 2,000 keys take long.
+  // A node's CSRs share one key: the difference is hard to detect, and generating 2,000 keys is slow.
   const request = await clientRequest(node, { labels: { [MARK]: '' } });
   for (let made = 0; made < REQUESTS_EACH; made++) await api.send('POST', CSRS, request);
 }

@@ -17,14 +17,14 @@ const WAIT_MS = 60_000;
 
 export const installerPodPending: Fault = {
   name: 'installer-pod-pending',
-  sentence: "An operator's installer pod is bound to the node, and its kubelet does not take it up.",
+  sentence: "An operator's installer pod is bound to the node, but the kubelet does not start it.",
   symptom:
-    'installer-7-<node> in openshift-kube-controller-manager is Pending without a startTime, and no operator reports that. ' +
-    'Break the kubelet first: a working one would run the pod.',
+    'installer-7-<node> in openshift-kube-controller-manager is Pending without a startTime, and no operator reports it. ' +
+    'Break the kubelet first: a healthy kubelet would run the pod.',
   heal: 'Delete the pod.',
 
   async break(lab, node, { progress, signal }) {
-    await during(progress, `${node}: an installer pod that nobody takes up`, async () => {
+    await during(progress, `${node}: installer pod stuck in Pending`, async () => {
       if (!(await podNamed(lab, INSTALLERS, installer(node)))) {
         await lab.api.send('POST', podsOf(INSTALLERS), await installerPod(lab, node));
       }
@@ -34,27 +34,27 @@ export const installerPodPending: Fault = {
   },
 
   async healByForce(lab, node, { progress }) {
-    await during(progress, `${node}: the installer pod is deleted`, () =>
+    await during(progress, `${node}: installer pod deleted`, () =>
       remove(lab.api, `${podsOf(INSTALLERS)}/${installer(node)}${NOW}`),
     );
   },
 };
 
 /**
- * The bare metal controller has one replica and the strategy Recreate: in a roll-out, a pod that cannot end holds up the
- * next one. A pod that is only deleted would be replaced at once.
+ * The bare metal controller has one replica and the Recreate strategy, so during a rollout a pod that cannot terminate
+ * blocks its successor. A pod that is only deleted would be replaced immediately.
  */
 export const metal3Stuck: Fault = {
   name: 'metal3-stuck',
   sentence:
-    'The deployment metal3 is rolled out again while its pod is on the node, and the kubelet does not end that pod.',
+    'The metal3 deployment is restarted while its pod is on the node, and the kubelet does not terminate the pod.',
   symptom:
-    'The pod is Terminating for ever, and the deployment, with the strategy Recreate, makes no new ReplicaSet. ' +
-    'Break the kubelet first: a working one would end the pod.',
+    'The pod stays Terminating indefinitely, and the deployment, which uses the Recreate strategy, creates no new ReplicaSet. ' +
+    'Break the kubelet first: a healthy kubelet would terminate the pod.',
   heal: 'Delete the deployment and its pods.',
 
   async break(lab, node, { progress, signal }) {
-    await during(progress, `${node}: metal3's pod is Terminating`, async () => {
+    await during(progress, `${node}: the metal3 pod is Terminating`, async () => {
       const { name } = await placeMetal3(lab, node, signal);
       const annotations = { 'kubectl.kubernetes.io/restartedAt': new Date().toISOString() };
       await lab.api.send('PATCH', `${METAL3}/metal3`, { spec: { template: { metadata: { annotations } } } });
@@ -73,9 +73,7 @@ export const metal3Stuck: Fault = {
   },
 };
 
-/**
- * Makes the deployment, with its pod on this node. The other masters are unschedulable until the pod has its node.
- */
+/** Creates the deployment with its pod on this node. The other masters are cordoned until the pod is scheduled. */
 async function placeMetal3(lab: Lab, node: string, signal?: AbortSignal): Promise<{ name: string }> {
   const others = lab.masters.filter((master) => master !== node);
   await create(lab.api, '/api/v1/namespaces', {
@@ -89,7 +87,7 @@ async function placeMetal3(lab: Lab, node: string, signal?: AbortSignal): Promis
     let name = '';
     const bound = async () => {
       name = (await metal3Pods(lab)).find((pod) => pod.spec.nodeName === node)?.metadata.name ?? '';
-      return name !== '' || 'no pod is bound to it';
+      return name !== '' || 'no pod is bound to the node';
     };
     await waitUntil(`metal3 on ${node}`, bound, { withinMs: WAIT_MS, signal });
     return { name };
@@ -134,14 +132,16 @@ async function anImage(lab: Lab): Promise<string> {
   const { items } = await lab.api.get<{ items: PodObject[] }>('/api/v1/namespaces/openshift-etcd/pods');
   const image = items.find(({ metadata }) => /^etcd-master-\d$/.test(metadata.name))?.spec.containers[0]
     ?.image;
-  if (image === undefined) throw new Error('there is no etcd pod whose image could be used');
+  if (image === undefined) throw new Error('no etcd pod found to take an image from');
   return image;
 }
 
 async function isIgnored(lab: Lab, node: string): Promise<true | string> {
   const pod = await podNamed(lab, INSTALLERS, installer(node));
   if (pod?.status.phase === 'Pending' && pod.status.startTime === undefined) return true;
-  return pod ? `it is ${pod.status.phase}: the kubelet of ${node} has taken it up` : 'it is not there';
+  return pod
+    ? `the pod is ${pod.status.phase}: the kubelet on ${node} has picked it up`
+    : 'the pod does not exist';
 }
 
 function isStuckOn(node: string): (pod: PodObject) => boolean {

@@ -8,7 +8,7 @@ interface Labels {
   labels?: Record<string, string>;
 }
 
-/** What a kubelet posts to get its client certificate, with a new key that nobody keeps. */
+/** A CSR like the one a kubelet submits for its client certificate. The new private key is discarded. */
 export async function clientRequest(node: string, metadata: Labels = {}): Promise<object> {
   const keys = await crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
   const request = await Pkcs10CertificateRequestGenerator.create({
@@ -22,7 +22,7 @@ export async function clientRequest(node: string, metadata: Labels = {}): Promis
     metadata: { generateName: 'csr-', ...metadata },
     spec: {
       signerName: CLIENT_SIGNER,
-      // With an elliptic-curve key.
+      // The usages for an elliptic-curve key.
       usages: ['digital signature', 'client auth'],
       request: Buffer.from(`${request.toString('pem')}\n`).toString('base64'),
     },

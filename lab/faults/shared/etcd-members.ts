@@ -13,12 +13,12 @@ export function peerUrlOf(address: string): string {
   return `https://${address}:2380`;
 }
 
-/** The members as another master than `node` lists them. */
+/** The member list, according to a master other than `node`. */
 export async function membersWithout(lab: Lab, node: string): Promise<EtcdMember[]> {
   return parseMembers(await lab.etcdctl(survivorOf(lab, node), ['member', 'list']));
 }
 
-/** Reads "id, started, name, peer urls, client urls, learner". In etcdctl's JSON the ids would lose digits. */
+/** Parses "id, started, name, peer urls, client urls, learner". IDs in etcdctl's JSON output would lose precision. */
 export function parseMembers(list: string): EtcdMember[] {
   return list
     .split('\n')
@@ -35,7 +35,7 @@ export function survivorOf(lab: Lab, node: string): string {
   return survivor;
 }
 
-/** Waits until the node's member answers a linearizable read. */
+/** Waits until the node's member serves a linearizable read. */
 export async function untilEtcdHealthy(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
   const healthy = async (): Promise<true> => {
     await lab.etcdctl(node, ['endpoint', 'health']);
@@ -51,7 +51,7 @@ export async function isEtcdHealthy(lab: Lab, node: string): Promise<boolean> {
   );
 }
 
-/** The node's etcd container, if it runs now. */
+/** The node's etcd container, if it is running. */
 export async function etcdContainer(
   lab: Lab,
   node: string,

@@ -7,8 +7,8 @@ import { on } from './node-health.ts';
 const DATA = '/var/lib/etcd';
 
 /**
- * Replaces the node's member by hand: removes it, deletes its data, and adds it again with the same address. Takes seven
- * seconds if nothing interferes. An operator may remove and add it first.
+ * Replaces the node's member manually: removes it, deletes its data, and adds it again with the same address. Normally
+ * takes seven seconds. The operator may remove and add the member first.
  */
 export async function rejoin(lab: Lab, node: string, fault: string, signal?: AbortSignal): Promise<void> {
   const manifest: ManifestFault = { fault, file: 'etcd-pod.yaml', container: 'etcd', signal };
@@ -26,7 +26,7 @@ async function replaceMember(lab: Lab, node: string, signal?: AbortSignal): Prom
     (member) => member.name === node || member.peerUrl === peerUrl,
   );
   for (const { id } of mine) await lab.etcdctl(asker, ['member', 'remove', id]);
-  // etcd refuses a change until its members have agreed on the one before.
+  // etcd rejects a membership change until the previous change is committed.
   for (let attempt = 0; ; attempt++) {
     const there = (await membersWithout(lab, node)).some((member) => member.peerUrl === peerUrl);
     if (there) return;

@@ -7,9 +7,7 @@ import { nodeDir } from '../../settings.ts';
 import { isEtcdHealthy } from './etcd-members.ts';
 import { forget, savedDir } from './saved-files.ts';
 
-/**
- * Copies the data of a stopped etcd member to outside its node, unless that was done before: by then the data may be bad.
- */
+/** Backs up a stopped member's data off the node. Never overwrites a backup: the data may be damaged by now. */
 export async function keepData(lab: Lab, fault: string, node: string): Promise<void> {
   const to = keptData(lab, fault, node);
   if (existsSync(to)) return;
@@ -24,13 +22,13 @@ export function isDataKept(lab: Lab, fault: string, node: string): boolean {
   return existsSync(keptData(lab, fault, node));
 }
 
-/** Puts a stopped member's data back. The copy stays until `forgetData`, so that an interrupted healing can be repeated. */
+/** Restores a stopped member's data. The backup stays until `deleteDataBackup`, so `lab heal` can be retried. */
 export async function putDataBack(lab: Lab, fault: string, node: string): Promise<void> {
   await eraseData(lab, node);
   await mustRun(['cp', '-a', '--reflink=auto', `${keptData(lab, fault, node)}/.`, etcdData(lab, node)]);
 }
 
-/** The directory itself is mounted on the node, so only its content goes. */
+/** Deletes only the contents, because the directory is a mount point on the node. */
 export async function eraseData(lab: Lab, node: string): Promise<void> {
   await mustRun(['find', etcdData(lab, node), '-mindepth', '1', '-delete']);
 }
@@ -39,14 +37,14 @@ export function forgetData(lab: Lab, fault: string, node: string): void {
   forget(lab, dataOf(fault), node);
 }
 
-/** Those that need their data back. One that works again forgets it: after a restore it is the data of another cluster. */
+/** Nodes that still need their data. A healthy node's backup is deleted: after a restore, it is another cluster's. */
 export async function stillDamaged(lab: Lab, fault: string, nodes: readonly string[]): Promise<string[]> {
   for (const node of nodes)
     if (isDataKept(lab, fault, node) && (await isEtcdHealthy(lab, node))) forgetData(lab, fault, node);
   return nodes.filter((node) => isDataKept(lab, fault, node));
 }
 
-/** Apart from the manifests that the same fault takes. */
+/** Separate from the same fault's manifest backup. */
 function dataOf(fault: string): string {
   return `${fault}-data`;
 }
@@ -55,7 +53,7 @@ function keptData(lab: Lab, fault: string, node: string): string {
   return join(savedDir(lab, dataOf(fault), node), 'etcd');
 }
 
-/** `/var/lib/etcd` of a node, as this machine sees it. */
+/** Host path of the node's `/var/lib/etcd`. */
 function etcdData({ settings }: Lab, node: string): string {
   return join(nodeDir(settings, node), 'data/etcd');
 }

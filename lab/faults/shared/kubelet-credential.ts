@@ -11,18 +11,18 @@ import { forget, isSaved, restoreFiles, saveFiles } from './saved-files.ts';
 
 export const CURRENT_PEM = `${KUBELET_PKI}/kubelet-client-current.pem`;
 
-/** All faults of the credential save here, so that healing any of them restores the node's own identity. */
+/** All credential faults share one backup, so that removing any of them restores the node's own identity. */
 const SAVED = 'kubelet-credential';
 
-/** Copies certificate and kubeconfig to outside the node, unless they are broken already. */
+/** Backs up the certificate and kubeconfig off the node, unless they are already broken. */
 export async function saveCredential(lab: Lab, node: string): Promise<void> {
   if (!(await isOwnIdentity(lab, node))) return;
   await saveFiles(lab, SAVED, node, [`${KUBELET_PKI}/kubelet-client*`, KUBELET_KUBECONFIG]);
 }
 
 /**
- * Whether the kubelet's kubeconfig uses a valid certificate of this node, with its key and behind a link. A kubelet that
- * was given cluster-admin may have such a certificate without using it.
+ * Whether the kubelet's kubeconfig uses a valid, symlinked certificate and key for this node. A kubelet that was given
+ * cluster-admin may have such a certificate without using it.
  */
 export async function isOwnIdentity(lab: Lab, node: string): Promise<boolean> {
   const { code } = await lab.sh(node, ['test', '-L', CURRENT_PEM]);
@@ -51,7 +51,7 @@ export function pemPath(stamp: string): string {
   return `${KUBELET_PKI}/kubelet-client-${stamp}.pem`;
 }
 
-/** Makes `content` the kubelet's client certificate, the way the kubelet does: a file with a link to it. */
+/** Installs `content` as the client certificate the way the kubelet does: a file and a symlink to it. */
 export async function putCertificate(lab: Lab, node: string, content: string): Promise<void> {
   const path = pemPath('2026-01-02-03-04-05');
   await removeCertificates(lab, node);
@@ -63,11 +63,11 @@ export async function removeCertificates(lab: Lab, node: string): Promise<void> 
   await on(lab, node, 'sh', '-c', `rm -f ${KUBELET_PKI}/kubelet-client*`);
 }
 
-/** Restores the node's own certificate and kubeconfig. The bootstrap file belongs to other faults. */
+/** Restores the node's own certificate and kubeconfig. Other faults handle the bootstrap kubeconfig. */
 export async function healCredential(lab: Lab, node: string, options: FaultOptions): Promise<void> {
   const since = new Date();
   if (isSaved(lab, SAVED, node)) {
-    await during(options.progress, `${node}: certificate and kubeconfig put back`, async () => {
+    await during(options.progress, `${node}: certificate and kubeconfig restored`, async () => {
       await stopKubelet(lab, node);
       await removeCertificates(lab, node);
       await restoreFiles(lab, SAVED, node);
@@ -79,7 +79,7 @@ export async function healCredential(lab: Lab, node: string, options: FaultOptio
   forget(lab, SAVED, node);
 }
 
-/** Unanswered requests of a healthy node stay for a day, and would confuse the next test. */
+/** A healthy node's pending CSRs remain for a day and would interfere with the next test. */
 export async function deletePending(lab: Lab, node: string): Promise<void> {
   for (const csr of await listCsrs(lab.api)) {
     if (csr.node === node && csr.pending) await lab.api.send('DELETE', `${CSRS}/${csr.name}`);

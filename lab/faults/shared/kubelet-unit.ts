@@ -16,8 +16,8 @@ export async function stopKubelet(lab: Lab, node: string): Promise<void> {
 }
 
 /**
- * Resets systemd's counter first: it refuses the sixth start within ten seconds, which two faults can reach on a fast
- * machine, and `--no-block` does not report that.
+ * Resets systemd's start limit first. systemd rejects the sixth start within ten seconds, which two faults can reach
+ * on a fast machine, and `--no-block` hides that error.
  */
 async function begin(lab: Lab, node: string, verb: 'start' | 'restart'): Promise<void> {
   await on(lab, node, 'systemctl', 'reset-failed', 'kubelet');

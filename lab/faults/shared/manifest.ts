@@ -8,7 +8,7 @@ import { forget, isSaved, restoreFiles, saveFiles } from './saved-files.ts';
 /** More than a healthy kubelet needs to stop a static pod whose manifest is gone. */
 const ORDERLY_MS = 40_000;
 
-/** Moves a static pod's manifest to outside the node, and waits until its container has ended. */
+/** Moves a static pod's manifest off the node, and waits until its container has exited. */
 export async function takeManifest(
   lab: Lab,
   node: string,
@@ -20,8 +20,8 @@ export async function takeManifest(
     await saveFiles(lab, fault, node, [path]);
     await on(lab, node, 'rm', path);
   }
-  const ended = async () => !(await isRunning(lab, node, container)) || `${container} still runs`;
-  const what = `${node}: ${container} ended`;
+  const ended = async () => !(await isRunning(lab, node, container)) || `${container} is still running`;
+  const what = `${node}: ${container} stopped`;
   try {
     await waitUntil(what, ended, { withinMs: ORDERLY_MS, signal });
   } catch {
@@ -31,7 +31,7 @@ export async function takeManifest(
   }
 }
 
-/** Restores every byte of the manifest, so that the pod has its old hash. */
+/** Restores the manifest byte for byte, so that the pod keeps its hash. */
 export async function putManifestBack(lab: Lab, node: string, { fault }: ManifestFault): Promise<void> {
   if (!isSaved(lab, fault, node)) return;
   await restoreFiles(lab, fault, node);
@@ -51,7 +51,7 @@ async function isRunning(lab: Lab, node: string, container: string): Promise<boo
 
 /**
  * A kubelet that cannot reach the API never stops a static pod ("skipping delete because sources aren't ready yet").
- * After a restart it has forgotten the pod, and does not restart the container.
+ * After a restart it no longer tracks the pod, and does not restart the container.
  */
 async function stopByHand(lab: Lab, node: string, container: string): Promise<void> {
   await restartKubelet(lab, node);

@@ -3,9 +3,7 @@ import { IDLE } from '../../cluster/static-pods/pod.ts';
 export const METAL3_NAMESPACE = 'openshift-machine-api';
 export const METAL3 = `/apis/apps/v1/namespaces/${METAL3_NAMESPACE}/deployments`;
 
-/**
- * OpenShift's, and the last one: the lab must be able to place the pod on a node that is unreachable.
- */
+/** OpenShift's tolerations, plus the last one, which lets the lab schedule the pod on an unreachable node. */
 const TOLERATIONS = [
   { key: 'node-role.kubernetes.io/master', operator: 'Exists', effect: 'NoSchedule' },
   { key: 'node.kubernetes.io/not-ready', operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 120 },
@@ -13,7 +11,7 @@ const TOLERATIONS = [
   { key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoSchedule' },
 ];
 
-/** As cluster-baremetal-operator makes it, with a container that does nothing. */
+/** The deployment that cluster-baremetal-operator creates, but with an idle container. */
 export function metal3Deployment(image: string): object {
   const labels = { app: 'metal3', 'k8s-app': 'metal3' };
   return {

@@ -11,16 +11,16 @@ import { overwrite } from './node-files.ts';
 import { on } from './node-health.ts';
 
 /**
- * Gives a node that is off another address: on its interface, in name service, load balancer and our ssh. Files and
- * objects of the platform keep the old one; that is the incident.
+ * Changes a powered-off node's address on its interface and in /etc/hosts, the load balancer and the SSH configuration.
+ * Platform files and objects keep the old address, which causes the incident.
  */
 export async function moveNode(lab: Lab, node: string, to: string): Promise<void> {
   const { settings } = lab;
-  // Recorded first, so that healing by force also undoes an interrupted change.
+  // Record first, so that `lab heal` can also roll back an interrupted change.
   recordAddress(settings, node, to);
   await readdress(settings, node, to);
   writeSshConfig(settings);
-  // The node is off: write into its layer.
+  // The node is off, so write directly to its overlay layer.
   writeTree(join(nodeDir(settings, node), 'upper'), [{ path: 'etc/hosts', content: hosts(settings) }]);
   for (const other of [...lab.masters, ...lab.workers, INFRA]) {
     if (other !== node) await overwrite(lab, other, '/etc/hosts', hosts(settings));

@@ -1,6 +1,6 @@
 import type { Lab } from '../../handle.ts';
 
-/** Writes a file that only root may read, completely or not at all. */
+/** Atomically writes a file that only root can read. */
 export function writeSecret(lab: Lab, node: string, path: string, content: string): Promise<void> {
   return write(lab, node, path, content, 'umask 077; cat > "$1.new" && mv -fT "$1.new" "$1"');
 }
@@ -15,13 +15,13 @@ async function write(lab: Lab, node: string, path: string, input: string, script
   if (code !== 0) throw new Error(`${node}: cannot write ${path}: ${stderr.trim()}`);
 }
 
-/** Undefined where there is no such file. */
+/** Returns undefined if the file does not exist. */
 export async function readText(lab: Lab, node: string, path: string): Promise<string | undefined> {
   const { code, stdout } = await lab.sh(node, ['cat', path]);
   return code === 0 ? stdout : undefined;
 }
 
-/** The kubelet's journal since then, over all its starts. */
+/** The kubelet's journal after `since`, across restarts. */
 export async function kubeletJournal(lab: Lab, node: string, since: Date): Promise<string> {
   const seconds = Math.floor(since.getTime() / 1000);
   const { stdout } = await lab.sh(node, ['journalctl', '-u', 'kubelet', `--since=@${seconds}`, '-o', 'cat']);

@@ -6,10 +6,7 @@ import { silentProgress } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { FaultOptions } from '../fault.ts';
 
-/**
- * A kubelet with a new certificate may take a minute to look at its Node again, and 90 s to make a mirror pod that it has
- * lost.
- */
+/** A kubelet with a new certificate may take a minute to sync its Node, and 90 s to recreate a mirror pod. */
 const HEALTHY_MS = 5 * 60_000;
 
 interface Lease {
@@ -21,8 +18,8 @@ interface NodeObject {
 }
 
 /**
- * Waits until a node is healthy according to what its kubelet has reported after `since`: the conditions and mirror pods
- * of a dead kubelet stay as they were. Approves the certificate requests of this node.
+ * Waits until a node is healthy, using only what its kubelet reported after `since`, because a dead kubelet leaves
+ * stale conditions and mirror pods. Approves this node's CSRs.
  */
 export function untilHealthy(
   lab: Lab,
@@ -33,9 +30,7 @@ export function untilHealthy(
   return until(lab, node, { since, isWell: ({ ready }) => ready }, options);
 }
 
-/**
- * Waits for the kubelet alone: it has made every pod, and one that keeps ending belongs to another fault.
- */
+/** Waits only until the kubelet has created every pod. A crash-looping pod is caused by another fault. */
 export function untilKubeletHealthy(
   lab: Lab,
   node: string,
@@ -83,8 +78,8 @@ export async function leaseOf(lab: Lab, namespace: string, name: string): Promis
 }
 
 /**
- * Waits for it if `untilNodeNotReady` is set: 45 s after the kubelet's last sign of life, or up to three minutes after that
- * of its container runtime.
+ * If `untilNodeNotReady` is set, waits until the Node is not Ready: 45 s after the kubelet's last heartbeat, or up to
+ * three minutes after the container runtime stops responding.
  */
 export async function showNodeNotReady(
   lab: Lab,
@@ -105,7 +100,7 @@ export async function showNodeNotReady(
 export async function on(lab: Lab, node: string, ...argv: string[]): Promise<string> {
   const { code, stdout, stderr } = await lab.sh(node, argv);
   if (code === 0) return stdout;
-  throw new Error(`${node}: ${argv.join(' ')} ended with exit code ${code}: ${stderr.trim()}`);
+  throw new Error(`${node}: ${argv.join(' ')} exited with code ${code}: ${stderr.trim()}`);
 }
 
 /** crictl's default timeout of 2 s is too short for a busy machine. */

@@ -6,11 +6,13 @@ export interface PlatformState extends Pick<Fault, 'name' | 'sentence' | 'sympto
   back: (lab: Lab, node: string, options: FaultOptions) => Promise<unknown>;
 }
 
-/** A fault that is only written down: in the platform's objects, or in what the stand-ins for its operators know. */
+/** A fault that only changes recorded state: platform objects, or the settings of the stand-in operators. */
 export function platformState({ to, back, ...texts }: PlatformState): Fault {
   const on = (work: PlatformState['to']) => async (lab: Lab, node: string, options: FaultOptions) => {
     if (lab.platform === 'none') {
-      throw new Error('This lab has no such objects; they come with `cpr lab up --platform main` or `4.16`.');
+      throw new Error(
+        'This fault needs platform objects. Start the lab with `cpr lab up --platform main` or `4.16`.',
+      );
     }
     await work(lab, node, options);
   };

@@ -2,7 +2,7 @@ import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { ETCD, type EtcdResource } from '../../operator/own-status.ts';
 
-/** Has etcd's operator make a new revision; resolves once it goes to a node. `why`: for the people who read the reason. */
+/** Forces a new etcd revision and resolves once a node targets it. `why` goes into `forceRedeploymentReason`. */
 export async function beginRollOut({ api }: Lab, why: string, signal?: AbortSignal): Promise<void> {
   const status = async () => (await api.get<EtcdResource>(ETCD)).status ?? {};
   const { latestAvailableRevision: before = 0 } = await status();
@@ -10,7 +10,10 @@ export async function beginRollOut({ api }: Lab, why: string, signal?: AbortSign
   await api.send('PATCH', ETCD, { spec: { forceRedeploymentReason } });
   const begun = async () => {
     const { nodeStatuses = [] } = await status();
-    return nodeStatuses.some(({ targetRevision = 0 }) => targetRevision > before) || 'no node gets one yet';
+    return (
+      nodeStatuses.some(({ targetRevision = 0 }) => targetRevision > before) ||
+      'no node targets a new revision yet'
+    );
   };
   await waitUntil('a new revision', begun, { withinMs: 2 * 60_000, everyMs: 500, signal });
 }

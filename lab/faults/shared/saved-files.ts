@@ -3,15 +3,12 @@ import { join } from 'node:path';
 import type { Lab } from '../../handle.ts';
 import { replaceFile } from '../../host/replace-file.ts';
 
-/**
- * What a fault takes from a node is kept outside it, where no runbook or test finds it, and where it survives whatever
- * happens on the node.
- */
+/** Faults keep their backups off the node, where runbooks and tests cannot find or damage them. */
 export function savedDir(lab: Lab, fault: string, node: string): string {
   return join(lab.dir, 'faults', fault, node);
 }
 
-/** Saves files (shell patterns allowed) with their modes and links, in place of what was saved before. */
+/** Backs up files (shell patterns allowed) with their modes and symlinks, replacing any previous backup. */
 export async function saveFiles(
   lab: Lab,
   fault: string,
@@ -34,7 +31,7 @@ export async function restoreFiles(lab: Lab, fault: string, node: string): Promi
   const input = readFileSync(join(savedDir(lab, fault, node), 'files.tar.base64'));
   const script = 'base64 -d | tar -C / -xpf -';
   const { code, stderr } = await lab.sh(node, ['bash', '-o', 'pipefail', '-c', script], { input });
-  if (code !== 0) throw new Error(`${node}: cannot restore what ${fault} took: ${stderr.trim()}`);
+  if (code !== 0) throw new Error(`${node}: cannot restore the files saved by ${fault}: ${stderr.trim()}`);
 }
 
 export function forget(lab: Lab, fault: string, node: string): void {

@@ -5,8 +5,8 @@ import { mustRun } from '../run.ts';
 import { download, type DownloadOptions, type PinnedFile } from './download.ts';
 
 /**
- * Downloads a tar archive and unpacks `members`, which lie in one of its directories, into `out`. The archive stays in
- * the cache until it is unpacked, so that an interrupted download can continue.
+ * Downloads a tar archive and extracts `members`, which share one directory, into `out`. The archive stays in the
+ * cache until it is extracted, so that an interrupted download can resume.
  */
 export async function unpackDownload(
   file: PinnedFile,
@@ -21,7 +21,7 @@ export async function unpackDownload(
   step.update('unpacking');
   await mkdir(out, { recursive: true });
   const depth = (members[0] ?? '').split('/').length - 1;
-  // As root, tar would set the owners' ids of the machine that packed the archive.
+  // As root, tar would restore the owner IDs from the machine that created the archive.
   const flags = ['--no-same-owner', `--strip-components=${depth}`];
   await mustRun(['tar', '-xzf', archive, '-C', out, ...flags, ...members], { signal });
   await rm(archive);
