@@ -1,11 +1,9 @@
-/** Why the signal was aborted: Ctrl-C or SIGTERM. */
+/** Abort reason for Ctrl-C or SIGTERM. */
 class Interrupted extends Error {
   override readonly name = 'Interrupted';
 }
 
-/**
- * Aborts at the first Ctrl-C or SIGTERM, so that everything can stop cleanly; the second one ends the process at once.
- */
+/** Aborts on the first Ctrl-C or SIGTERM for a graceful shutdown. A second signal exits immediately. */
 export function abortOnInterrupt(onFirst: () => void = () => {}): AbortSignal {
   const controller = new AbortController();
   const onSignal = (signal: NodeJS.Signals) => {

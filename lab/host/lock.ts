@@ -3,19 +3,19 @@ import { connect, createServer, type Server } from 'node:net';
 import type { Progress } from './progress.ts';
 
 export interface LockOptions {
-  /** What the holder does, as a waiting process shows it: "kubelet". */
+  /** Describes the holder's work to a waiting process, such as "kubelet". */
   what: string;
   progress: Progress;
   signal?: AbortSignal | undefined;
 }
 
 /**
- * Runs `work` while no other process on this machine holds the lock `name` (any string; for cached things their
- * path). A second process says whom it waits for, and continues as soon as the first one ends, however it ends.
+ * Runs `work` while holding the machine-wide lock `name` (any string; for cached artifacts, their path). A second
+ * process reports which process it is waiting for, and continues as soon as the holder finishes or dies.
  *
- * The lock is a listening socket in the kernel's abstract namespace, which dies with its process. A file with a pid in
- * it would survive `kill -9`, and two processes could take it over at the same time. Only Linux has such sockets; on
- * other systems nothing is built that two processes could spoil.
+ * The lock is a listening socket in the abstract namespace, which is released when its process exits. A PID file would
+ * survive `kill -9`, and two processes could race to take it over. Only Linux has such sockets; other systems build
+ * nothing that two processes could corrupt.
  */
 export async function withLock<T>(name: string, options: LockOptions, work: () => Promise<T>): Promise<T> {
   if (process.platform !== 'linux') return work();
@@ -27,7 +27,7 @@ export async function withLock<T>(name: string, options: LockOptions, work: () =
   }
 }
 
-/** Whether some process holds the lock now. Elsewhere than on Linux that is not known, and counts as no. */
+/** Whether any process holds the lock. Always false on systems other than Linux. */
 export async function isHeld(name: string): Promise<boolean> {
   if (process.platform !== 'linux') return false;
   const socket = connect(addressOf(name));
@@ -49,14 +49,14 @@ async function acquire(address: string, options: LockOptions): Promise<Server> {
     const server = await listen(address, options.what);
     if (server) return server;
     await waitForEnd(address, options.signal, (holder) => {
-      // Two parts of this process may need the same thing: a person need not know.
+      // Do not report contention within this process.
       if (told || holder.startsWith(`${process.pid} `)) return;
       options.progress.say(`Process ${holder} is already doing this; waiting for it to finish.`);
     });
   }
 }
 
-/** The listening server, or undefined where another process listens. It greets a waiting process with its name. */
+/** The listening server, or undefined if the lock is held. The server sends its PID and task to waiting processes. */
 function listen(address: string, what: string): Promise<Server | undefined> {
   return new Promise((resolve, reject) => {
     const waiting = new Set<{ destroy(): void }>();
@@ -72,7 +72,7 @@ function listen(address: string, what: string): Promise<Server | undefined> {
       else reject(error);
     });
     const close = server.close.bind(server);
-    // The end of its connection wakes a waiting process; close() by itself would wait for that end.
+    // Closing a connection wakes the waiting process. close() alone would wait for the connections to end.
     server.close = (done) => {
       const closing = close(done);
       waiting.forEach((socket) => socket.destroy());
@@ -82,7 +82,7 @@ function listen(address: string, what: string): Promise<Server | undefined> {
   });
 }
 
-/** Resolves when the holder has gone, or was gone already. */
+/** Resolves once the holder has released the lock or exited. */
 function waitForEnd(
   address: string,
   signal: AbortSignal | undefined,

@@ -1,4 +1,4 @@
-/** The text of whatever was thrown, an Error or not. */
+/** The message of any thrown value. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

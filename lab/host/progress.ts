@@ -1,8 +1,8 @@
-/** Where long work reports what it does, how far it is, and how long that usually takes. */
+/** Progress reporter for long-running work. */
 export interface Progress {
-  /** Begins a step. `usually`: how long it normally takes, "2 min". */
+  /** Starts a step. `usually` is its typical duration, such as "2 min". */
   step(text: string, options?: StepOptions): Step;
-  /** One sentence that belongs to no step. */
+  /** Prints a message that is not part of a step. */
   say(text: string): void;
 }
 
@@ -10,9 +10,9 @@ export interface StepOptions {
   usually?: string;
 }
 
-/** A step ends by exactly one of `done` and `fail`; what comes after that is ignored. */
+/** The first call to `done` or `fail` completes the step. Later calls are ignored. */
 export interface Step {
-  /** How far the step is: "package 812 of 1900". */
+  /** Reports progress, such as "package 812 of 1900". */
   update(text: string): void;
   done(text?: string): void;
   fail(text?: string): void;
@@ -47,7 +47,7 @@ interface Style {
 }
 
 const REDRAW_MS = 200;
-/** Without a terminal a long step says now and then that it is alive: a silent log looks like a hang. */
+/** Without a terminal, long steps log periodically so that they do not appear hung. */
 const PLAIN_REPEAT_MS = 30_000;
 
 /** On a terminal, one line for each running step, redrawn in place; elsewhere plain lines. */
@@ -121,7 +121,7 @@ function liveReporter(output: Output, style: Style, now: () => number): Progress
   const running: Active[] = [];
   let timer: NodeJS.Timeout | undefined;
   let drawn = 0;
-  /** Replaces the running steps with `lines`, which stay, and draws the steps again below them. */
+  /** Prints `lines` permanently, and redraws the running steps below them. */
   const redraw = (...lines: string[]) => {
     const up = drawn > 1 ? `\u001b[${drawn - 1}A` : '';
     const live = running.map((step) => style.dim(fit(liveLine(step, now()), output.columns || 80)));
@@ -143,7 +143,7 @@ function liveReporter(output: Output, style: Style, now: () => number): Progress
     step(text, { usually } = {}) {
       const step: Active = { text, detail: '', usually, since: now() };
       running.push(step);
-      // The timer must not keep the process alive when it ends with a step open, after an error elsewhere.
+      // The timer must not keep the process alive if an error elsewhere leaves a step open.
       timer ??= setInterval(redraw, REDRAW_MS).unref();
       redraw();
       return {
@@ -163,7 +163,7 @@ function liveLine(step: Active, now: number): string {
   return `… ${step.text}${detail}  ${elapsed(now - step.since)}${usually}`;
 }
 
-/** A line that wrapped could not be redrawn in place. */
+/** Truncates the line, because a wrapped line cannot be redrawn in place. */
 function fit(text: string, columns: number): string {
   return text.length < columns ? text : `${text.slice(0, Math.max(1, columns - 2))}…`;
 }

@@ -1,4 +1,4 @@
-/** The proxies of this process by the names that apt reads: lower case only. */
+/** This process's proxy variables in lowercase, the only form that apt reads. */
 export function aptProxies(): NodeJS.ProcessEnv {
   const names = ['http_proxy', 'https_proxy', 'no_proxy'];
   return Object.fromEntries(

@@ -4,17 +4,17 @@ import { during, type Progress } from './progress.ts';
 import { aptProxies } from './proxies.ts';
 import { mustRun, run } from './run.ts';
 
-/** What the checks look at; a test passes another machine. */
+/** The host properties that the checks use. Tests pass a fake. */
 export interface Machine {
   platform: NodeJS.Platform;
-  /** User id; -1 where there is none. */
+  /** User ID, or -1 if the platform has none. */
   uid: number;
   has(command: string): boolean;
 }
 
 export interface HostCommand {
   command: string;
-  /** The Debian package that brings it. */
+  /** The Debian package that provides the command. */
   package: string;
   why: string;
 }
@@ -24,24 +24,24 @@ export const LAB_COMMANDS: readonly HostCommand[] = [
   { command: 'ip', package: 'iproute2', why: "for the nodes' network" },
   { command: 'unshare', package: 'util-linux', why: "for the nodes' namespaces" },
   { command: 'nsenter', package: 'util-linux', why: "for the nodes' namespaces" },
-  { command: 'setpriv', package: 'util-linux', why: 'to end what a killed command started' },
+  { command: 'setpriv', package: 'util-linux', why: 'to stop the child processes of a killed command' },
   { command: 'mount', package: 'mount', why: "for the nodes' file systems" },
   { command: 'ssh', package: 'openssh-client', why: 'to reach the nodes' },
   { command: 'ssh-keygen', package: 'openssh-client', why: "for the nodes' keys" },
-  { command: 'perl', package: 'perl', why: 'for mmdebstrap, which builds their Debian' },
+  { command: 'perl', package: 'perl', why: 'for mmdebstrap, which builds the node root file system' },
   { command: 'tar', package: 'tar', why: 'for container images' },
 ];
 
-/** Why this machine cannot run the lab, with the remedy; undefined where it can. */
+/** Explains why this machine cannot run the lab and how to fix it. Undefined if it can. */
 export function noLabHere(machine: Machine): string | undefined {
   if (machine.platform !== 'linux') {
-    return `The lab needs Linux, since its nodes are Linux namespaces; this machine runs ${machine.platform}. Use a Linux machine or virtual machine.`;
+    return `The lab requires Linux, because its nodes are Linux namespaces; this machine runs ${machine.platform}. Use a Linux machine or virtual machine.`;
   }
   if (!machine.has('apt-get')) {
-    return "The lab needs Debian or Ubuntu, since apt-get fetches the nodes' Debian; there is no apt-get here. Use such a machine or virtual machine.";
+    return 'The lab requires Debian or Ubuntu, because it builds the nodes with apt-get, which was not found. Use a Debian or Ubuntu machine or virtual machine.';
   }
   if (machine.uid !== 0) {
-    return 'The lab needs root, since it makes namespaces, mounts and network devices: run the same command as root (sudo -EH env "PATH=$PATH" …).';
+    return 'The lab requires root to create namespaces, mounts and network devices. Run the same command as root (sudo -EH env "PATH=$PATH" …).';
   }
   return undefined;
 }
@@ -55,13 +55,13 @@ export function missingPackages(
   return new Map(missing.map(({ command, package: name, why }) => [name, `${command} ${why}`]));
 }
 
-/** The sentence for a machine whose packages we cannot install. */
+/** Error message for a machine without apt-get. */
 export function cannotInstall(missing: ReadonlyMap<string, string>): string {
   const what = [...missing].map(([name, why]) => `${why} (Debian package ${name})`).join(', ');
-  return `Missing: ${what}. There is no apt-get here to install it with: install it yourself, then run the same command again.`;
+  return `Missing: ${what}. apt-get is not available. Install the missing commands manually, then run the same command again.`;
 }
 
-/** Installs the Debian packages of missing `commands`; only that needs root. */
+/** Installs the Debian packages for missing `commands`. Needs root only if a command is missing. */
 export async function ensureCommands(
   commands: readonly HostCommand[],
   progress: Progress,
@@ -87,7 +87,7 @@ async function installPackages(
     `Installing ${packages.join(', ')}`,
     async (step) => {
       if ((await run(install, options)).code === 0) return;
-      // A fresh machine has no package lists yet, an old one stale ones.
+      // The package lists may be missing or stale.
       step.update('refreshing the package lists');
       await mustRun([...apt, 'update'], options);
       await mustRun(install, options);
@@ -100,7 +100,7 @@ export function thisMachine(): Machine {
   return { platform: process.platform, uid: process.getuid?.() ?? -1, has: (command) => isOnPath(command) };
 }
 
-/** Looks in the administrators' directories, too: they are often not on the PATH, and root's processes find them anyway. */
+/** Also searches the sbin directories, which are often not on PATH but are available to root's processes. */
 function isOnPath(command: string): boolean {
   const dirs = (process.env['PATH'] ?? '').split(delimiter).concat('/usr/sbin', '/sbin');
   return dirs.some((dir) => {

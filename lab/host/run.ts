@@ -6,37 +6,37 @@ import type { Readable } from 'node:stream';
 export interface RunOptions {
   /** Written to the command's standard input, which is closed otherwise. */
   input?: string | Uint8Array;
-  /** Milliseconds after which the command and everything it started are killed. */
+  /** Timeout after which the command and its child processes are killed. */
   timeoutMs?: number;
   signal?: AbortSignal | undefined;
   cwd?: string;
   /** Added to this process's environment. */
   env?: NodeJS.ProcessEnv;
-  /** On Linux, the command dies even when this process is killed with `kill -9`: for commands that take minutes. */
+  /** On Linux, kills the command even if this process gets `kill -9`. Use for long-running commands. */
   dieWithUs?: boolean;
-  /** Called with each line as it comes. */
+  /** Called for each line of output. */
   onLine?: (line: string, stream: 'stdout' | 'stderr') => void;
 }
 
 export interface RunResult {
-  /** Exit code; -1 for a command that a signal ended (see `killedBy`). */
+  /** Exit code, or -1 if a signal killed the command (see `killedBy`). */
   code: number;
   stdout: string;
   stderr: string;
   killedBy?: NodeJS.Signals;
 }
 
-/** Of util-linux; part of every Debian. */
+/** From util-linux, which every Debian system has. */
 const SETPRIV = '/usr/bin/setpriv';
 const STDERR_LINES_IN_ERROR = 8;
 
-/** Process groups that still run. Each command leads its own, and would otherwise outlive this process. */
+/** Running process groups. Each command leads its own group, which would otherwise outlive this process. */
 const running = new Set<number>();
 process.on('exit', () => running.forEach((pid) => killGroup(pid, 'SIGKILL')));
 
 /**
- * Runs a command to its end. Throws not for an exit code, but when the command cannot be started, when `timeoutMs` is
- * over, and when `signal` aborts: then with the signal's reason, once the whole process group is dead.
+ * Runs a command to completion. Does not throw on a non-zero exit code. Throws if the command cannot be started or
+ * times out, or with the abort reason if `signal` aborts, once the whole process group has exited.
  */
 export async function run(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const [command, ...args] = options.dieWithUs ? killedWithUs(argv) : argv;
@@ -45,7 +45,7 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
   const child = spawn(command, args, {
     cwd: options.cwd,
     env: { ...process.env, ...options.env },
-    // A group of its own, so that a compiler's or a shell's children die with it.
+    // Use a separate process group, so that child processes are killed too.
     detached: true,
     stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
   });
@@ -70,7 +70,7 @@ function killedWithUs(argv: readonly string[]): readonly string[] {
 
 function commandError(argv: readonly string[], result: RunResult): Error {
   const said = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-STDERR_LINES_IN_ERROR);
-  const how = result.killedBy ? `was killed by ${result.killedBy}` : `ended with exit code ${result.code}`;
+  const how = result.killedBy ? `was killed by ${result.killedBy}` : `exited with code ${result.code}`;
   return new Error(
     [`${shorten(argv.join(' '))} ${how}`, ...said.map((line) => `    ${line}`)].join('\n').trimEnd(),
   );
@@ -80,7 +80,7 @@ function shorten(text: string): string {
   return text.length <= 200 ? text : `${text.slice(0, 199)}…`;
 }
 
-/** Ends the group on abort or timeout, first with SIGTERM: an installer that is killed leaves locks behind. */
+/** Stops the process group on abort or timeout. Sends SIGTERM first, because a killed installer leaves stale locks. */
 function stopper(
   child: ChildProcess,
   options: RunOptions,
@@ -98,7 +98,7 @@ function stopper(
   options.signal?.addEventListener('abort', onAbort, { once: true });
   if (options.timeoutMs !== undefined) {
     const seconds = options.timeoutMs / 1000;
-    const why = new Error(`${shorten(child.spawnargs.join(' '))} was stopped after ${seconds} s`);
+    const why = new Error(`${shorten(child.spawnargs.join(' '))} timed out after ${seconds} s`);
     timers.push(setTimeout(() => stop(why), options.timeoutMs));
   }
   return {
@@ -133,7 +133,7 @@ function finished(
       const result = { code: code ?? -1, stdout: stdout(), stderr: stderr() };
       resolve(killedBy ? { ...result, killedBy } : result);
     });
-    // A command may end without reading its input: its exit code counts, not the broken pipe.
+    // A command may exit without reading its input. Report its exit code, not the broken pipe.
     child.stdin?.on('error', () => {});
     child.stdin?.end(options.input);
   });
@@ -154,7 +154,7 @@ function killGroup(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch {
-    // The group is gone already.
+    // The group has already exited.
   }
 }
 

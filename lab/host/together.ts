@@ -1,6 +1,6 @@
 /**
- * Does several things at the same time. When one fails the others are aborted, and its error is thrown once all have
- * ended: nothing goes on in the background after a failure.
+ * Runs tasks concurrently. If one fails, aborts the others and throws its error once all have settled, so that nothing
+ * keeps running in the background.
  */
 export async function together<T extends readonly unknown[]>(
   signal: AbortSignal | undefined,

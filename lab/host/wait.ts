@@ -12,8 +12,8 @@ export interface WaitOptions {
 export class PermanentFailure extends Error {}
 
 /**
- * Waits until `probe` answers `true`. Any other answer says what is still missing, and ends the error when the time is
- * over. A probe that throws counts as "not yet": a control plane that is starting answers with errors.
+ * Waits until `probe` returns `true`. Any other result describes what is missing and is included in the timeout error.
+ * A probe that throws is retried, because a starting control plane returns errors.
  */
 export async function waitUntil(
   what: string,
@@ -34,7 +34,7 @@ export async function waitUntil(
   }
 }
 
-/** `waitUntil` as a step of the progress. */
+/** Runs `waitUntil` as a progress step. */
 export async function showWaiting(
   progress: Progress,
   what: string,

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { replaceFile } from '../host/replace-file.ts';
 import { addressOf, type LabSettings } from '../settings.ts';
 
-/** The node's present address: its first one, unless a fault has given it another. */
+/** The node's original address, unless a fault has changed it. */
 export function currentAddress(settings: LabSettings, node: string): string {
   return changed(settings)[node] ?? addressOf(settings, node);
 }
 
-/** Records the node's new address; back at its first one there is nothing to record. */
+/** Records the node's new address, or removes the record if it is the original address. */
 export function recordAddress(settings: LabSettings, node: string, address: string): void {
   const { [node]: _before, ...others } = changed(settings);
   const now = address === addressOf(settings, node) ? others : { ...others, [node]: address };

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export interface Hierarchy {
   version: 'v1' | 'v2';
   mountPoint: string;
-  /** What `mount -t cgroup -o` takes to mount it anew: `cpu,cpuacct`, `none,name=systemd`; `-` for v2. */
+  /** Options for `mount -t cgroup -o`: `cpu,cpuacct`, `none,name=systemd`; `-` for v2. */
   options: string;
 }
 
@@ -42,7 +42,7 @@ export function cgroupDriver(list: readonly Hierarchy[]): 'cgroupfs' | 'systemd'
   return list.some(({ version }) => version === 'v1') ? 'cgroupfs' : 'systemd';
 }
 
-/** Makes `<mount>/<lab>/<node>` in every hierarchy. */
+/** Creates `<mount>/<lab>/<node>` in every hierarchy. */
 export function makeCgroups(list: readonly Hierarchy[], lab: string, node: string): void {
   for (const { version, mountPoint, options } of list) {
     const parent = join(mountPoint, lab);
@@ -57,13 +57,13 @@ export function makeCgroups(list: readonly Hierarchy[], lab: string, node: strin
   }
 }
 
-/** v2: children have only the controllers that their parent hands down. */
+/** v2: child cgroups have only the controllers that their parent delegates. */
 function handDownControllers(directory: string): void {
   for (const controller of words(join(directory, 'cgroup.controllers'))) {
     try {
       writeFileSync(join(directory, 'cgroup.subtree_control'), `+${controller}`);
     } catch {
-      // Some cannot be handed down (cpu with realtime tasks in the group): the nodes do without them.
+      // Some controllers cannot be delegated (cpu with realtime tasks in the group). The nodes run without them.
     }
   }
 }
@@ -77,8 +77,8 @@ function inheritCpuset(mountPoint: string, directory: string): void {
 }
 
 /**
- * Kills every process of the node. By cgroup and not by pid: an interrupted `up` leaves processes that no file lists,
- * and whatever runs in this cgroup is the lab's.
+ * Kills all of the node's processes by cgroup rather than by PID: an interrupted `up` leaves unrecorded processes,
+ * and everything in this cgroup belongs to the lab.
  */
 export async function killCgroups(list: readonly Hierarchy[], lab: string, node: string): Promise<void> {
   for (let attempt = 0; attempt < 200; attempt++) {
@@ -88,7 +88,7 @@ export async function killCgroups(list: readonly Hierarchy[], lab: string, node:
     for (const pid of pids) kill(pid);
     await sleep(50);
   }
-  throw new Error(`Processes of ${node} cannot be killed; see ${lab}/${node} below /sys/fs/cgroup.`);
+  throw new Error(`Cannot kill the processes of ${node}; see ${lab}/${node} under /sys/fs/cgroup.`);
 }
 
 function collectProcesses(directory: string, into: Set<number>): void {
@@ -106,11 +106,11 @@ function thaw(group: string): void {
   try {
     writeFileSync(state, 'THAWED');
   } catch {
-    // Gone in the meantime.
+    // The cgroup was removed in the meantime.
   }
 }
 
-/** Removes the node's groups, or the lab's without a node; waits while the kernel still uses them. */
+/** Removes the node's cgroups, or the lab's if `node` is omitted. Retries while they are busy. */
 export async function removeCgroups(list: readonly Hierarchy[], lab: string, node = ''): Promise<void> {
   for (const { mountPoint } of list) {
     const top = join(mountPoint, lab, node);
@@ -125,7 +125,7 @@ function removeGroup(group: string): void {
   try {
     rmdirSync(group);
   } catch {
-    // Still busy: the caller tries again.
+    // Still busy; the caller retries.
   }
 }
 
@@ -140,8 +140,8 @@ function groupsBelow(directory: string): string[] {
 }
 
 /**
- * Freezes every task of a node or lets them continue, like a machine whose disk or kernel hangs. Its address still
- * answers, since the host's kernel handles the network.
+ * Freezes or thaws all of a node's tasks, to simulate a hung disk or kernel. The node's address still responds,
+ * because the host kernel handles networking.
  */
 export function setFrozen(list: readonly Hierarchy[], lab: string, node: string, frozen: boolean): void {
   for (const { mountPoint } of list) {
@@ -151,7 +151,7 @@ export function setFrozen(list: readonly Hierarchy[], lab: string, node: string,
     const v2 = join(group, 'cgroup.freeze');
     if (existsSync(v2)) return writeFileSync(v2, frozen ? '1' : '0');
   }
-  throw new Error('This machine has no cgroup that can freeze a node: neither the v1 freezer nor v2.');
+  throw new Error('Cannot freeze a node: this machine has neither the cgroup v1 freezer nor cgroup v2.');
 }
 
 function words(file: string): string[] {
@@ -166,6 +166,6 @@ export function kill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // Gone in the meantime.
+    // The process has already exited.
   }
 }

@@ -31,7 +31,7 @@ function makeParents(root: string, path: string): void {
 }
 
 function makeDirectory(path: string): void {
-  // Whatever the caller's umask is, users of the node may read it.
+  // Readable by the node's users, regardless of the caller's umask.
   const made = mkdirSync(path, { recursive: true });
   if (made !== undefined) chmodSync(path, 0o755);
 }

@@ -6,22 +6,22 @@ import type { LabSettings } from '../settings.ts';
 import { hierarchies } from './cgroups.ts';
 
 /**
- * What the lab changes on the host, as it was before. Written before the first change, so that `down` restores the right
- * values however `up` has ended.
+ * The original values of the host settings that the lab changes. Saved before the first change, so that `down` can
+ * restore them even if `up` was interrupted.
  */
 interface SavedState {
   /** Path below /proc/sys to its value. */
   sysctls: Record<string, string>;
-  /** Controllers that the host's v2 root passed on to its children. */
+  /** Controllers that the host's v2 root delegated to its children. */
   subtreeControl: Record<string, string>;
-  /** Whether there was a named network namespace: for the first one `ip` mounts /run/netns. */
+  /** Whether a named network namespace existed. `ip` mounts /run/netns when it creates the first. */
   namedNamespaces: boolean;
 }
 
 const FILE = 'host-state.json';
 const NETNS_DIR = '/run/netns';
 
-/** The systemd and kubelet of two nodes use up the kernel's default of 128. */
+/** systemd and the kubelet on two nodes exhaust the kernel's default of 128. */
 const RAISED = { 'fs/inotify/max_user_instances': 1024 };
 
 export function saveAndRaiseLimits(settings: LabSettings): void {
@@ -45,7 +45,7 @@ function currentState(): SavedState {
   };
 }
 
-/** Restores the host; while another lab runs, that is left to the last one. */
+/** Restores the host settings, unless another lab is still running. */
 export async function restore(settings: LabSettings): Promise<void> {
   const file = stateFile(settings);
   if (!existsSync(file)) return;
@@ -72,7 +72,7 @@ function takeBack(root: string, before: readonly string[]): void {
     try {
       writeFileSync(control(root), `-${controller}`);
     } catch {
-      // Somebody else uses it now.
+      // Another cgroup is using the controller.
     }
   }
 }
@@ -91,7 +91,7 @@ function read(path: string): string {
   return readFileSync(path, 'utf8').trim();
 }
 
-/** Saved by the other labs on this machine. */
+/** State files of the other labs on this machine. */
 function otherLabs(settings: LabSettings): string[] {
   const labs = dirname(settings.dir);
   return readdirSync(labs)

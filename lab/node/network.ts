@@ -5,18 +5,18 @@ import { addressOf, type LabSettings } from '../settings.ts';
 
 /** Set in the node's network namespace only: the host does not change. */
 const NODE_SYSCTLS = [
-  // Neighbours learn a new address at once.
+  // Neighbors learn a new address immediately.
   'net.ipv4.conf.all.arp_notify=1',
   'net.ipv4.conf.default.arp_notify=1',
   'net.ipv4.ip_forward=1',
-  // Otherwise a node with a new address would answer for its old one with redirects, until its neighbours forget that.
+  // Otherwise a node with a new address would send redirects for its old address until its neighbors' caches expire.
   'net.ipv4.conf.all.send_redirects=0',
   'net.ipv4.conf.default.send_redirects=0',
   'net.ipv4.ping_group_range=0 2147483647',
   'net.ipv6.conf.all.disable_ipv6=1',
 ];
 
-/** The lab's bridge. Nothing from the lab leaves it, even where the machine forwards packets, as with Docker. */
+/** Creates the lab's bridge. Lab traffic cannot leave it, even if the host forwards packets, as with Docker. */
 export async function networkUp(settings: LabSettings): Promise<void> {
   const { bridge, subnet, routingTable } = settings;
   await requireFreeSubnet(settings);
@@ -29,7 +29,7 @@ export async function networkUp(settings: LabSettings): Promise<void> {
   await ip('route', 'replace', 'unreachable', 'default', 'table', table);
 }
 
-/** Removes all or part of what `networkUp` has made. */
+/** Reverts `networkUp`, even if it did not complete. */
 export async function networkDown({ bridge, routingTable }: LabSettings): Promise<void> {
   const table = String(routingTable);
   await run(['ip', 'rule', 'del', 'pref', table]);
@@ -37,7 +37,7 @@ export async function networkDown({ bridge, routingTable }: LabSettings): Promis
   await run(['ip', 'link', 'del', bridge]);
 }
 
-/** A node's namespace, cable and address. The namespace is named, so that it survives the node's reboots. */
+/** Creates a node's network namespace, veth pair and address. The namespace is named so that it survives reboots. */
 export async function connectNode(settings: LabSettings, node: string): Promise<void> {
   const namespace = namespaceOf(settings, node);
   const cable = cableOf(settings, node);
@@ -50,9 +50,9 @@ export async function connectNode(settings: LabSettings, node: string): Promise<
   await address(settings, node, addressOf(settings, node));
 }
 
-/** Gives the node this address and no other, also while it is off. */
+/** Replaces the node's address. Also works while the node is off. */
 export async function readdress(settings: LabSettings, node: string, to: string): Promise<void> {
-  // The old one first: a second address in the same subnet would be removed together with it.
+  // Flush first: removing the old address later would also remove a secondary address in the same subnet.
   await ip('-n', namespaceOf(settings, node), 'addr', 'flush', 'dev', 'eth0');
   await address(settings, node, to);
 }
@@ -64,7 +64,7 @@ async function address(settings: LabSettings, node: string, to: string): Promise
   await ip('-n', namespace, 'route', 'replace', 'default', 'via', `${settings.subnet}.1`);
 }
 
-/** Plugs the node's cable in or out; the node itself sees no change of its interface. */
+/** Sets the host side of the node's link up or down. The node sees no change to its interface. */
 export async function plugCable(settings: LabSettings, node: string, state: 'up' | 'down'): Promise<void> {
   await ip('link', 'set', cableOf(settings, node), state);
 }
@@ -79,7 +79,7 @@ export function namespaceOf({ prefix }: LabSettings, node: string): string {
   return `${prefix}-${node}`;
 }
 
-/** The host's end of a node's cable; an interface's name has at most 15 characters. */
+/** The host end of a node's veth pair. Interface names are limited to 15 characters. */
 function cableOf({ prefix }: LabSettings, node: string): string {
   return `lv${createHash('sha256').update(`${prefix}-${node}`).digest('hex').slice(0, 8)}`;
 }
@@ -92,7 +92,7 @@ async function requireFreeSubnet({ subnet, bridge }: LabSettings): Promise<void>
   if (!taken) return;
   throw new Error(
     `This machine already uses ${subnet}.0/24, on ${taken.split(/\s+/)[1]}. ` +
-      'Give the lab another subnet: CPR_LAB_SUBNET=10.79.0',
+      'Choose another subnet for the lab: CPR_LAB_SUBNET=10.79.0',
   );
 }
 

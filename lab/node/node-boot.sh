@@ -1,7 +1,7 @@
 #!/bin/bash
-# node-boot.sh NODE_DIR - runs as PID 1 of a node's new mount, pid, uts, ipc and cgroup namespaces (the network
-# namespace is the node's already), builds the node's view of the file system and becomes systemd. All mounts are
-# made in here, so they disappear together with the namespace.
+# node-boot.sh NODE_DIR - runs as PID 1 in a node's new mount, pid, uts, ipc and cgroup namespaces (it is already in
+# the node's network namespace), sets up the node's file system and execs systemd. All mounts are created here, so
+# they disappear with the namespace.
 set -euo pipefail
 N=$1
 . "$N/node.env"
@@ -17,11 +17,11 @@ for d in ${OWN_MOUNTS:-containerd kubelet etcd}; do mount --bind "$N/data/$d" "$
 mkdir -p "$R/opt/lab/images"; mount --bind "$IMAGES" "$R/opt/lab/images"; mount -o remount,ro,bind "$R/opt/lab/images"
 
 mount -t proc proc "$R/proc" -o nosuid,nodev,noexec
-# A boot id of its own: journalctl -b and a kubelet tell restarts of the node apart by it.
+# A separate boot ID: journalctl -b and the kubelet use it to detect node reboots.
 cat /proc/sys/kernel/random/uuid > "$N/boot_id"
 mount --bind "$N/boot_id" "$R/proc/sys/kernel/random/boot_id"
-# /proc/sys is the whole machine's, except for net.*: what systemd raises at boot and what a kubelet sets
-# (overcommit, panic, ...) is caught by private copies, so that the host keeps its values.
+# /proc/sys is shared with the host, except for net.*. Private copies absorb the values that systemd and the kubelet
+# set (overcommit, panic, ...), so that the host is unaffected.
 rm -rf "$N/sysctl"; mkdir "$N/sysctl"
 for f in fs/file-max fs/nr_open vm/overcommit_memory vm/panic_on_oom kernel/panic kernel/panic_on_oops \
          kernel/keys/root_maxkeys kernel/keys/root_maxbytes kernel/core_pattern; do
@@ -33,7 +33,7 @@ mount -t sysfs sysfs "$R/sys" -o nosuid,nodev,noexec
 mount -t tmpfs tmpfs "$R/run" -o nosuid,nodev,mode=755
 mount -t tmpfs tmpfs "$R/tmp" -o nosuid,nodev,mode=1777
 
-# A small private /dev; kmsg is there because a kubelet insists on it.
+# A small private /dev. The kubelet requires kmsg.
 mount -t tmpfs tmpfs "$R/dev" -o nosuid,mode=755
 mknod -m 666 "$R/dev/null" c 1 3;   mknod -m 666 "$R/dev/zero" c 1 5;    mknod -m 666 "$R/dev/full" c 1 7
 mknod -m 666 "$R/dev/random" c 1 8; mknod -m 666 "$R/dev/urandom" c 1 9; mknod -m 666 "$R/dev/tty" c 5 0
@@ -46,7 +46,7 @@ ln -s pts/ptmx "$R/dev/ptmx"; ln -s /proc/self/fd "$R/dev/fd"
 for i in 0:stdin 1:stdout 2:stderr; do ln -s "/proc/self/fd/${i%:*}" "$R/dev/${i#*:}"; done
 : > "$R/dev/console"; mount --bind "$R/dev/null" "$R/dev/console"
 
-# The host's cgroup hierarchies mounted anew; inside the cgroup namespace "/" is the node's own subtree.
+# Mount the host's cgroup hierarchies again. Inside the cgroup namespace, "/" is the node's own subtree.
 if grep -q '^v1' "$N/cgroups"; then
     mount -t tmpfs tmpfs "$R/sys/fs/cgroup" -o nosuid,nodev,noexec,mode=755
     while read -r version mount options; do

@@ -18,7 +18,7 @@ interface NodeParts {
   imagesDir: string;
 }
 
-/** Writes a node's directory: its layer over the base, with `files` in it, and what its supervisor reads. */
+/** Creates a node's directory: its overlay layer, containing `files`, and its supervisor's configuration. */
 export function createNode(settings: LabSettings, node: string, parts: NodeParts, files: NodeFile[]): void {
   const dir = nodeDir(settings, node);
   const list = hierarchies();
@@ -27,7 +27,7 @@ export function createNode(settings: LabSettings, node: string, parts: NodeParts
     NETNS: namespaceOf(settings, node),
     BASE: parts.baseRoot,
     IMAGES: parts.imagesDir,
-    // Both layouts occur in OpenShift, and they differ in where a quarantine can go.
+    // Both layouts occur in OpenShift, and they differ in where the quarantine directory can be.
     OWN_MOUNTS: node === 'master-1' ? 'containerd kubelet etcd' : 'containerd kubelet',
     CGROUP: `${settings.prefix}/${node}`,
   };
@@ -59,7 +59,7 @@ function containerdConfig(baseRoot: string): string {
   return base.replace(/SystemdCgroup = \w+/, `SystemdCgroup = ${systemd}`);
 }
 
-/** Boots a node and returns at once; `waitForSsh` waits. */
+/** Boots a node and returns immediately. Use `waitForSsh` to wait for it. */
 export async function startNode(settings: LabSettings, node: string): Promise<void> {
   if (supervisorPid(settings, node) !== undefined) return;
   makeCgroups(hierarchies(), settings.prefix, node);
@@ -73,7 +73,7 @@ export async function startNode(settings: LabSettings, node: string): Promise<vo
   }).unref();
 }
 
-/** As if the plug was pulled: everything on the node dies at once. Only what was synced to disk survives. */
+/** Simulates a power failure: all of the node's processes die immediately. Only data synced to disk survives. */
 export async function pullPlug(settings: LabSettings, node: string): Promise<void> {
   const init = initPid(settings, node);
   if (init !== undefined) process.kill(init, 'SIGKILL');
@@ -90,7 +90,7 @@ async function ended(settings: LabSettings, node: string, withinMs: number): Pro
   return true;
 }
 
-/** Removes everything of a node from the host, in whatever state an interrupted command has left it. */
+/** Removes a node from the host, regardless of the state that an interrupted command left it in. */
 export async function destroyNode(settings: LabSettings, node: string): Promise<void> {
   const list = hierarchies();
   for (const pid of supervisors(nodeDir(settings, node))) kill(pid);
@@ -100,7 +100,7 @@ export async function destroyNode(settings: LabSettings, node: string): Promise<
   await rm(nodeDir(settings, node), { recursive: true, force: true, maxRetries: 5 });
 }
 
-/** Runs a command as root inside the node, without ssh. */
+/** Runs a command as root inside the node, without SSH. */
 export async function inNode(
   settings: LabSettings,
   node: string,
@@ -117,7 +117,7 @@ export async function inNode(
   return run([...enter, ...argv], { ...options, env: { ...env, ...options.env } });
 }
 
-/** The host's pid of the node's init: the process below the supervisor that is PID 1 in its own namespace. */
+/** Host PID of the node's init: the supervisor's descendant that is PID 1 in its own namespace. */
 export function initPid(settings: LabSettings, node: string): number | undefined {
   const supervisor = supervisorPid(settings, node);
   let generation = supervisor === undefined ? [] : [supervisor];
@@ -134,13 +134,13 @@ function supervisorPid(settings: LabSettings, node: string): number | undefined 
   const file = join(dir, 'run.pid');
   if (!existsSync(file)) return undefined;
   const pid = Number(readFileSync(file, 'utf8'));
-  // After a reboot of the host another process may have this pid.
+  // After a host reboot, another process may have this PID.
   return isSupervisor(pid, dir) ? pid : undefined;
 }
 
 /**
- * The directory of a running lab that has the same name but belongs to another cache. Since the parts of a lab are found
- * by name, it could be mistaken for our own.
+ * The directory of a running lab with the same name in another cache. Lab resources are found by name, so that lab
+ * could be mistaken for this one.
  */
 export function foreignLab(settings: LabSettings): string | undefined {
   const suffix = join('lab', settings.name, 'nodes');

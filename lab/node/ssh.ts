@@ -6,14 +6,14 @@ import { addressOf, KNOWN_NODES, type LabSettings, LOGIN_USER, nodeDir } from '.
 import { currentAddress } from './address.ts';
 import type { NodeFile } from './files.ts';
 
-/** The first user that the base has. */
+/** UID of the first user in the base root. */
 const LOGIN_UID = 1000;
 
 export function sshConfigPath(settings: LabSettings): string {
   return join(settings.dir, 'ssh', 'config');
 }
 
-/** Makes the lab's key pair, one host key per node, known_hosts and the client's configuration; existing keys stay. */
+/** Creates the lab's key pair, a host key per node, known_hosts and the client configuration. Keeps existing keys. */
 export async function makeSshFiles(settings: LabSettings): Promise<void> {
   const dir = join(settings.dir, 'ssh');
   mkdirSync(dir, { recursive: true, mode: 0o700 });
@@ -25,12 +25,12 @@ export async function makeSshFiles(settings: LabSettings): Promise<void> {
   writeSshConfig(settings);
 }
 
-/** After a change of address, too: the node's name, first and present address all lead to where it is now. */
+/** The node's name, original address and current address all map to its current address. */
 export function writeSshConfig(settings: LabSettings): void {
   writeFileSync(sshConfigPath(settings), clientConfig(settings, join(settings.dir, 'ssh')));
 }
 
-/** For a login on the node, and for a proof of its identity. */
+/** The node's authorized key and host key. */
 export function sshNodeFiles(settings: LabSettings, node: string): NodeFile[] {
   const dir = join(settings.dir, 'ssh');
   const home = `home/${LOGIN_USER}`;
@@ -65,7 +65,9 @@ export async function waitForSsh(settings: LabSettings, node: string, signal?: A
     if (code === 0) return;
     if (Date.now() > deadline) {
       const log = join(nodeDir(settings, node), 'console.log');
-      throw new Error(`${node} does not answer on ssh after 60 s (${stderr.trim()}); its console: ${log}`);
+      throw new Error(
+        `${node} is unreachable over SSH after 60 s (${stderr.trim()}); see its console log: ${log}`,
+      );
     }
     await sleep(200, undefined, { signal });
   }
@@ -82,7 +84,7 @@ function publicKey(file: string): string {
   return readFileSync(`${file}.pub`, 'utf8').split(' ').slice(0, 2).join(' ');
 }
 
-/** Complete, so that the user's own configuration has no influence. */
+/** Self-contained, so that the user's SSH configuration has no effect. */
 function clientConfig(settings: LabSettings, dir: string): string {
   const hosts = KNOWN_NODES.map((node) => {
     const address = currentAddress(settings, node);

@@ -20,15 +20,15 @@ export interface Operator {
   log: (line: string) => void;
   etcd: EtcdClient;
   cache: MemberCache;
-  /** The newest list of members; the error when it failed, undefined before the first one. */
+  /** The latest member list, the error if listing failed, or undefined before the first attempt. */
   liveMembers(): readonly Member[] | string | undefined;
   due: Due;
 }
 
-/** True once the same `need` has existed for `ms`; undefined ends it. */
+/** True once the same `need` has persisted for `ms`. Passing undefined resets the timer. */
 export type Due = (what: string, need: string | undefined, ms: number) => boolean;
 
-/** One run of a controller: decides by a view and makes at most a few writes. After an error the next view is tried. */
+/** One controller sync: makes at most a few writes based on a view. After an error, it retries with the next view. */
 export type Sync = (view: View, operator: Operator) => Promise<void> | void;
 
 export function openDue(): Due {
@@ -45,7 +45,7 @@ export function openDue(): Due {
   };
 }
 
-/** Undefined while the member cache is being refreshed: then the controller waits. */
+/** Undefined while the member cache is being refreshed, in which case the controller waits. */
 export function askQuorumGuard(
   what: Guarded,
   view: View,

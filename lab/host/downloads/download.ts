@@ -9,10 +9,10 @@ import { digestOf, exists } from '../cache.ts';
 import { isDiskFull } from '../disk.ts';
 import type { Step } from '../progress.ts';
 
-/** A file whose checksum is known beforehand. */
+/** A file with a known checksum. */
 export interface PinnedFile {
   url: string;
-  /** As its publisher states it: "sha512:65c7…". */
+  /** The published checksum: "sha512:65c7…". */
   digest: string;
 }
 
@@ -23,25 +23,25 @@ export interface DownloadOptions {
   env?: NodeJS.ProcessEnv;
 }
 
-/** After this long without a byte a connection counts as broken. */
+/** A connection that is idle for this long counts as broken. */
 const SILENCE_MS = 30_000;
-/** Attempts in a row that brought no byte at all. */
+/** Limit on consecutive attempts that receive no data. */
 const FRUITLESS_TRIES = 3;
 const REDIRECTS = 5;
 
-/** Trying again would not help. */
+/** A failure that is not retryable. */
 class PermanentFailure extends Error {}
 
 /**
- * Downloads to `path`, which exists only once the file is complete and its checksum right. Until then it is `path`.part;
- * after a broken connection the download continues where it stopped, in the next process, too.
+ * Downloads to `path`.part and renames it to `path` once the checksum is verified. An interrupted download resumes,
+ * even in a later process.
  */
 export async function download(file: PinnedFile, path: string, options: DownloadOptions): Promise<void> {
   if (await exists(path)) return;
   const part = `${path}.part`;
   await mkdir(dirname(part), { recursive: true });
   await fetchAll(file.url, part, options);
-  options.step.update('comparing the checksum');
+  options.step.update('verifying the checksum');
   const digest = await digestOf(part, file.digest.split(':')[0] ?? '');
   if (digest !== file.digest) {
     await rm(part);
@@ -71,12 +71,12 @@ async function fetchAll(url: string, part: string, options: DownloadOptions): Pr
 async function fetchRest(url: string, part: string, from: number, options: DownloadOptions): Promise<void> {
   const response = await request(url, from, options);
   const { statusCode } = response;
-  // The file is complete already; the checksum says whether it is right.
+  // The file is already complete; the checksum verifies it.
   if (statusCode === 416) return void response.destroy();
   if (statusCode !== 200 && statusCode !== 206) {
     response.destroy();
     throw new PermanentFailure(
-      `${url} cannot be downloaded: the server answers ${statusCode} ${response.statusMessage}.`,
+      `Cannot download ${url}: the server returned ${statusCode} ${response.statusMessage}.`,
     );
   }
   // A server without support for ranges sends the whole file.
@@ -105,10 +105,10 @@ async function request(
     response.destroy();
     place = new URL(location, place);
   }
-  throw new PermanentFailure(`${url} cannot be downloaded: it redirects more than ${REDIRECTS} times.`);
+  throw new PermanentFailure(`Cannot download ${url}: more than ${REDIRECTS} redirects.`);
 }
 
-/** Not `fetch`, which uses proxies only where Node was started with that option. */
+/** Avoids `fetch`, which uses proxies only if Node was started with that option. */
 function get(
   url: URL,
   from: number,
@@ -121,12 +121,12 @@ function get(
   const headers = from > 0 ? { range: `bytes=${from}-` } : {};
   return new Promise((resolve, reject) => {
     const asked = send(url, { agent, headers, signal, timeout: SILENCE_MS }, resolve);
-    asked.on('timeout', () => asked.destroy(new Error(`nothing came for ${SILENCE_MS / 1000} s`)));
+    asked.on('timeout', () => asked.destroy(new Error(`no data received for ${SILENCE_MS / 1000} s`)));
     asked.on('error', reject);
   });
 }
 
-/** Node's own list lacks a company's authority, which only the system knows. */
+/** Node's bundled CAs do not include corporate CAs, which are only in the system trust store. */
 function authorities(): string[] {
   return [...getCACertificates('default'), ...getCACertificates('system')];
 }
@@ -138,7 +138,7 @@ async function sizeOf(path: string): Promise<number> {
   );
 }
 
-/** "120 of 350 MB", or "120 MB" where the server does not say how many are coming. */
+/** "120 of 350 MB", or "120 MB" if the server does not report the size. */
 function progressText(received: number, total: number): string {
   const megabytes = Math.floor(received / 1e6);
   return Number.isNaN(total) ? `${megabytes} MB` : `${megabytes} of ${Math.floor(total / 1e6)} MB`;
@@ -147,7 +147,7 @@ function progressText(received: number, total: number): string {
 function unreachable(url: string, error: unknown): string {
   const why = error instanceof Error ? error.message || error.name : String(error);
   return (
-    `${url} cannot be downloaded: ${why}. Check the network, and HTTPS_PROXY where there is a proxy; ` +
-    'then run the same command again: it continues where this one stopped.'
+    `Cannot download ${url}: ${why}. Check the network, and HTTPS_PROXY if you use a proxy, ` +
+    'then run the same command again to resume.'
   );
 }

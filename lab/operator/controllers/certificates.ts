@@ -34,8 +34,8 @@ const SUBJECTS: Record<Kind, [string, string]> = {
 };
 
 /**
- * EtcdCertSignerController: three secrets for each node, and their copies in `etcd-all-certs`, which the pods use. Newer
- * releases do nothing during a roll-out, 4.16 does nothing while the quorum guard is closed.
+ * EtcdCertSignerController: three secrets per node, and their copies in `etcd-all-certs`, which the pods use. Newer
+ * releases skip this during a rollout; 4.16 skips it while the quorum guard is blocking.
  */
 export const syncCertificates: Sync = async (view, operator) => {
   const { ownStatus, profile } = operator;
@@ -87,14 +87,14 @@ async function ensureSigners(view: View, operator: Operator): Promise<Signers> {
   return { etcd, metrics };
 }
 
-/** The installation has made it. Without it nothing is signed: a new one would lock out every member. */
+/** The installation creates the signer. Never regenerate it: a new signer would lock out every member. */
 function readSigner(view: View, name: string): Promise<Signer> {
   const secret = view.object('secret', name);
   if (!secret) throw new Error(`secrets "${name}" not found`);
   return loadSigner(pairOf(secret));
 }
 
-/** True when all were current already. New ones are first seen in the next view. */
+/** True if all certificates were already current. New certificates appear in the next view. */
 async function ensureNodeCertificates(view: View, operator: Operator, signers: Signers): Promise<boolean> {
   const { due, profile, record } = operator;
   const stale = view.masters.flatMap((master) =>
@@ -168,7 +168,7 @@ function isAddress(name: string): boolean {
   return /^[\d.]+$/.test(name) || name.includes(':');
 }
 
-/** One secret for all, so that several new certificates make one revision. */
+/** A single secret, so that several new certificates trigger only one revision. */
 async function ensureAllCertificates(view: View, operator: Operator): Promise<void> {
   const { api, due, profile } = operator;
   const data: Record<string, string> = {};
@@ -176,7 +176,7 @@ async function ensureAllCertificates(view: View, operator: Operator): Promise<vo
     for (const key of allCertsKeysOf(name)) {
       const secret = view.object('secret', key.slice(0, key.lastIndexOf('.')));
       const value = secret?.data?.[key.endsWith('.crt') ? 'tls.crt' : 'tls.key'];
-      // New secrets are first seen in the next view.
+      // New secrets appear in the next view.
       if (value === undefined) return;
       data[key] = value;
     }
