@@ -3,7 +3,7 @@ import { type ClusterConnection, clusterOf, type InventoryLookup, masterOf } fro
 import { approvedOnly, type NodeLane } from './connections/node/lane.ts';
 import { heartbeating } from './heartbeat.ts';
 
-/** The clusters that activities may reach, and how their masters are reached. */
+/** The clusters that activities can access, and the transport to their masters. */
 export interface ClusterAccess {
   inventory: InventoryLookup;
   laneOf: (cluster: ClusterConnection) => NodeLane;
@@ -11,13 +11,13 @@ export interface ClusterAccess {
 
 interface Target {
   cluster: string;
-  /** Each must be a master of the inventory. */
+  /** Each must be a master in the inventory. */
   nodes?: string[];
-  /** Approved SHA-256 by script: only these run. Absent: any of ours. */
+  /** Approved SHA-256 per script; only these can run. If absent, any of cpr's scripts can run. */
   scripts?: Record<string, string> | undefined;
 }
 
-/** Does `work` on one cluster, heartbeating. Throws `UnknownCluster` or `UnknownNode`. */
+/** Runs `work` against one cluster while heartbeating. Throws `UnknownCluster` or `UnknownNode`. */
 export function reachCluster<T>(
   { inventory, laneOf }: ClusterAccess,
   { cluster: name, nodes = [], scripts }: Target,

@@ -8,10 +8,10 @@ import { checkRights } from './rights.ts';
 
 const PATIENCE_MS = 25_000;
 
-/** With the worker's own kubeconfig: whether it is let in, for how long, and what it may do. */
+/** Checks the worker's own kubeconfig: authentication, credential expiry and RBAC permissions. */
 export async function checkApi(reach: Reach): Promise<Check[]> {
   const { cluster, signal } = reach;
-  // Each call has a limit of its own, but there are several ways to a cluster of which nothing answers.
+  // Each call has its own timeout, but an unresponsive cluster is tried over several routes.
   const limited = { ...reach, signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]) };
   const credential = await checkCredential(cluster);
   try {
@@ -41,15 +41,15 @@ async function checkAnswer(api: Kubernetes, cluster: string): Promise<Check> {
   if (groups.includes('system:masters'))
     return warning(
       'api',
-      `The kubeconfig is an administrator's (${who})`,
-      `\`cpr setup ${cluster}\` makes an account that may do only what recoveries need.`,
+      `The kubeconfig has admin credentials (${who})`,
+      `\`cpr setup ${cluster}\` creates an account with only the permissions that recoveries need.`,
     );
   const detour = api.detour();
   if (detour)
     return warning(
       'api',
-      `${api.server} does not answer; the API is reached through ${detour.master}`,
-      'Check the load balancer and the way from the worker to it. Recoveries work meanwhile.',
+      `${api.server} does not respond; the API is reached through ${detour.master}`,
+      'Check the load balancer and the network path from the worker. Recoveries still work.',
     );
   return good('api', `API: ${api.server}, as ${who}`);
 }
@@ -57,6 +57,6 @@ async function checkAnswer(api: Kubernetes, cluster: string): Promise<Check> {
 function refusal(error: unknown, cluster: string): Check {
   const why = `API: ${messageOf(error)}`;
   if (isFailure(error, 'ApiForbidden'))
-    return wrong('api', why, `\`cpr setup ${cluster}\` makes a new credential for the worker.`);
-  return wrong('api', why, 'Check the kubeconfig on the worker, and the way from there to the API.');
+    return wrong('api', why, `\`cpr setup ${cluster}\` creates a new credential for the worker.`);
+  return wrong('api', why, 'Check the kubeconfig on the worker and the network path to the API.');
 }

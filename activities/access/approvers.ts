@@ -5,7 +5,7 @@ import { signatureCheckFault } from '../approve/ssh-keygen.ts';
 import { runBounded } from '../connections/bounded-command.ts';
 import type { Approvers, ClusterConnection } from '../connections/cluster.ts';
 
-/** Whether enough people can approve. */
+/** Checks that there are enough approvers. */
 export async function checkApprovers(
   { policy, approvers }: Pick<ClusterConnection, 'policy' | 'approvers'>,
   signal: AbortSignal,
@@ -14,23 +14,27 @@ export async function checkApprovers(
     return [
       warning(
         'approvers',
-        'Approvals: the inventory has none, so cpr looks and plans, but changes nothing',
+        'Approvals: none in the inventory, so cpr observes and plans but changes nothing',
         'Add `approvals: signed` and `approvers` to the cluster, and restart the worker (`cpr explain configuration`).',
       ),
     ];
   if (policy.approvals === 'open' || !approvers)
-    return [good('approvers', 'Approvals: open, so every vote that reaches Temporal counts')];
+    return [good('approvers', 'Approvals: open, so every approval that reaches Temporal counts')];
   return Promise.all([checkSignatures(approvers, signal), checkSigners(approvers, policy.votes)]);
 }
 
-/** It knows `valid-before` and `valid-after` only from here on, and refuses lines that have one. */
+/** The first OpenSSH version that supports `valid-before` and `valid-after`. Older ones reject such lines. */
 const KNOWS_DATES = [8, 7] as const;
 
 async function checkSignatures({ allowedSigners }: Approvers, signal: AbortSignal): Promise<Check> {
   const name = 'signatures';
   const fault = await signatureCheckFault(signal);
   if (fault !== undefined)
-    return wrong(name, `No signed vote counts: ${fault}`, 'Install OpenSSH 8.2 or newer on the worker.');
+    return wrong(
+      name,
+      `Signed approvals cannot be verified: ${fault}`,
+      'Install OpenSSH 8.2 or newer on the worker.',
+    );
   const [, version = '', major = 0, minor = 0] =
     /OpenSSH_((\d+)\.(\d+)\w*)/.exec(await toldBySsh(signal)) ?? [];
   const read = await readGuarded(allowedSigners);
@@ -39,13 +43,13 @@ async function checkSignatures({ allowedSigners }: Approvers, signal: AbortSigna
   if (hasDates && version !== '' && isOld)
     return wrong(
       name,
-      `Signatures: OpenSSH ${version} on the worker does not know the dates in ${allowedSigners}`,
-      `Install OpenSSH ${KNOWS_DATES.join('.')} or newer there, or remove valid-before and valid-after.`,
+      `Signatures: OpenSSH ${version} on the worker does not support the validity dates in ${allowedSigners}`,
+      `Install OpenSSH ${KNOWS_DATES.join('.')} or newer on the worker, or remove valid-before and valid-after.`,
     );
-  return good(name, `Signatures: checked by OpenSSH ${version}`.trimEnd());
+  return good(name, `Signatures: verified with OpenSSH ${version}`.trimEnd());
 }
 
-/** `ssh-keygen` does not tell its version. Some systems have it in another package than `ssh`. */
+/** `ssh-keygen` cannot print its version, so ask `ssh`. Some systems package the two separately. */
 async function toldBySsh(signal: AbortSignal): Promise<string> {
   const limits = { timeoutMs: 5000, stdoutBytes: 1000, signal };
   return runBounded(['ssh', '-V'], '', limits).then(
@@ -64,21 +68,21 @@ async function checkSigners(
     if ('unusable' in read)
       return wrong(
         name,
-        `No signed vote counts: ${file} ${read.unusable}`,
-        'Put the file right on the worker.',
+        `Signed approvals cannot be verified: ${file} ${read.unusable}`,
+        'Fix the file on the worker.',
       );
   }
   const read = await readGuarded(allowedSigners);
   const names = 'text' in read ? namesIn(writtenText(read.text)) : [];
-  // Whoever has a certificate of that authority may be any number of people.
-  if (names === 'any') return good(name, 'Approvers: everybody with a certificate of your authority');
+  // A CA can issue certificates to any number of people.
+  if (names === 'any') return good(name, 'Approvers: anyone with a certificate from your CA');
   const people = `${names.length} ${names.length === 1 ? 'person' : 'people'}`;
   const first = (['reversible', 'irreversible', 'breakGlass'] as const).find(
     (kind) => votes[kind] > names.length,
   );
   if (first === undefined) return good(name, `Approvers: ${people}`);
   const remedy = `Add people to ${allowedSigners}, or lower \`policy.votes.${first}\`.`;
-  const what = `Approvers: ${people}, but \`policy.votes.${first}\` asks for ${votes[first]}`;
-  // Administrator credentials are rarely needed.
+  const what = `Approvers: ${people}, but \`policy.votes.${first}\` requires ${votes[first]}`;
+  // Break-glass is rarely needed, so this is only a warning.
   return first === 'breakGlass' ? warning(name, what, remedy) : wrong(name, what, remedy);
 }

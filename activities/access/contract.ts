@@ -2,8 +2,8 @@ import type { Check } from '../../domain/check.ts';
 
 export interface AccessActivities {
   /**
-   * What only this worker's host can tell: whether it reaches the masters and the API, what it may do there, and whether its own files are
-   * in order. Changes nothing. What is wrong is a check, and no error.
+   * Runs the checks that must run on this worker's host: connectivity to the masters and the API, RBAC permissions,
+   * and the worker's own files. Changes nothing. Problems are returned as checks, not thrown.
    */
   checkAccess(input: { cluster: string }): Promise<Check[]>;
 }

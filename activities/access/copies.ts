@@ -6,14 +6,14 @@ import { readCopyPlace } from '../etcd/observe/read-copy-place.ts';
 import { messageOf } from '../failure.ts';
 import { writeFault } from './write-fault.ts';
 
-/** Whether a snapshot of etcd could be kept. `sizes`: of its database on each master that told it. */
+/** Checks that an etcd snapshot could be stored. `sizes`: the database size on each master that reported one. */
 export async function checkCopies(cluster: ClusterConnection, sizes: readonly number[]): Promise<Check> {
   const name = 'snapshots';
   const { snapshots } = cluster;
   if (!snapshots)
     return warning(
       name,
-      'Snapshots: the inventory has no place for them, so EtcdRecovery refuses',
+      'Snapshots: not configured in the inventory, so EtcdRecovery refuses to run',
       'Add `snapshots` with `directory` and `recipient` to the cluster (`cpr explain configuration`).',
     );
   const { directory, recipient } = snapshots;
@@ -21,13 +21,13 @@ export async function checkCopies(cluster: ClusterConnection, sizes: readonly nu
     new Encrypter().addRecipient(recipient);
   } catch (error) {
     const remedy = 'Copy the public key again: `age-keygen -y identity.txt` prints it.';
-    return wrong(name, `Snapshots: \`recipient\` is no key of age: ${messageOf(error)}`, remedy);
+    return wrong(name, `Snapshots: \`recipient\` is not a valid age public key: ${messageOf(error)}`, remedy);
   }
   const fault = await writeFault(directory);
   if (fault !== undefined)
     return wrong(
       name,
-      `Snapshots: the worker cannot write ${directory} (${fault})`,
+      `Snapshots: the worker cannot write to ${directory} (${fault})`,
       'Make the directory writable for the user that runs the worker.',
     );
   const place = await readCopyPlace(cluster);
@@ -36,8 +36,8 @@ export async function checkCopies(cluster: ClusterConnection, sizes: readonly nu
   if (needed !== undefined && free < needed)
     return wrong(
       name,
-      `Snapshots: ${inMegabytes(free)} are free in ${directory}, and ${inMegabytes(needed)} are needed`,
-      'Make room there, or name another `snapshots.directory`.',
+      `Snapshots: ${inMegabytes(free)} free in ${directory}, ${inMegabytes(needed)} needed`,
+      'Free up disk space, or set a different `snapshots.directory`.',
     );
   return good(name, `Snapshots: ${inMegabytes(free)} free in ${directory}`);
 }

@@ -8,22 +8,22 @@ import type { ClusterConnection } from '../connections/cluster.ts';
 
 type Life = Pick<OwnToken, 'from' | 'until'>;
 
-/** When the credential of the kubeconfig ends. Nothing is said where it has no end, or somebody else renews it. */
+/** Checks when the kubeconfig's credential expires. Returns no check if it never expires or is renewed externally. */
 export async function checkCredential({ name, api }: ClusterConnection): Promise<Check[]> {
   const token = await readOwnToken(api);
   const life = token ?? lifeOfCertificate(api);
   if (!life) return [];
   const what = `The worker's ${token ? 'token' : 'client certificate'}`;
   const end = life.until.replace(/:\d\d\.\d+Z$/, 'Z');
-  const why = token ? "The worker's log says why it was not renewed. " : '';
-  const remedy = `${why}\`cpr setup ${name}\` makes a new one.`;
+  const why = token ? "The worker's log shows why it was not renewed. " : '';
+  const remedy = `${why}\`cpr setup ${name}\` creates a new one.`;
   const now = new Date().toISOString();
-  if (hasEnded(life, now)) return [wrong('credential', `${what} ended at ${end}`, remedy)];
-  if (isRunningOut(life, now)) return [warning('credential', `${what} ends at ${end}`, remedy)];
+  if (hasEnded(life, now)) return [wrong('credential', `${what} expired at ${end}`, remedy)];
+  if (isRunningOut(life, now)) return [warning('credential', `${what} expires at ${end}`, remedy)];
   return [good('credential', `${what} is valid until ${end}`)];
 }
 
-/** A file that cannot be read is told with the API. */
+/** An unreadable file is reported by the API check. */
 function lifeOfCertificate({ kubeconfig, context }: ClusterConnection['api']): Life | undefined {
   try {
     const config = loadKubeconfig(kubeconfig);

@@ -3,15 +3,15 @@ import { readManifests } from './manifests.ts';
 import type { Manifest, OwnNames, Rule } from './own-names.ts';
 
 export interface Right {
-  /** Of deploy/rbac/, which grants it. */
+  /** The file in deploy/rbac/ that grants the permission. */
   file: string;
   asked: Attributes;
 }
 
-/** What a cluster that is only looked at needs, as the README there says. */
+/** The manifests that an observe-only cluster needs; see deploy/rbac/README.md. */
 const forLooks = /^(05-|10-|15-|40-|pod-lane\/)/;
 
-/** Every single right that the manifests give. `acts`: the cluster may be changed, not only looked at. */
+/** Every permission that the manifests grant. `acts`: cpr may change the cluster, not only observe it. */
 export function grantedRights(own: OwnNames, { pods, acts }: { pods: boolean; acts: boolean }): Right[] {
   return [...readManifests(own, { pods })].flatMap(([file, manifests]) =>
     acts || forLooks.test(file) ? manifests.flatMap((manifest) => rightsOf(manifest, file)) : [],
@@ -27,7 +27,7 @@ function rightsOf({ metadata: { namespace }, rules = [] }: Manifest, file: strin
   );
 }
 
-/** A kind, or each single object where the rule names them. */
+/** One entry per resource type, or per object if the rule has `resourceNames`. */
 function objectsOf({ apiGroups, resources, resourceNames }: Rule) {
   return apiGroups.flatMap((group) =>
     resources.flatMap((written) => {

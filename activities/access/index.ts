@@ -9,15 +9,15 @@ import { writeFault } from './write-fault.ts';
 
 export interface AccessOptions {
   inventory: (cluster: string) => Pick<ClusterConnection, 'policy' | 'approvers'> | undefined;
-  /** Those of the inventory, by name. */
+  /** The inventory's notifiers, by name. */
   notifiers: Record<string, Notifier>;
-  /** Where reports are kept, if they are. */
+  /** Where reports are stored, if configured. */
   reports: { directory: string } | undefined;
-  /** Masters, API and copies: those of the cluster, or of the model that stands for it. */
+  /** Checks masters, API and snapshot storage of a real or simulated cluster. */
   checkReach: (cluster: string, signal: AbortSignal) => Promise<Check[]>;
 }
 
-/** People, their keys and their messages are real for simulated clusters, too. */
+/** Approvers, keys and notifiers are real even for simulated clusters. */
 export function createAccessActivities(options: AccessOptions): AccessActivities {
   const { inventory, notifiers, reports, checkReach } = options;
   return {
@@ -38,7 +38,7 @@ export function createAccessActivities(options: AccessOptions): AccessActivities
 
 async function checkReports(directory: string): Promise<Check[]> {
   const fault = await writeFault(directory);
-  if (fault === undefined) return [good('reports', `Reports: kept in ${directory}`)];
+  if (fault === undefined) return [good('reports', `Reports: stored in ${directory}`)];
   const remedy = 'Make the directory writable for the user that runs the worker.';
-  return [wrong('reports', `Reports: the worker cannot write ${directory} (${fault})`, remedy)];
+  return [wrong('reports', `Reports: the worker cannot write to ${directory} (${fault})`, remedy)];
 }

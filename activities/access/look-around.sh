@@ -1,4 +1,4 @@
-# Run as root by `cpr doctor`: which of the programs in the arguments are missing here, and how large etcd's database is. Changes nothing.
+# Run as root by `cpr doctor`. Prints which of the given programs are missing, and etcd's database size. Read-only.
 export LC_ALL=C PATH="${CPR_BIN:+$CPR_BIN:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 echo "cpr-user $(id -u)"
 for name; do

@@ -4,7 +4,7 @@ import { type Manifest, ownManifests, type OwnNames } from './own-names.ts';
 
 const directory = join(import.meta.dirname, '../../deploy/rbac');
 
-/** The objects of deploy/rbac/ by file, with a cluster's own names. With `pods` also what scripts in pods need. */
+/** The deploy/rbac/ objects by file, with the cluster's names filled in. `pods`: include the pod transport's. */
 export function readManifests(own: OwnNames, { pods }: { pods: boolean }): Map<string, Manifest[]> {
   const files = readdirSync(directory).filter((file) => file.endsWith('.yaml'));
   const all = [...files.toSorted(), ...(pods ? ['pod-lane/pod-lane.yaml'] : [])];

@@ -17,14 +17,14 @@ export interface ReachOptions {
 
 interface CheckedMaster {
   check: Check;
-  /** Of etcd's database there. */
+  /** Size of the etcd database on the master. */
   etcdBytes?: number;
 }
 
 let lookAround: string | undefined;
 const LIMITS = { timeoutMs: 15_000, silentMs: 10_000, stdoutBytes: 64 * 1024 };
 
-/** The first thing that keeps node scripts from running on a master. */
+/** Reports the first problem that prevents node scripts from running on a master. */
 export async function checkMaster(
   reach: Reach,
   node: string,
@@ -37,23 +37,23 @@ export async function checkMaster(
   if (around && 'fault' in around) return { check: wrong(name, `${node}: ${around.fault}`, around.remedy) };
   const size = around?.etcdBytes === undefined ? {} : { etcdBytes: around.etcdBytes };
   try {
-    // As a look does, which also compares the machine's own name.
+    // Uses the observation script, which also verifies the node name.
     await lookAtHealth(lane, node, { signal, timeoutMs: LIMITS.timeoutMs });
   } catch (error) {
     signal.throwIfAborted();
     const why = messageOf(error);
     const remedy = isBySsh
-      ? 'Compare it with `masters` in the inventory.'
-      : '`cpr explain node-access` says what a pod on a master needs.';
+      ? 'Compare the node with `masters` in the inventory.'
+      : '`cpr explain node-access` lists the requirements for pods on masters.';
     return { check: wrong(name, why.includes(node) ? why : `${node}: ${why}`, remedy), ...size };
   }
-  const by = isBySsh ? 'ssh, host key, sudo and commands' : 'a pod runs scripts as root';
+  const by = isBySsh ? 'SSH, host key, sudo and required commands' : 'scripts run as root in a pod';
   return { check: good(name, `${node}: ${by}`), ...size };
 }
 
 type Around = { etcdBytes?: number } | { fault: string; remedy: string };
 
-/** A connection of its own, so that a shared one that is still open hides nothing. */
+/** Opens a new connection, because a shared one that is still open could hide a problem. */
 async function lookAroundBySsh(
   cluster: ClusterConnection,
   node: string,
@@ -69,44 +69,48 @@ async function lookAroundBySsh(
     return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : Promise.reject(error);
   });
   if (!end)
-    return { fault: 'ssh is not installed on the worker', remedy: 'Install the OpenSSH client there.' };
+    return {
+      fault: 'ssh is not installed on the worker',
+      remedy: 'Install the OpenSSH client on the worker.',
+    };
   const said = new Map(end.stdout.split('\n').map((line) => line.split(' ') as [string, string]));
   if (said.get('cpr-user') !== '0' || !said.has('cpr-etcd')) return faultOf(end, cluster, address);
   const missing = [...end.stdout.matchAll(/^cpr-missing ([\w-]+)$/gm)].map(([, command]) => command);
   if (missing.length > 0)
     return {
-      fault: `it has no ${missing.join(', ')}`,
-      remedy: 'Install what is missing on that master: the node scripts need it.',
+      fault: `missing commands: ${missing.join(', ')}`,
+      remedy: 'Install the missing commands on the master: node scripts need them.',
     };
   const bytes = Number(said.get('cpr-etcd'));
   return bytes > 0 ? { etcdBytes: bytes } : {};
 }
 
-/** ssh says it in several lines, of which the last is the least. */
+/** Matches all of stderr: ssh prints several lines, and the last is the least informative. */
 function faultOf(end: CommandEnd, { name, ssh }: ClusterConnection, address: string): Around {
   const { stderr, code, cut } = end;
   if (/IDENTIFICATION HAS CHANGED/.test(stderr))
     return {
-      fault: `the host key at ${address} is not the known one`,
-      remedy: `Find out why before you accept it: was the machine replaced, or does another one answer? Then \`cpr setup ${name}\` shows the keys to compare.`,
+      fault: `the host key at ${address} does not match the known host key`,
+      remedy: `Before you accept the key, find out whether the machine was replaced or a different machine is responding. Then run \`cpr setup ${name}\` to compare the keys.`,
     };
   if (/host key is known|Host key verification failed/i.test(stderr))
     return {
-      fault: `its host key is not known to the worker (${address})`,
+      fault: `the worker has no host key for this master (${address})`,
       remedy: `\`cpr setup ${name}\` collects the host keys and shows where to compare them.`,
     };
   if (/Permission denied/.test(stderr))
     return {
-      fault: `it does not let ${ssh.user} in`,
+      fault: `SSH login as ${ssh.user} was denied`,
       remedy: `Add the worker's public key to the authorized keys of ${ssh.user} on every master, and check \`ssh.config\`.`,
     };
   if (/sudo/.test(stderr) || (code !== 255 && cut === undefined))
     return {
-      fault: `${ssh.user} may not run \`sudo -n\`: ${redact(lastLine(stderr), 200) || `exit code ${code}`}`,
-      remedy: `Allow it without a password, in /etc/sudoers.d: \`${ssh.user} ALL=(ALL) NOPASSWD: ALL\`.`,
+      fault: `${ssh.user} cannot run \`sudo -n\`: ${redact(lastLine(stderr), 200) || `exit code ${code}`}`,
+      remedy: `Allow passwordless sudo in /etc/sudoers.d: \`${ssh.user} ALL=(ALL) NOPASSWD: ALL\`.`,
     };
   return {
-    fault: `ssh does not reach ${address}: ${redact(lastLine(stderr), 200) || (cut ?? `exit code ${code}`)}`,
-    remedy: 'Check the address in the inventory, and the way from the worker to port 22 there.',
+    fault: `SSH cannot connect to ${address}: ${redact(lastLine(stderr), 200) || (cut ?? `exit code ${code}`)}`,
+    remedy:
+      'Check the address in the inventory and the network path from the worker to port 22 on the master.',
   };
 }

@@ -4,7 +4,7 @@ import { messageOf } from '../failure.ts';
 import type { Notifier } from '../notify/notifier.ts';
 import { destinationOf } from '../notify/secret.ts';
 
-/** Whether this worker has what it needs to tell those who are told about the cluster. Nothing is sent. */
+/** Checks that the cluster's notifiers are usable on this worker. Sends nothing. */
 export async function checkNotifiers(
   { notify: names = [] }: Pick<Policy, 'notify'>,
   notifiers: Record<string, Notifier>,
@@ -12,16 +12,16 @@ export async function checkNotifiers(
   if (names.length === 0) return [];
   const faults = await Promise.all(names.map((name) => faultOf(name, notifiers[name])));
   const found = faults.filter((fault) => fault !== undefined);
-  return found.length > 0 ? found : [good('notifiers', `Told about recoveries: ${names.join(', ')}`)];
+  return found.length > 0 ? found : [good('notifiers', `Notifiers: ${names.join(', ')}`)];
 }
 
 async function faultOf(name: string, notifier: Notifier | undefined): Promise<Check | undefined> {
   try {
-    if (!notifier) throw new Error('the inventory does not say how');
+    if (!notifier) throw new Error('it is not defined in the inventory');
     await destinationOf(notifier);
     return undefined;
   } catch (error) {
-    const remedy = 'Put the file right on the worker; `cpr notify --test` then sends a message.';
-    return wrong(`notifier/${name}`, `${name} is not told: ${messageOf(error)}`, remedy);
+    const remedy = 'Fix the file on the worker, then send a test message with `cpr notify --test`.';
+    return wrong(`notifier/${name}`, `${name} cannot be notified: ${messageOf(error)}`, remedy);
   }
 }

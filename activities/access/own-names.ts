@@ -2,7 +2,7 @@ import { parseAllDocuments } from 'yaml';
 import { certificateSecrets } from '../../domain/cluster/etcd/names.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
 
-/** A cluster's names for the objects that a role must list. */
+/** The cluster-specific object names that roles list in `resourceNames`. */
 export interface OwnNames {
   masters: string[];
   machineHealthChecks: string[];
@@ -16,7 +16,7 @@ export interface Rule {
   verbs: string[];
 }
 
-/** An object of deploy/rbac. */
+/** An object in deploy/rbac. */
 export interface Manifest {
   apiVersion: string;
   kind: string;
@@ -33,7 +33,7 @@ export const exampleNames: OwnNames = {
 };
 const exampleSecrets = exampleNames.masters.flatMap(certificateSecrets);
 
-/** `healthChecks`: those that might act on masters. */
+/** `healthChecks`: the health checks that might remediate masters. */
 export function ownNamesOf(
   masters: string[],
   healthChecks: readonly Pick<Remediator, 'kind' | 'name'>[],
@@ -48,14 +48,14 @@ export function ownNamesOf(
 }
 
 /**
- * Replaces the examples in a file of manifests with a cluster's own names. A role without any name is left out with its binding, since a
- * rule without names would apply to all objects of a kind. Throws for an invalid name.
+ * Replaces the example names in a manifest file with the cluster's own. A role left without names is omitted with its
+ * binding, because a rule without names would apply to every object of the kind. Throws for an invalid name.
  */
 export function ownManifests(text: string, own: OwnNames): Manifest[] {
   for (const name of Object.values(own).flat())
     if (!/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(name))
       throw new Error(`'${name}' is not a valid object name`);
-  if (own.masters.length === 0) throw new Error('the roles need the names of the masters');
+  if (own.masters.length === 0) throw new Error('the RBAC roles require the master names');
   const filled = parseAllDocuments(text).map((document) => fill(document.toJS() as Manifest, own));
   const gone = new Set(filled.filter(isEmptied).map(({ metadata }) => metadata.name));
   return filled.filter(({ metadata, roleRef }) => !gone.has(roleRef?.name ?? metadata.name));

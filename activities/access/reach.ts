@@ -5,7 +5,7 @@ import { checkCopies } from './copies.ts';
 import { checkMaster, type ReachOptions } from './masters.ts';
 import { checkWorkerKeys } from './workers.ts';
 
-/** Whether this host reaches a cluster, and may do there what recoveries need. */
+/** Checks that this host can reach the cluster and has the permissions that recoveries need. */
 export async function checkReach(reach: Reach, options: ReachOptions = {}): Promise<Check[]> {
   const [masters, workers, api] = await Promise.all([
     Promise.all(Object.keys(reach.cluster.masters).map((node) => checkMaster(reach, node, options))),

@@ -6,18 +6,18 @@ import { readRemediators } from '../platform/observe-platform.ts';
 import { grantedRights, type Right } from './granted-rights.ts';
 import { ownNamesOf } from './own-names.ts';
 
-/** Without these files recoveries work, but not all of them. The others are needed for any. */
+/** The effect of each optional manifest being absent. Every recovery needs all other manifests. */
 const onlyFor: Record<string, string> = {
   '05-own-token.yaml': "the worker cannot renew cpr's own token",
-  '21-node-certificates.yaml': 'NodeCertificates makes no plan',
-  '25-own-request.yaml': 'KubeletAuthRecovery cannot file a request by itself',
-  '30-override-lease.yaml': 'EtcdRecovery cannot lend the override that it may need',
-  '40-etcd-observe.yaml': 'EtcdRecovery makes no plan',
+  '21-node-certificates.yaml': 'NodeCertificates cannot create a plan',
+  '25-own-request.yaml': 'KubeletAuthRecovery cannot create a manual CSR',
+  '30-override-lease.yaml': 'EtcdRecovery cannot set a temporary override if it needs one',
+  '40-etcd-observe.yaml': 'EtcdRecovery cannot create a plan',
   '41-etcd-recovery.yaml': 'EtcdRecovery cannot renew certificates or pause health checks',
 };
 const shownAtMost = 3;
 
-/** Compares what the API server lets us do with what deploy/rbac/ grants. These reviews create nothing. */
+/** Compares the worker's actual permissions with those in deploy/rbac/. Access reviews create no objects. */
 export async function checkRights(api: Kubernetes, cluster: ClusterConnection): Promise<Check[]> {
   const masters = Object.keys(cluster.masters);
   const remediators = await readRemediators(api, masters).catch(() => []);
@@ -34,7 +34,8 @@ export async function checkRights(api: Kubernetes, cluster: ClusterConnection): 
     rights.filter((_, index) => !allowed[index]),
     ({ file }) => file,
   );
-  if (missing.size === 0) return [good('rights', `Rights: all ${rights.length} that deploy/rbac/ grants`)];
+  if (missing.size === 0)
+    return [good('rights', `RBAC: all ${rights.length} permissions in deploy/rbac/ are granted`)];
   return [...missing].map(([file, lacking]) => checkOf(file, lacking, cluster.name));
 }
 
@@ -43,8 +44,8 @@ function checkOf(file: string, lacking: Right[], cluster: string): Check {
   const shown = lacking.slice(0, shownAtMost).map(sentenceOf).join(', ');
   const more = lacking.length > shownAtMost ? ` and ${lacking.length - shownAtMost} more` : '';
   const consequence = onlyFor[file];
-  const remedy = `\`cpr setup ${cluster}\` applies what is missing: deploy/rbac/${file}, with the names of this cluster.`;
-  const what = `May not ${shown}${more}`;
+  const remedy = `\`cpr setup ${cluster}\` applies the missing permissions: deploy/rbac/${file}, with this cluster's names.`;
+  const what = `No permission to ${shown}${more}`;
   return consequence === undefined
     ? wrong(name, what, remedy)
     : warning(name, `${what}; ${consequence}`, remedy);

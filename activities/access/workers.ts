@@ -5,7 +5,10 @@ import { type Reach, withApi } from '../connections/api/cluster-api.ts';
 import { withoutHostKey } from '../connections/node/known-hosts.ts';
 import { listNodes } from '../connections/objects/reads.ts';
 
-/** NodeCertificates and KubeletRestart reach worker nodes over ssh. Other checks report a broken API or ssh configuration. */
+/**
+ * NodeCertificates and KubeletRestart reach worker nodes over SSH. Other checks report a broken API or SSH
+ * configuration.
+ */
 export async function checkWorkerKeys(reach: Reach): Promise<Check[]> {
   const { cluster, signal } = reach;
   if (cluster.nodeAccess === 'pod') return [];

@@ -2,9 +2,7 @@ import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
-/**
- * Why nothing can be written into a directory. It is made when it is first needed, so what counts may be one above it.
- */
+/** Returns why a directory is not writable. It is created on first use, so a parent is checked if it is missing. */
 export async function writeFault(directory: string): Promise<string | undefined> {
   try {
     await access(directory, constants.W_OK | constants.X_OK);

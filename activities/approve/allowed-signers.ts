@@ -1,14 +1,14 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 
-/** `unusable` completes a sentence that begins with the file's name. */
+/** `unusable` completes a sentence that starts with the file name. */
 export type FileText = { text: Buffer } | { unusable: string };
 
 const MAX_BYTES = 1024 * 1024;
 
 /**
- * Read again for each vote, so that a removed key no longer counts. A file that others may write is refused: anyone on
- * the host could make themselves an approver.
+ * Reread for each approval, so that a removed key stops counting. A file that others can write is rejected, because
+ * anyone on the host could add themselves as an approver.
  */
 export async function readGuarded(path: string): Promise<FileText> {
   let file: FileHandle;
@@ -22,8 +22,8 @@ export async function readGuarded(path: string): Promise<FileText> {
     const { mode, size } = await file.stat();
     if ((mode & constants.S_IFMT) === constants.S_IFDIR) return { unusable: 'is a directory' };
     if ((mode & constants.S_IFMT) !== constants.S_IFREG) return { unusable: 'is not a regular file' };
-    if (mode & 0o002) return { unusable: 'can be written by everybody on the host: run `chmod go-w` on it' };
-    if (mode & 0o020) return { unusable: 'can be written by its group: run `chmod go-w` on it' };
+    if (mode & 0o002) return { unusable: 'is world-writable: run `chmod go-w` on it' };
+    if (mode & 0o020) return { unusable: 'is group-writable: run `chmod go-w` on it' };
     if (size > MAX_BYTES) return { unusable: `is larger than ${MAX_BYTES / 1024} KiB` };
     return { text: await file.readFile() };
   } catch (error) {
@@ -35,8 +35,8 @@ export async function readGuarded(path: string): Promise<FileText> {
 
 function readFault(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
-  if (code === 'ENOENT') return 'it does not exist';
-  if (code === 'EACCES') return 'permission denied to the worker';
+  if (code === 'ENOENT') return 'no such file';
+  if (code === 'EACCES') return 'permission denied for the worker';
   if (code === 'EISDIR') return 'it is a directory';
   return typeof code === 'string' ? code : 'unknown error';
 }
@@ -45,7 +45,7 @@ export function namesAnybody(signers: string): boolean {
   return signers.split('\n').some((line) => isEntry(line));
 }
 
-/** Everybody whom a line names exactly; `any` if there is an authority, which names them in certificates. */
+/** The principals listed by exact name, or `any` if the file has a CA, whose certificates carry the names. */
 export function namesIn(signers: string): string[] | 'any' {
   const lines = signers
     .split('\n')
@@ -57,9 +57,9 @@ export function namesIn(signers: string): string[] | 'any' {
 }
 
 /**
- * Keeps only the lines that can prove this name: those that list it exactly, and certificate authorities, whose
- * certificates list it. A line for `*@example.com` gives one key to many names, so it proves none. The other lines are
- * emptied, which keeps the line numbers.
+ * Keeps only the lines that can authenticate this name: those that list it exactly, and CAs, whose certificates list
+ * it. A pattern such as `*@example.com` maps one key to many names, so it authenticates none. Other lines are blanked
+ * to preserve line numbers.
  */
 export function linesThatProve(signers: string, name: string): string {
   return signers
@@ -83,7 +83,7 @@ function partsOf(line: string): { principals: string[]; rest: string } {
   return { principals: (quoted ?? bare ?? '').split(','), rest };
 }
 
-/** Options come before the type of the key. */
+/** Options precede the key type. */
 function isAuthority(rest: string): boolean {
   return !/^(sk-)?(ssh|ecdsa)-/.test(rest) && /^\S*\bcert-authority\b/i.test(rest);
 }

@@ -7,9 +7,9 @@ import { messageOf } from '../failure.ts';
 
 /** Paths of the files that ssh-keygen reads to check one signature. */
 export interface SignatureFiles {
-  /** The lines of the allowed-signers file that can prove the name. */
+  /** The lines of the allowed-signers file that can authenticate the name. */
   proving: string;
-  /** The whole allowed-signers file, to say whose key it is. */
+  /** The complete allowed-signers file, used to find the key's owner. */
   all: string;
   signature: string;
   revoked?: string;
@@ -18,8 +18,8 @@ export interface SignatureFiles {
 export type SignatureTexts = Omit<SignatureFiles, 'revoked'> & { revoked?: string | Buffer };
 
 /**
- * Writes the texts to a private directory for as long as `work` takes. The approvers' own files may be replaced between
- * two questions, and while `cp` does that they are empty.
+ * Copies the texts to a private directory while `work` runs. The originals may be replaced between two ssh-keygen
+ * calls, and are empty while `cp` overwrites them.
  */
 export async function withSignatureFiles<T>(
   texts: SignatureTexts,
@@ -52,23 +52,23 @@ export interface SignedText {
 
 export type Answer = { yes: true; key: string } | { yes: false; why: string };
 
-/** Whether it is a signature over this text, by a key of this name that is not revoked. */
+/** Verifies that the text was signed with an unrevoked key that belongs to `name`. */
 export async function verify({ text, files, signal }: SignedText, name: string): Promise<Answer> {
   const revocation = files.revoked === undefined ? [] : ['-r', files.revoked];
   const signer = ['-f', files.proving, '-I', name, ...revocation];
-  // Without -vvv it does not say that the key is revoked.
+  // Without -vvv, ssh-keygen does not report that the key is revoked.
   const argv = ['-vvv', '-Y', 'verify', '-s', files.signature, '-n', signatureNamespace, ...signer];
   const end = await keygen(argv, text, signal);
   return answerOf(end, `Good "${signatureNamespace}" signature for ${name} with `);
 }
 
-/** Whether it is a signature over this text in our namespace, by any key. */
+/** Verifies that the text was signed in our namespace, with any key. */
 export async function verifyAnyKey({ text, files, signal }: SignedText): Promise<Answer> {
   const argv = ['-Y', 'check-novalidate', '-s', files.signature, '-n', signatureNamespace];
   return answerOf(await keygen(argv, text, signal), `Good "${signatureNamespace}" signature with `);
 }
 
-/** The names, or patterns of names, that the file lists for the key. */
+/** The principals or patterns that the file lists for the key. */
 export async function principalsOf({ files, signal }: SignedText): Promise<{ names: string[]; why: string }> {
   const end = await keygen(['-Y', 'find-principals', '-s', files.signature, '-f', files.all], '', signal);
   const lines = end.code === 0 ? end.stdout.split('\n').flatMap((line) => line.split(',')) : [];
@@ -76,8 +76,8 @@ export async function principalsOf({ files, signal }: SignedText): Promise<{ nam
 }
 
 /**
- * Exit code and output must agree. The name was chosen by the person who signed, so the whole start of the line is
- * compared, and only what follows the name is read: `ED25519 key SHA256:…`, `ED25519-CERT key …`, `ED25519-SK key …`.
+ * Exit code and output must agree. The signer chooses the name, so the entire prefix is compared and only the text
+ * after the name is parsed: `ED25519 key SHA256:…`, `ED25519-CERT key …`, `ED25519-SK key …`.
  */
 function answerOf(end: CommandEnd, beginning: string): Answer {
   const line = end.stdout.split('\n').find((each) => each.startsWith(beginning)) ?? '';
@@ -89,7 +89,7 @@ function answerOf(end: CommandEnd, beginning: string): Answer {
 const TIMEOUT_MS = 8_000;
 const OUTPUT_BYTES = 64 * 1024;
 
-/** Throws when ssh-keygen cannot be run or does not end in time. */
+/** Throws if ssh-keygen cannot be run or times out. */
 async function keygen(args: string[], input: string, signal: AbortSignal): Promise<CommandEnd> {
   const end = await runBounded(['ssh-keygen', ...args], input, {
     timeoutMs: TIMEOUT_MS,
@@ -101,18 +101,18 @@ async function keygen(args: string[], input: string, signal: AbortSignal): Promi
   return end;
 }
 
-/** RHEL 8 has OpenSSH 8.0, which knows no signatures: it answers with its usage. */
+/** RHEL 8 ships OpenSSH 8.0, which does not support signatures and prints its usage instead. */
 function isTooOld({ code, stderr }: CommandEnd): boolean {
   return code !== 0 && /unknown option -- Y|^usage: ssh-keygen/m.test(stderr);
 }
 
 const tooOld =
-  'its ssh-keygen is too old to check signatures; install OpenSSH 8.2 or newer there, or run the worker as its container image';
+  'ssh-keygen is too old to verify signatures; install OpenSSH 8.2 or newer on the worker, or run the worker from its container image';
 
-/** Why no signature can be checked on this host; undefined: they can. */
+/** Returns why this host cannot verify signatures, or undefined if it can. */
 export async function signatureCheckFault(signal: AbortSignal): Promise<string | undefined> {
   try {
-    // It complains that there is no file; an old one, that there is no such operation.
+    // A recent ssh-keygen reports a missing file; an old one rejects the operation.
     await keygen(['-Y', 'find-principals'], '', signal);
     return undefined;
   } catch (error) {
@@ -123,6 +123,6 @@ export async function signatureCheckFault(signal: AbortSignal): Promise<string |
 /** Completes "on the worker …:". */
 export function hostFault(error: unknown): string {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
-  if (code === 'ENOENT') return 'it has no ssh-keygen; install OpenSSH there';
+  if (code === 'ENOENT') return 'ssh-keygen is not installed; install OpenSSH on the worker';
   return messageOf(error);
 }

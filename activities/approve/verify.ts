@@ -19,15 +19,15 @@ import { wasTouched } from './touch.ts';
 
 type Refused = Extract<SignatureVerdict, { valid: false }>;
 
-/** An RSA key of 16384 bits, in a certificate, makes less than 8 KiB. */
+/** A signature from a 16384-bit RSA key with a certificate is smaller than 8 KiB. */
 const SIGNATURE_BYTES = 16 * 1024;
 const STATEMENT_BYTES = 64 * 1024;
-/** Longer than any e-mail address. */
+/** Longer than any email address. */
 const NAME_LENGTH = 320;
 
 /**
- * Checks with ssh-keygen and the cluster's allowed-signers file who signed a statement. Whatever cannot be checked is
- * refused with the reason; only an abort by `signal` throws.
+ * Verifies who signed a statement, using ssh-keygen and the cluster's allowed-signers file. Anything that cannot be
+ * verified is refused with a reason. Throws only if `signal` aborts.
  */
 export async function verifySignature(
   approvers: Approvers | undefined,
@@ -44,23 +44,24 @@ export async function verifySignature(
     );
   } catch (error) {
     signal.throwIfAborted();
-    return unusable(`The signature could not be checked on the worker of ${cluster}: ${hostFault(error)}.`);
+    return unusable(`The signature could not be verified on the worker of ${cluster}: ${hostFault(error)}.`);
   }
 }
 
-/** The signed text, the name and the signature, if they have the right form. */
+/** Returns the signed text, signer name and signature if they are well-formed. */
 function readStatement(
   statement: Record<string, unknown>,
   signature: string,
 ): Refused | { text: string; by: string; signature: string } {
   const flat = Object.values(statement).every((value) => typeof value === 'string');
   const text = flat ? canonicalize(statement) : undefined;
-  if (text === undefined || text.length > STATEMENT_BYTES) return bad('What was signed is not a statement.');
+  if (text === undefined || text.length > STATEMENT_BYTES)
+    return bad('The signed data is not a valid statement.');
   const { by } = statement;
   if (!isName(by)) {
     return refused(
       'WrongSigner',
-      'The statement names nobody: "by" must be a name of the allowed-signers file.',
+      'The statement has no valid signer: "by" must be a name from the allowed-signers file.',
     );
   }
   if (isArmored(signature)) return { text, by, signature: `${signature.trim()}\n` };
@@ -82,12 +83,14 @@ async function readSigners(
   cluster: string,
   by: string,
 ): Promise<Refused | Omit<SignatureTexts, 'signature'>> {
-  if (!approvers) return unusable(`The worker's inventory names no approvers.allowedSigners for ${cluster}.`);
+  if (!approvers)
+    return unusable(`The worker's inventory does not set approvers.allowedSigners for ${cluster}.`);
   const file = `The allowed-signers file of ${cluster} (approvers.allowedSigners)`;
   const signers = await readGuarded(approvers.allowedSigners);
   if ('unusable' in signers) return unusable(`${file} ${signers.unusable}.`);
   const all = writtenText(signers.text);
-  if (!namesAnybody(all)) return unusable(`${file} names nobody: it is empty or holds only comments.`);
+  if (!namesAnybody(all))
+    return unusable(`${file} lists no approvers: it is empty or contains only comments.`);
   const texts = { all, proving: linesThatProve(all, by) };
   if (approvers.revoked === undefined) return texts;
   const revoked = await readGuarded(approvers.revoked);
@@ -95,7 +98,7 @@ async function readSigners(
   return { ...texts, revoked: keysIn(revoked.text) };
 }
 
-/** A list of public keys is a text; the other kind is one of `ssh-keygen -k`. */
+/** The file is either a text list of public keys or a binary KRL from `ssh-keygen -k`. */
 function keysIn(revoked: Buffer): string | Buffer {
   return revoked.subarray(0, 6).toString('latin1') === 'SSHKRL' ? revoked : writtenText(revoked);
 }
@@ -107,22 +110,22 @@ async function judge(
 ): Promise<SignatureVerdict> {
   const proved = await verify(signed, by);
   if (proved.yes && wasTouched(signature) === false)
-    return bad(`The hardware key ${proved.key} was not touched: use one that asks for it.`);
+    return bad(`The hardware key ${proved.key} was not touched: use a key that requires a touch.`);
   if (proved.yes) return { valid: true, proof: { principal: by, key: proved.key } };
   if (/sshkey_check_revoked: (?!Key is revoked)/.test(proved.why)) {
     return unusable(
-      `${revocationList(cluster)} is neither a revocation list of ssh-keygen nor a list of keys.`,
+      `${revocationList(cluster)} is neither an ssh-keygen revocation list nor a list of keys.`,
     );
   }
   const alone = await verifyAnyKey(signed);
   if (!alone.yes) return bad(signatureFault(alone.why));
   if (proved.why.includes('Key is revoked')) {
-    return refused('RevokedKey', `The key ${alone.key} is revoked: sign with another one.`);
+    return refused('RevokedKey', `The key ${alone.key} is revoked: sign with a different key.`);
   }
   return refuseKey(signed, { by, cluster, key: alone.key, why: proved.why });
 }
 
-/** Says why a good signature does not prove the name. */
+/** Explains why a valid signature does not authenticate the name. */
 async function refuseKey(
   signed: SignedText,
   { by, cluster, key, why }: { by: string; cluster: string; key: string; why: string },
@@ -130,11 +133,11 @@ async function refuseKey(
   const own = lineFault(why);
   if (own?.malformed)
     return unusable(`The allowed-signers file of ${cluster} is malformed: ${own.sentence}.`);
-  if (own) return refused('UnknownKey', `The key ${key} does not count: ${own.sentence}.`);
+  if (own) return refused('UnknownKey', `The key ${key} is not accepted: ${own.sentence}.`);
   const owners = await principalsOf(signed);
   if (owners.names.length > 0) return refused('WrongSigner', wrongSigner(key, owners.names, by));
   const other = lineFault(owners.why);
-  const advice = other ? other.sentence : 'sign with a key that is listed there, or have this one added';
+  const advice = other ? other.sentence : 'sign with a listed key, or have this key added';
   return refused('UnknownKey', `The key ${key} is not in the allowed-signers file of ${cluster}: ${advice}.`);
 }
 
@@ -142,46 +145,46 @@ function wrongSigner(key: string, owners: string[], by: string): string {
   const names = owners.slice(0, 3).map((name) => excerpt(name, 80));
   const pattern = owners.some((name) => /[*?!]/.test(name));
   const advice = pattern
-    ? 'a pattern proves no name; have the name itself added'
-    : 'put your own name into "by"';
-  return `The key ${key} is that of ${names.join(', ')}, not of ${excerpt(by, 80)}: ${advice}.`;
+    ? 'a pattern cannot verify a name; have the exact name added'
+    : 'set "by" to your own name';
+  return `The key ${key} belongs to ${names.join(', ')}, not to ${excerpt(by, 80)}: ${advice}.`;
 }
 
 function signatureFault(why: string): string {
   if (why.includes('namespace does not match')) {
-    return 'The signature was made for another purpose: sign with `-n control-plane-recovery`.';
+    return 'The signature has the wrong namespace: sign with `-n control-plane-recovery`.';
   }
   if (why.includes('incorrect signature')) {
-    return 'The signature does not match these fields: one was changed after signing, or was not signed.';
+    return 'The signature does not match these fields: a field was changed after signing or was not signed.';
   }
-  return '"signature" is damaged: copy it whole, from BEGIN to END.';
+  return '"signature" is corrupt: copy all of it, from BEGIN to END.';
 }
 
 /**
- * ssh-keygen's complaint about a line of the allowed-signers file, without the path: `<path>:<line>: key has expired:
- * …`. That a certificate is for another name is not a fault of the line.
+ * Extracts ssh-keygen's error about a line of the allowed-signers file, without the path: `<path>:<line>: key has
+ * expired: …`. A certificate for a different name is not an error in the line.
  */
 function lineFault(stderr: string): { malformed: boolean; sentence: string } | undefined {
   const [, line, complaint = ''] = /^\/\S+:(\d+): (.+)$/m.exec(stderr) ?? [];
   if (line === undefined || complaint.includes('not a listed principal')) return undefined;
   const malformed = /^(bad|invalid|missing|unexpected|unsupported|error|parse)/i.test(complaint);
   const older = complaint.includes('unknown key option')
-    ? ' (ssh-keygen on the worker knows valid-after and valid-before only from OpenSSH 8.7 on)'
+    ? ' (ssh-keygen on the worker supports valid-after and valid-before only in OpenSSH 8.7 or newer)'
     : '';
   return { malformed, sentence: `line ${line}: ${complaint.trim().slice(0, 160)}${older}` };
 }
 
 function revocationList(cluster: string): string {
-  return `The list of revoked keys of ${cluster} (approvers.revoked)`;
+  return `The revoked-keys file of ${cluster} (approvers.revoked)`;
 }
 
 function bad(sentence: string): Refused {
   return refused('BadSignature', sentence);
 }
 
-/** Then no signature of the cluster counts, and the sentence says so. */
+/** For problems that invalidate every signature for the cluster. */
 function unusable(sentence: string): Refused {
-  return refused('SignersUnusable', `${sentence} No signature counts until that is put right.`);
+  return refused('SignersUnusable', `${sentence} No signature is accepted until this is fixed.`);
 }
 
 function refused(reason: SignatureRefusal, sentence: string): Refused {

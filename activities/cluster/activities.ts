@@ -20,7 +20,7 @@ export function createObserveActivities(access: ClusterAccess): ObserveActivitie
       reachCluster(access, { cluster: name, nodes: [node] }, async ({ lane, signal }) => {
         return (await lookAtNode(lane, node, { signal })).kubelet;
       }),
-    // Looks run any script of ours: only acts are bound to the approved ones.
+    // Observations can run any of cpr's scripts; only mutating activities are bound to the approved ones.
     verifyKubeletRecovery: (input) =>
       reachCluster(access, { cluster: input.cluster, nodes: [input.node] }, ({ cluster, lane, signal }) =>
         verifyKubeletRecovery(cluster, lane, input, signal),

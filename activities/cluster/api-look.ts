@@ -8,25 +8,25 @@ import type { NodeLane } from '../connections/node/lane.ts';
 import { readVersion } from '../connections/objects/reads.ts';
 import { readingOf, unreadable } from './readings.ts';
 
-/** For a single call: a busy API server is slow. */
+/** Per call. A busy API server is slow. */
 const CALL_TIMEOUT_MS = 8000;
 
 /**
- * The connection of one look. Its first call decides whether the others are made, so that a dead API is waited for only
- * once.
+ * The API connection for one observation. If its first call fails the others are skipped, so that an unreachable API
+ * costs only one timeout.
  */
 export interface ApiLook {
   /** Undefined when the kubeconfig cannot be used. */
   api: Kubernetes | undefined;
   /** The result of the first call. */
   endpoint: Promise<Reading<ApiEndpoint>>;
-  /** Only what shows whether something is wrong is read. */
+  /** Read only enough to detect a problem. */
   isBrief?: boolean;
-  /** It is read from the API server's memory: good enough for people, but never the last look before a change. */
+  /** Read from the API server's watch cache. Fine for display, but never for the final check before a change. */
   fromMemory?: boolean;
 }
 
-/** Never throws: what cannot be reached is unknown. Close `api` after the look. */
+/** Never throws: an unreachable API yields unknown readings. Close `api` after the observation. */
 export async function lookAtApi(
   cluster: ClusterConnection,
   lane: NodeLane,
@@ -48,7 +48,7 @@ export async function lookAtApi(
   }
 }
 
-/** How the API was reached at the end of the look: the endpoint may have failed in the middle of it. */
+/** The route in use at the end of the observation. The endpoint may have failed partway through. */
 export async function reachedBy({ api, endpoint }: ApiLook): Promise<Reading<ApiEndpoint>> {
   const first = await endpoint;
   if (!api || !first.known) return first;
@@ -60,7 +60,7 @@ function endpointOf(api: Kubernetes, version: string): ApiEndpoint {
   return { server: api.server, version, ...(detour && { through: detour }) };
 }
 
-/** Unknown when `work` throws, or when the API does not answer at all. */
+/** Unknown if `work` throws or the API is unreachable. */
 export async function read<T>(
   look: ApiLook,
   source: string,
@@ -68,23 +68,23 @@ export async function read<T>(
 ): Promise<Reading<T>> {
   const endpoint = await look.endpoint;
   if (!endpoint.known) return { ...endpoint, source };
-  // With an answer there is a connection.
+  // A known endpoint implies a connection.
   return readingOf(work(look.api!), source);
 }
 
-/** Not asked in a brief look: it only says more about what is wrong, or is needed to mend it. */
+/** Skipped in a brief observation. For data that only adds detail to a problem or is needed to fix it. */
 export async function readUnlessBrief<T>(
   look: ApiLook,
   source: string,
   work: (api: Kubernetes) => Promise<T>,
 ): Promise<Reading<T>> {
-  if (look.isBrief) return unknown('nothing is wrong, so it was not asked', source, 'NotAsked');
+  if (look.isBrief) return unknown('skipped because no problem was found', source, 'NotAsked');
   return read(look, source, work);
 }
 
 /**
- * Asks for nothing twice in one look, whoever needs it: neither what was answered, nor what nobody answered for seconds. `fromMemory`: all
- * of it may be some seconds old, and is there even if etcd does not answer.
+ * Sends each GET once per observation, caching both responses and timeouts. `fromMemory`: data may be a few seconds
+ * stale, but is available even if etcd does not respond.
  */
 export function readingOnce(api: Kubernetes, { fromMemory }: { fromMemory: boolean }): Kubernetes {
   const answers = new Map<string, Promise<unknown>>();

@@ -3,12 +3,13 @@ import { known } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 
 /**
- * Whether a brief look is enough, by the rules of the diagnosis itself. What an open run has changed counts as a finding here, since
- * only Temporal knows of the run: then the look is a whole one. About our own token a whole look would say nothing more.
+ * Whether a brief observation is sufficient, judged by the diagnosis rules. Changes made by an open run count as
+ * findings here, because only Temporal has a record of the run, and so trigger a full observation. A full observation
+ * would add nothing about cpr's own token.
  */
 export function isWell(observation: Observation): boolean {
   if (observation.cost.cutShort !== undefined) return false;
-  const nothingOpen = known({ runs: [], leaseWatched: false }, 'not asked');
+  const nothingOpen = known({ runs: [], leaseWatched: false }, 'not checked');
   return diagnose(observation, nothingOpen).every(
     ({ severity, code }) => severity === 'info' || code === 'OwnTokenEnding',
   );

@@ -5,15 +5,15 @@ import { listCopies } from '../connections/copy-store.ts';
 import type { NodeLook } from '../kubelet/parse/kubelet.ts';
 
 /**
- * The newest snapshot of etcd, among the worker's own copies and on any master. That there is none is only known if every master was
- * looked at.
+ * The newest etcd snapshot among the worker's copies and on the masters. Returns `none` only if every master was
+ * inspected.
  */
 export async function newestSnapshot(
   { name, snapshots }: Pick<ClusterConnection, 'name' | 'snapshots'>,
   looks: Reading<NodeLook>[],
 ): Promise<NonNullable<Observation['newestSnapshot']>> {
-  const source = 'the worker, and ssh: observe-kubelet.sh';
-  // A directory that cannot be read is a finding of the look at etcd.
+  const source = 'the worker and ssh: observe-kubelet.sh';
+  // The etcd observation reports an unreadable directory.
   const copies = snapshots ? await listCopies(snapshots.directory, name).catch(() => []) : [];
   const onNodes = looks.map((look) => (look.known ? look.value.snapshot : undefined));
   const taken: Snapshot[] = [
@@ -23,5 +23,5 @@ export async function newestSnapshot(
   const [newest] = taken.toSorted((left, right) => Date.parse(right.takenAt) - Date.parse(left.takenAt));
   if (newest) return known(newest, source);
   if (onNodes.length > 0 && onNodes.every((one) => one === 'none')) return known('none', source);
-  return unknown('not every master could be looked at', source);
+  return unknown('not every master could be inspected', source);
 }

@@ -25,30 +25,30 @@ import { readRequests } from './read-requests.ts';
 import { mapReading, readingOf } from './readings.ts';
 
 /**
- * What one look may cost. With three masters where nothing is wrong, a brief one takes 15 calls and less than 200 KiB; the rest of its
- * limits is for single objects that are not as usual.
+ * The budget for one observation. On three healthy masters a brief observation takes 15 calls and less than 200 KiB;
+ * the remainder is for reading abnormal objects individually.
  */
 const limits = {
   brief: { apiCalls: 30, bytes: 512 * 1024, milliseconds: 10_000 },
   whole: { apiCalls: 100, bytes: 16 * 1024 * 1024, milliseconds: 20_000 },
 };
-/** For a busy master. On a dead one the script does not even begin, and that is noticed sooner. */
+/** Allows for a busy master. An unreachable one is detected sooner, because the script never starts. */
 const NODE_TIMEOUT_MS = 25_000;
 
-/** One look, while it is made. */
+/** State of an observation in progress. */
 interface Looking {
   cluster: ClusterConnection;
   at: string;
   budget: Budget;
   api: ApiLook;
-  /** The same for a brief look and the whole one after it: the script is what costs a master most. */
+  /** Shared by a brief observation and the full one that follows, because the script is the main load on a master. */
   nodes: Map<string, Promise<Reading<NodeLook>>>;
   ownToken: OwnToken | undefined;
 }
 
 /**
- * What cannot be read is unknown, with the reason; only an abort by `signal` throws. `briefIfWell`: only if a brief look finds something
- * wrong, the rest is read, too.
+ * Anything unreadable is returned as unknown, with the reason. Throws only if `signal` aborts. `briefIfWell`: start
+ * with a brief observation, and read the rest only if it finds a problem.
  */
 export async function observeControlPlane(
   cluster: ClusterConnection,
@@ -63,7 +63,7 @@ export async function observeControlPlane(
   const fromMemory = briefIfWell;
   const once = () => ({ api: api && readingOnce(api, { fromMemory }), endpoint, fromMemory });
   let look: ApiLook = once();
-  // These never throw, so that they may be awaited late.
+  // These promises never reject, so they can be awaited later.
   const nodes = new Map(
     Object.keys(cluster.masters).map((name) => {
       const seen = lookAtNode(lane, name, { signal, timeoutMs: NODE_TIMEOUT_MS });
@@ -75,7 +75,7 @@ export async function observeControlPlane(
       const brief = await observe({ cluster, at, budget, nodes, ownToken, api: { ...look, isBrief: true } });
       signal.throwIfAborted();
       if (isWell(brief)) return brief;
-      // What its limit has cut off is asked again.
+      // Retry the reads that the budget cut off.
       if (brief.cost.cutShort !== undefined) look = once();
       budget.allow(limits.whole);
     }
@@ -123,7 +123,7 @@ async function observe(looking: Looking): Promise<Observation> {
   };
 }
 
-/** When etcd's operator complains, or else a member is not healthy: a master that hangs is not waited for without need. */
+/** Only if the etcd operator or a member is unhealthy. The operator is checked first, in case a master hangs. */
 async function readUnreachedIfAiling(
   look: ApiLook,
   platform: Promise<PlatformView>,
@@ -135,7 +135,7 @@ async function readUnreachedIfAiling(
     ({ name, available, degraded }) => name === 'etcd' && (degraded || !available),
   );
   if (!isBad && (await masters).every(({ etcd }) => valueOf(etcd)?.healthy)) return undefined;
-  return read(look, "log of etcd's operator", readUnreached);
+  return read(look, 'etcd operator log', readUnreached);
 }
 
 async function observeMaster(
@@ -163,10 +163,10 @@ async function observeMaster(
     mirrorPods,
     operatorPods,
     kubelet: ofNode((own) => own.kubelet, 'observe-kubelet.sh'),
-    etcd: ofNode((own) => own.etcd, 'health of etcd'),
+    etcd: ofNode((own) => own.etcd, 'etcd health'),
     apiServer: valueOf(node)?.isArbiter
-      ? known({ healthy: true, detail: 'an arbiter has none' }, node.source)
-      : ofNode((own) => own.apiServer, '/readyz of the API server'),
+      ? known({ healthy: true, detail: 'arbiters have no API server' }, node.source)
+      : ofNode((own) => own.apiServer, 'API server /readyz'),
     ...(member ? { member } : {}),
   };
 }
@@ -174,14 +174,14 @@ async function observeMaster(
 export function readSigner(look: ApiLook): Promise<Observation['signer']> {
   return read(look, 'GET leases/kube-system/kube-controller-manager', async (api) => {
     const lease = await reads.readLease(api, 'kube-system', 'kube-controller-manager');
-    if (!lease) throw failure('ApiUnreachable', 'there is no lease kube-system/kube-controller-manager');
+    if (!lease) throw failure('ApiUnreachable', 'Lease kube-system/kube-controller-manager not found');
     return parseSigner(lease, Date.now() + api.clockOffsetMs());
   });
 }
 
-/** An object that is missing, or that we may not read, cannot hold a lease of ours. */
+/** An object that is missing, or that cpr may not read, cannot carry one of cpr's temporary overrides. */
 async function readLentSettings(look: ApiLook): Promise<LentSetting[]> {
-  // One that no release lends any more does no harm where it is still set.
+  // An override that no release sets anymore is harmless if it is still in place.
   const targets = Object.keys(look.isBrief ? openTargets : leaseTargets).filter(isLeaseTarget);
   const settings = await Promise.all(
     targets.map(async (target) => {
@@ -198,6 +198,6 @@ async function readLentSettings(look: ApiLook): Promise<LentSetting[]> {
 
 async function readSecret(api: Kubernetes) {
   const secret = await reads.readBootstrapSecret(api);
-  if (!secret) throw new Error('there is no such secret');
+  if (!secret) throw new Error('secret not found');
   return parseBootstrapSecret(secret);
 }

@@ -6,7 +6,7 @@ import { redact, verbatim } from '../redact.ts';
 
 const subjectAlternativeName = '2.5.29.17';
 
-/** Undefined when this is not a certificate. */
+/** Undefined if the text is not a certificate. */
 export function readCertificate(pem: string): CertificateFacts | undefined {
   try {
     const certificate = new X509Certificate(pem);
@@ -29,7 +29,7 @@ export interface ReadRequest {
   hasSubjectAlternativeNames: boolean;
 }
 
-/** Takes `spec.request` of a CertificateSigningRequest, base64 of PEM. Undefined when this is not one. */
+/** Takes a CSR's `spec.request` (base64-encoded PEM). Undefined if it cannot be parsed. */
 export function readRequest(base64: string): ReadRequest | undefined {
   try {
     const request = new Pkcs10CertificateRequest(Buffer.from(base64, 'base64').toString('utf8'));
@@ -43,7 +43,7 @@ export function readRequest(base64: string): ReadRequest | undefined {
   }
 }
 
-/** Takes the same. What cannot be read counts as a name of another kind, which no kubelet asks for. */
+/** Takes a CSR's `spec.request`. Unparsable input counts as a name of another type, which kubelets never request. */
 export function readAlternativeNames(base64: string): AlternativeNames {
   try {
     const request = new Pkcs10CertificateRequest(Buffer.from(base64, 'base64').toString('utf8'));
@@ -59,7 +59,7 @@ export function readAlternativeNames(base64: string): AlternativeNames {
   }
 }
 
-/** Two common names are joined, so that they never equal an expected one. */
+/** Multiple common names are joined, so that they never match an expected name. */
 function commonNameOf(names: string[]): string {
   return verbatim(names.join('+'));
 }

@@ -22,7 +22,7 @@ import type {
 import { redact, verbatim } from '../redact.ts';
 import { readRequest } from './parse-certificates.ts';
 
-/** Turns Kubernetes' objects into ours. */
+/** Converts Kubernetes objects to domain types. */
 
 const masterLabels = ['node-role.kubernetes.io/master', 'node-role.kubernetes.io/control-plane'];
 const arbiterLabel = 'node-role.kubernetes.io/arbiter';
@@ -53,7 +53,7 @@ function readinessOf({
   };
 }
 
-/** Every Node but these. */
+/** Every Node that is not in `masters`. */
 export function parseWorkers(nodes: NodeObject[], masters: string[]): WorkerNode[] {
   return nodes.flatMap((node) => {
     const name = verbatim(node.metadata?.name ?? '', 253);
@@ -64,7 +64,7 @@ export function parseWorkers(nodes: NodeObject[], masters: string[]): WorkerNode
 
 const mirrorAnnotation = 'kubernetes.io/config.mirror';
 
-/** The pods of a node that mirror a manifest on its disk. */
+/** The mirror pods of a node's static pods. */
 export function parseMirrorPods(pods: PodObject[]): MirrorPod[] {
   return pods.flatMap((pod) => {
     const configHash = pod.metadata?.annotations?.[mirrorAnnotation];
@@ -88,8 +88,8 @@ function parseMirrorPod(pod: PodObject, configHash: string): MirrorPod {
 }
 
 /**
- * When the kubelet last wrote the pod's status. The newest condition would not tell: the node controller sets Ready to
- * False for pods of a silent node, and a dead pod would look fresh.
+ * When the kubelet last wrote the pod's status. The newest condition is unreliable: the node controller sets Ready to
+ * False for pods on an unreachable node, which would make a dead pod appear recently updated.
  */
 function statusTimeOf(pod: PodObject): string | undefined {
   const byKubelet = (pod.metadata?.managedFields ?? []).filter(
@@ -137,7 +137,7 @@ function isUnacknowledged({ metadata, status }: PodObject): boolean {
   return isPending && metadata?.deletionTimestamp === undefined;
 }
 
-/** Alive when the lease was renewed within its duration, with ten seconds for clocks and a slow API. */
+/** Alive if the Lease was renewed within its duration, plus ten seconds for clock skew and API latency. */
 export function parseSigner(lease: LeaseObject, nowMs: number): Signer {
   const { holderIdentity = '', renewTime = '', leaseDurationSeconds = 0 } = lease.spec ?? {};
   const renewedMs = Date.parse(renewTime);
@@ -149,7 +149,7 @@ export function parseSigner(lease: LeaseObject, nowMs: number): Signer {
   };
 }
 
-/** Matches no approval: it has no common name, and does have alternative names. */
+/** Matches no approval, because it has alternative names and no common name. */
 const unreadableRequest = { commonName: '', organizations: [], hasSubjectAlternativeNames: true };
 
 export function parseCsr({ metadata = {}, spec = {}, status = {} }: CsrObject): ClientCsr {
@@ -165,7 +165,7 @@ export function parseCsr({ metadata = {}, spec = {}, status = {} }: CsrObject): 
   };
 }
 
-/** Thousands of requests take seconds to parse; heartbeats and other work go on in between. */
+/** Parsing thousands of CSRs takes seconds, so yield to heartbeats and other work. */
 export async function parseCsrs(objects: CsrObject[]): Promise<ClientCsr[]> {
   const parsed: ClientCsr[] = [];
   for (const [index, object] of objects.entries()) {
@@ -180,13 +180,13 @@ const kindsOfSigner = new Map<string, WaitingRequest['kind']>([
   [servingSigner, 'serving'],
 ]);
 
-/** Kubelets' requests that nobody has approved or denied yet. */
+/** Kubelet CSRs that are neither approved nor denied. */
 export function parseWaiting(objects: CsrObject[]): WaitingRequest[] {
   return objects.flatMap((object) => {
     const kind = kindsOfSigner.get(object.spec?.signerName ?? '');
     if (kind === undefined || stateOf(object.status?.conditions) !== 'Pending') return [];
     const { name, createdAt, requester, commonName } = parseCsr(object);
-    // What is known only by its row has no subject, but a serving certificate is requested by the node itself.
+    // A CSR read from a table row has no subject, but a serving certificate is requested by the node itself.
     const [, node] = /^system:node:(.+)$/.exec(commonName || requester) ?? [];
     return { name: verbatim(name, 253), kind, requester, createdAt, ...(node === undefined ? {} : { node }) };
   });
@@ -202,7 +202,7 @@ function stateOf(conditions: Condition[] | undefined): ClientCsr['state'] {
   return conditionOf(conditions, 'Approved') ? 'Approved' : 'Pending';
 }
 
-/** Only whether there is a token: the token itself goes no further. */
+/** Reports only whether a token is present, never the token itself. */
 export function parseBootstrapSecret(secret: SecretObject): BootstrapSecret {
   const invalidSince = secret.metadata?.labels?.['kubernetes.io/legacy-token-invalid-since'];
   return {

@@ -12,8 +12,8 @@ export interface NodesSeen {
 }
 
 /**
- * All Nodes. A look from memory takes the masters from the same list as the workers. Each is read by itself where a change may follow, or
- * where the role may not list.
+ * Reads all Nodes. A cached observation takes masters and worker nodes from one list. Masters are read individually
+ * if a change may follow, or if the role cannot list Nodes.
  */
 export function readNodes(look: ApiLook, masters: string[]): NodesSeen {
   const listed = read(look, 'GET nodes', reads.listNodes);
@@ -32,7 +32,7 @@ export function readNodes(look: ApiLook, masters: string[]): NodesSeen {
   };
 }
 
-/** Throws when there is no Node. A missing lease is no error. */
+/** Throws if the Node does not exist. A missing Lease is not an error. */
 export async function readNodeStatus(api: Kubernetes, name: string): Promise<NodeStatus> {
   const [node, lease] = await Promise.all([
     reads.readNode(api, name),

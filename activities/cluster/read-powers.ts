@@ -15,7 +15,7 @@ export interface Attributes {
 
 const csrs = { group: 'certificates.k8s.io', resource: 'certificatesigningrequests' };
 
-/** Asks the API server for our own name and permissions. These reviews create nothing. */
+/** Reads cpr's own username and permissions. These reviews create no objects. */
 export async function readPowers(api: Kubernetes): Promise<Powers> {
   const [username, mint, file, approve, sign] = await Promise.all([
     readUsername(api),
@@ -40,7 +40,7 @@ async function readUsername(api: Kubernetes): Promise<string> {
     { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' },
   );
   const username = status?.userInfo?.username ?? '';
-  if (username === '') throw failure('ApiUnreachable', 'SelfSubjectReview: the answer has no user name');
+  if (username === '') throw failure('ApiUnreachable', 'SelfSubjectReview: the response has no username');
   return verbatim(username);
 }
 

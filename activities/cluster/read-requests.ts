@@ -7,10 +7,10 @@ import { parseCsrs, parseWaiting } from './parse-objects.ts';
 import { mapReading } from './readings.ts';
 
 type Requests = Pick<Observation, 'csrs' | 'otherCsrs' | 'waitingRequests' | 'otherWaiting'>;
-/** After weeks without power there are thousands, and a look is stored whole. */
+/** A cluster that was powered off for weeks has thousands, and the entire observation is stored. */
 const MOST_WAITING = 200;
 
-/** Those in the name of these masters, in any state, since a plan needs them; and those of all nodes that wait. */
+/** Reads the masters' CSRs in any state, because a plan needs them, and the pending CSRs of all nodes. */
 export async function readRequests(look: ApiLook, masters: string[]): Promise<Requests> {
   const source = 'GET certificatesigningrequests';
   const [all, waiting] = await Promise.all([
