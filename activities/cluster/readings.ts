@@ -5,7 +5,7 @@ export function mapReading<T, U>(reading: Reading<T>, change: (value: T) => U): 
   return reading.known ? known(change(reading.value), reading.source) : reading;
 }
 
-/** Unknown when the answer is an error. */
+/** Unknown if the promise rejects. */
 export function readingOf<T>(answer: Promise<T>, source: string): Promise<Reading<T>> {
   return answer.then(
     (value) => known(value, source),

@@ -2,23 +2,23 @@ import { spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 
 export interface CommandEnd {
-  /** Undefined when a signal ended it. */
+  /** Undefined if the command was killed by a signal. */
   code: number | undefined;
   stdout: string;
   /** Only the last 8 KiB. */
   stderr: string;
-  /** Why we ended the command: it took too long or printed too much. */
+  /** Why cpr killed the command: a timeout or too much output. */
   cut?: string;
 }
 
 export interface CommandLimits {
   timeoutMs: number;
-  /** How long the first output may take. Absent: no such limit. */
+  /** Timeout for the first output. If absent, there is no separate limit. */
   silentMs?: number;
   stdoutBytes: number;
   /**
-   * Gets standard output as it comes; it is not collected then. No more is read while it works. If it throws, the
-   * command is ended.
+   * Receives stdout as it arrives, instead of it being collected. Reading pauses while the callback runs. If it throws,
+   * the command is killed.
    */
   take?: (chunk: Buffer) => Promise<void>;
   signal?: AbortSignal;
@@ -29,9 +29,8 @@ export interface CommandLimits {
 const STDERR_BYTES = 8 * 1024;
 
 /**
- * Runs a command with a text on its standard input. It is killed, with everything it started (jump hosts are processes
- * of their own), when it takes too long or prints too much, or when `signal` aborts; then this throws the signal's
- * reason.
+ * Runs a command with `input` on stdin. The command and its children (jump hosts are separate processes) are killed on
+ * a timeout, on too much output, or when `signal` aborts. After an abort, this throws the signal's reason.
  */
 export function runBounded(
   argv: readonly string[],
@@ -52,9 +51,9 @@ export function runBounded(
       killGroup(child.pid);
     };
     const onAbort = () => kill();
-    const timer = setTimeout(kill, limits.timeoutMs, `no end within ${limits.timeoutMs / 1000} s`);
+    const timer = setTimeout(kill, limits.timeoutMs, `timed out after ${limits.timeoutMs / 1000} s`);
     const silence = limits.silentMs ?? limits.timeoutMs;
-    const silent = setTimeout(kill, silence, `no sign of life within ${silence / 1000} s`);
+    const silent = setTimeout(kill, silence, `no output within ${silence / 1000} s`);
     const taker = takerOf(child.stdout, limits.take, kill);
     limits.signal?.addEventListener('abort', onAbort, { once: true });
     const stdout: Buffer[] = [];
@@ -70,7 +69,7 @@ export function runBounded(
     child.stderr.on('data', (chunk: Buffer) => {
       stderr = (stderr + chunk.toString('utf8')).slice(-STDERR_BYTES);
     });
-    // A command that ends without reading its input is judged by its exit code, not by our broken pipe.
+    // If the command exits without reading its input, its exit code matters, not the broken pipe.
     child.stdin.on('error', () => {});
     child.stdin.end(input);
     const done = () => {
@@ -94,9 +93,7 @@ export function runBounded(
   });
 }
 
-/**
- * Passes on one chunk after the other. When a process ends, the rest of its output comes all at once, paused or not.
- */
+/** Delivers chunks in order. When a process exits, its remaining output arrives even if the stream is paused. */
 function takerOf(stdout: Readable, take: CommandLimits['take'], kill: () => void) {
   let refusal: unknown;
   let taking = Promise.resolve();
@@ -115,7 +112,7 @@ function takerOf(stdout: Readable, take: CommandLimits['take'], kill: () => void
       stdout.pause();
       taking = taking.then(() => takeOne(chunk));
     },
-    /** What `take` threw, once every chunk was passed on. */
+    /** Resolves after the last chunk, with the error that `take` threw, if any. */
     settled: (): Promise<unknown> => taking.then(() => refusal),
   };
 }
@@ -126,7 +123,7 @@ export function killGroup(pid: number | undefined): void {
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // It ended by itself.
+    // Already exited.
   }
 }
 

@@ -2,43 +2,43 @@ import type { EtcdPolicy, SnapshotRetention } from '../../domain/etcd-recovery/p
 import type { Policy } from '../../domain/run/policy.ts';
 import { failure } from '../failure.ts';
 
-/** One cluster of the inventory: how to reach it, and what may be done there. */
+/** One cluster in the inventory: its connection settings and policy. */
 export interface ClusterConnection {
   name: string;
-  /** A kubeconfig on the worker's host, with the identity of deploy/rbac/. */
+  /** A kubeconfig on the worker's host, for the identity in deploy/rbac/. */
   api: { kubeconfig: string; context?: string };
   /**
-   * `config` goes to `ssh -F`; absent, ssh reads its own files. `settingsOf`: never in the inventory. Where workers are reached, the host
-   * whose settings count for them too.
+   * `config` is passed to `ssh -F`; without it, ssh reads its default files. `settingsOf` is never in the inventory: it
+   * names the host whose SSH settings also apply to worker nodes.
    */
   ssh: { user: string; config?: string; settingsOf?: string };
-  /** How scripts reach a master. Absent: by ssh. */
+  /** How scripts reach a master. Defaults to SSH. */
   nodeAccess?: 'ssh' | 'pod';
-  /** `image` is pinned by its digest. Absent: the image of the etcd pods. */
+  /** `image` is pinned by digest. Defaults to the image of the etcd pods. */
   nodePod?: { image: string };
-  /** Addresses by name of the Node object. */
+  /** Addresses by Node name. */
   masters: Record<string, { address: string }>;
   policy: Policy;
   etcd: EtcdPolicy;
-  /** Where encrypted copies of etcd's snapshots are kept. Absent: nowhere, and no member is replaced. */
+  /** Where encrypted copies of etcd snapshots are stored. If absent, none are stored and no member is replaced. */
   snapshots?: SnapshotPlace;
-  /** Set exactly when `policy.approvals` is `signed`. */
+  /** Set if and only if `policy.approvals` is `signed`. */
   approvers?: Approvers;
 }
 
 /** Files on the worker's host with the keys of a cluster's approvers. */
 export interface Approvers {
-  /** An allowed-signers file, as ssh-keygen(1) describes it. */
+  /** An allowed-signers file; see ssh-keygen(1). */
   allowedSigners: string;
-  /** A key revocation list, or one public key to a line. */
+  /** A key revocation list, or one public key per line. */
   revoked?: string;
 }
 
-/** On the worker's host. */
+/** Snapshot storage on the worker's host. */
 export interface SnapshotPlace {
   /** An absolute path. */
   directory: string;
-  /** A public key of age: `age1…`. */
+  /** An age public key: `age1…`. */
   recipient: string;
   keep: SnapshotRetention;
 }
@@ -62,7 +62,10 @@ export function masterOf(cluster: ClusterConnection, node: string): { name: stri
   const master = Object.hasOwn(cluster.masters, node) ? cluster.masters[node] : undefined;
   if (!master) {
     const known = Object.keys(cluster.masters).join(', ');
-    throw failure('UnknownNode', `the inventory of ${cluster.name} has no master ${node}; it has ${known}`);
+    throw failure(
+      'UnknownNode',
+      `the inventory of ${cluster.name} has no master ${node}; known masters: ${known}`,
+    );
   }
   return { name: node, address: master.address };
 }

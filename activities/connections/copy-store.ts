@@ -10,19 +10,19 @@ import {
 } from '../../domain/etcd-recovery/snapshots/copies.ts';
 import { makeDirectory } from './make-directory.ts';
 
-/** Encrypted copies of etcd's snapshots, in a directory on the worker's host. */
+/** Encrypted copies of etcd snapshots, in a directory on the worker's host. */
 
 export interface StoredCopy {
   path: string;
   record: CopyRecord;
 }
 
-/** Each copy has its record beside it. */
+/** Each copy has its record in a file next to it. */
 function recordPath(path: string): string {
   return `${path}.json`;
 }
 
-/** The copies of one cluster, newest first. Files without a valid record are left out. */
+/** The copies of one cluster, newest first. Files without a valid record are skipped. */
 export async function listCopies(directory: string, cluster: string): Promise<StoredCopy[]> {
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
@@ -49,13 +49,13 @@ async function readCopy(directory: string, name: string): Promise<StoredCopy | u
 
 export interface CopyFile {
   write(bytes: Uint8Array): Promise<void>;
-  /** Syncs the copy to disk, writes its record and gives it its final name. Returns its path. */
+  /** Syncs the copy to disk, writes its record and renames it into place. Returns the final path. */
   finish(record: CopyRecord): Promise<string>;
-  /** Removes what was written. */
+  /** Removes the partial file. */
   discard(): Promise<void>;
 }
 
-/** Starts a new copy, readable by its owner alone. */
+/** Starts a new copy, readable only by its owner. */
 export async function newCopy(
   directory: string,
   key: Pick<CopyRecord, 'cluster' | 'run' | 'time'>,
@@ -98,12 +98,12 @@ export async function digestOf(path: string): Promise<{ sha256: string; bytes: n
   return { sha256: hash.digest('hex'), bytes };
 }
 
-/** `listCopies` does not find unfinished copies: their names begin with a dot. */
+/** The leading dot hides unfinished copies from `listCopies`. */
 function partPrefix({ cluster, run }: Pick<CopyRecord, 'cluster' | 'run'>): string {
   return `.etcd_${cluster}_${run}.`;
 }
 
-/** Removes what a killed attempt of this run has left. */
+/** Removes partial files left by a killed attempt of this run. */
 async function removeUnfinished(directory: string, key: Pick<CopyRecord, 'cluster' | 'run'>): Promise<void> {
   const names = await readdir(directory);
   const old = names.filter((name) => name.startsWith(partPrefix(key)) && name.endsWith('.part'));

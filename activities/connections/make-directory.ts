@@ -2,8 +2,8 @@ import { mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /**
- * Makes a directory and its parents, for their owner alone. Node's own `recursive` hangs for ever where the file system
- * answers ENOENT in a directory that exists, as /proc does; here that is an error.
+ * Creates a directory and its parents with mode 0700. Node's `recursive` option hangs if the file system returns ENOENT
+ * inside an existing directory, as /proc does; this function throws instead.
  */
 export async function makeDirectory(path: string): Promise<void> {
   await makeOne(path).catch(async (error: NodeJS.ErrnoException) => {

@@ -3,25 +3,25 @@ import type { ObservationCost } from '../../../domain/cluster/observation.ts';
 export interface BudgetLimits {
   apiCalls: number;
   bytes: number;
-  /** After this time no call begins any more. Absent: no limit. */
+  /** No call starts after this time. If absent, there is no limit. */
   milliseconds?: number;
 }
 
-/** Trying another route would not help: it would cost as much. */
+/** Not retried on another route, which would cost just as much. */
 export class BudgetSpent extends Error {}
 
-/** What one look at a cluster may cost: a health check every five minutes must never be what overloads it. */
+/** Limits the cost of one observation, so that a health check every five minutes can never overload the cluster. */
 export interface Budget {
   /** Call before each API call. Throws when the limit is reached. */
   spendCall(): void;
-  /** Call as an answer comes in. Throws when the limit is passed. */
+  /** Call as response data arrives. Throws when the limit is exceeded. */
   spendBytes(count: number): void;
-  /** Goes on with other limits. Calls and bytes that were spent still count; the time begins anew. */
+  /** Switches to new limits. Calls and bytes already spent still count; the timer restarts. */
   allow(limits: BudgetLimits): void;
   cost(): ObservationCost;
 }
 
-/** Acts and polls have no limits here: their own timeouts bound them. */
+/** Unlimited by default: mutating activities and polls are bounded by their own timeouts. */
 export function createBudget(limits: BudgetLimits = { apiCalls: Infinity, bytes: Infinity }): Budget {
   const began = performance.now();
   let allowed = limits;
@@ -30,7 +30,7 @@ export function createBudget(limits: BudgetLimits = { apiCalls: Infinity, bytes:
   let bytes = 0;
   let cutShort: string | undefined;
   function stop(limit: string): never {
-    cutShort = `the limit of ${limit} is reached`;
+    cutShort = `the limit of ${limit} was reached`;
     throw new BudgetSpent(cutShort);
   }
   return {

@@ -5,10 +5,10 @@ import type { Detour } from './failover.ts';
 import { connectKubernetes, type Kubernetes, type KubernetesOptions } from './kubernetes.ts';
 
 export const API_PORT = 6443;
-/** For this long the next activities start with the route that was found, before they try the endpoint again. */
+/** How long later activities reuse a fallback route before they try the endpoint again. */
 const REMEMBERED_MS = 30_000;
 
-/** What an activity works with: one cluster, the lane to its masters, and the signal that ends the work. */
+/** An activity's access to one cluster: connection settings, the transport to its masters, and an abort signal. */
 export interface Reach {
   cluster: ClusterConnection;
   lane: NodeLane;
@@ -17,7 +17,7 @@ export interface Reach {
 
 type ConnectOptions = Pick<KubernetesOptions, 'budget' | 'signal' | 'timeoutMs' | 'keep'>;
 
-/** Connects to the API for as long as `work` takes. Without a budget only the activity's own timeout limits it. */
+/** Connects to the API while `work` runs. Without a budget, only the activity's timeout limits it. */
 export async function withApi<T>(
   reach: { cluster: ClusterConnection; lane: Pick<NodeLane, 'dial'>; signal?: AbortSignal | undefined },
   work: (api: Kubernetes) => Promise<T>,
@@ -37,8 +37,8 @@ export async function withApi<T>(
 }
 
 /**
- * A cluster's API at its endpoint. If that does not answer and the lane can dial, it is reached through the first
- * master of the inventory whose own API server is ready. A route is kept for as long as it works.
+ * Connects to the cluster's API endpoint. If it does not respond and the transport can dial, falls back to the first
+ * master in the inventory whose API server is ready. A route is kept for as long as it works.
  */
 export function connectTo(
   cluster: ClusterConnection,
@@ -52,10 +52,7 @@ export function connectTo(
 
 const detours = new Map<string, { detour: Detour; until: number }>();
 
-/**
- * An endpoint that swallows packets costs seconds before it is given up; twenty activities should not each pay for
- * that.
- */
+/** An endpoint that drops packets takes seconds to time out. Cache the fallback so that not every activity waits. */
 function memoryOf({ name, api }: ClusterConnection): NonNullable<KubernetesOptions['memory']> {
   const key = JSON.stringify([name, api.kubeconfig, api.context ?? null]);
   return {

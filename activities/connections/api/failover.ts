@@ -5,14 +5,14 @@ import { BudgetSpent } from './budget.ts';
 import type { ApiRoute } from './route.ts';
 import { anyForm, type ApiAnswer, type ApiCall, type CallLimits, sendCall } from './send-call.ts';
 
-/** The API is reached through a master, because its endpoint does not answer. */
+/** A route to the API through a master, used when the endpoint does not respond. */
 export interface Detour {
   master: string;
-  /** Why the endpoint was given up. */
+  /** Why the endpoint was abandoned. */
   because: string;
 }
 
-/** Several routes to one API. One is used for as long as it works. */
+/** Several routes to one API. The current route is used for as long as it works. */
 export interface ApiFailover {
   send(call: ApiCall): Promise<ApiAnswer>;
   /** Undefined while the endpoint is used. */
@@ -20,18 +20,18 @@ export interface ApiFailover {
   close(): void;
 }
 
-/** A route that has not answered by then stays in the race, but the next one may start. */
+/** After this delay the next route is probed too, while earlier probes continue. */
 const HEAD_START_MS = 700;
-/** Longer than ssh tries to connect. */
+/** Longer than the SSH connect timeout. */
 const PROBE_MS = 6000;
-/** An endpoint that drops a connection now and then is not down. */
+/** One dropped connection does not mean that the endpoint is down. */
 const ENDPOINT_PROBES = 2;
 const MAX_TRIES = 3;
 
 /**
- * Sends calls over the first route, and changes to another only when there is no answer at all: a refusal is the API's
- * answer, and would be the same on every route. A read is repeated on the new route. A change is sent only once, over a
- * route that has answered before; if its answer is lost the caller reads back, and that read finds another route.
+ * Sends calls over the first route and fails over only if there is no response at all: an API error would be the same
+ * on every route. Reads are retried on the new route. A write is sent only once, over a route that has already
+ * responded; if its response is lost, the caller reads the object back, and that read fails over.
  */
 export function createFailover(
   routes: readonly [ApiRoute, ...ApiRoute[]],
@@ -47,7 +47,7 @@ export function createFailover(
   let changing: Promise<void> | undefined;
 
   async function changeRoute(from: ApiRoute, why: string): Promise<void> {
-    // When many calls fail at once, the first one looks for a route for all of them.
+    // When many calls fail together, the first one finds a route for all of them.
     if (current === from) changing ??= findRoute(from, why).finally(() => (changing = undefined));
     await changing;
   }
@@ -65,7 +65,7 @@ export function createFailover(
     limits.signal?.throwIfAborted();
     current = next ?? endpoint;
     onDetour(detour());
-    if (!next) throw new Error(`the API answers on no route: ${reasons.join('; ')}`);
+    if (!next) throw new Error(`the API is unreachable on all routes: ${reasons.join('; ')}`);
     isProved = true;
   }
 
@@ -76,12 +76,12 @@ export function createFailover(
   async function sendOver(route: ApiRoute, call: ApiCall): Promise<ApiAnswer> {
     const answer = await sendCall(route.address, call, limits);
     if (routes.length > 1 && isFromProxy(answer, call))
-      throw new Error(`answered ${answer.status}, not as an API does`);
+      throw new Error(`HTTP ${answer.status} is not a Kubernetes API response`);
     isProved = true;
     return answer;
   }
 
-  /** A change must not be the call that finds out that a route is dead. */
+  /** Probes before a write, so that a write is never the call that discovers a dead route. */
   async function prove(): Promise<void> {
     if (isProved || routes.length === 1) return;
     const route = current;
@@ -127,7 +127,7 @@ async function endpointAnswers(endpoint: ApiRoute, limits: CallLimits): Promise<
   return false;
 }
 
-/** The first route that passes its probe, each with a head start on the next; undefined when none does. */
+/** Returns the first route that passes its probe, or undefined. Each route gets a head start on the next. */
 async function race(
   routes: readonly ApiRoute[],
   limits: CallLimits,
@@ -156,10 +156,10 @@ async function race(
   }
 }
 
-/** The answer of a load balancer without backends, or a proxy's own page. */
+/** Detects a response from a load balancer without backends, or a proxy's error page. */
 function isFromProxy({ status, text }: ApiAnswer, { accept }: ApiCall): boolean {
   if (status >= 300 && status < 500) return false;
-  // Whole lists are not parsed twice.
+  // Avoid parsing large lists twice.
   if (status < 300) return accept !== anyForm && !text.trimStart().startsWith('{');
   try {
     const { kind } = JSON.parse(text) as { kind?: unknown };

@@ -8,18 +8,18 @@ import { failure, messageOf } from '../../failure.ts';
 
 const MAX_CONNECTIONS = 8;
 
-/** One server of a kubeconfig, as node:https needs it. */
+/** One server from a kubeconfig, in the form that node:https needs. */
 export interface ApiTarget {
   /** `https://api.prod-eu-1.example:6443` */
   server: string;
-  /** Authorities, client certificate, headers with a token, `tls-server-name`. */
+  /** CAs, client certificate, token headers and `tls-server-name`. */
   tls: RequestOptions;
   agent: Agent;
-  /** Ends its connections, unless they are kept for the next look. */
+  /** Closes the connections, unless they are kept for the next observation. */
   close: () => void;
 }
 
-/** Also one that `oc config view --raw > file` has written in PowerShell, which is in UTF-16. */
+/** Also accepts UTF-16, which `oc config view --raw > file` writes in PowerShell. */
 export function loadKubeconfig(path: string): KubeConfig {
   const config = new KubeConfig();
   config.loadFromString(writtenText(readFileSync(path)));
@@ -28,8 +28,8 @@ export function loadKubeconfig(path: string): KubeConfig {
 }
 
 /**
- * Read again for each activity: a worker runs for weeks, and tokens in a kubeconfig are rotated. `keep`: with the connections of the look
- * before, if the kubeconfig still says the same.
+ * Reread for each activity, because a worker runs for weeks and kubeconfig tokens are rotated. `keep`: reuse the
+ * previous observation's connections if the kubeconfig is unchanged.
  */
 export async function readKubeconfig(
   kubeconfig: string,
@@ -38,17 +38,17 @@ export async function readKubeconfig(
   try {
     const config = loadKubeconfig(kubeconfig);
     if (context !== undefined) {
-      if (!config.getContextObject(context)) throw new Error(`it has no context ${context}`);
+      if (!config.getContextObject(context)) throw new Error(`context ${context} not found`);
       config.setCurrentContext(context);
     }
     const cluster = config.getCurrentCluster();
     const server = cluster?.server;
-    if (!server) throw new Error('its current context names no cluster');
-    if (!server.startsWith('https://')) throw new Error(`its server ${server} is not an https address`);
+    if (!server) throw new Error('the current context has no cluster');
+    if (!server.startsWith('https://')) throw new Error(`server ${server} is not an HTTPS URL`);
     const tls: RequestOptions = {};
     await config.applyToHTTPSOptions(tls);
-    if (!(tls.agent instanceof Agent)) throw new Error('its kind of proxy-url is not supported');
-    // Two dozen calls at once make up one look; a TLS handshake for each would cost more than the calls, on both sides.
+    if (!(tls.agent instanceof Agent)) throw new Error('unsupported type of proxy-url');
+    // An observation makes two dozen concurrent calls. A TLS handshake for each would cost more than the calls.
     tls.agent.options.keepAlive = true;
     Object.assign(tls.agent, { keepAlive: true, maxSockets: MAX_CONNECTIONS });
     const { agent } = tls;
@@ -63,11 +63,11 @@ export async function readKubeconfig(
   }
 }
 
-/** A connection that is idle for longer may be dead without anybody noticing, and then costs more than a handshake. */
+/** A connection that is idle for longer may have died silently, which costs more than a new handshake. */
 const KEPT_MS = 5000;
 const kept = new Map<string, { same: string; agent: Agent }>();
 
-/** The agent of the look before, or else this one. A token is no part of a connection, and may have changed. */
+/** Reuses the previous observation's agent if possible. The token is not part of a connection and may differ. */
 function keptAgent(name: string, same: string, fresh: Agent): Agent {
   const last = kept.get(name);
   if (last?.same === same) return last.agent;

@@ -1,20 +1,20 @@
 import { failure, messageOf } from '../../failure.ts';
 
-/** The object is missing, or was changed since it was read. Callers handle both: neither leaves an activity. */
+/** The object is missing or changed since it was read. Callers handle both, so neither escapes an activity. */
 export interface ApiAnswerError extends Error {
   status: 404 | 409;
-  /** With 404: the answer names the object, so the object is missing, not its kind. */
+  /** For 404: the response names the object, so the object is missing rather than its kind. */
   namesObject?: boolean;
 }
 
-/** The error that stands for an answer of the API server. */
+/** Converts an API server error response to an error. */
 export function errorFromStatus(what: string, status: number, text: string): Error {
   const said = `${what}: ${status} ${statusMessage(text)}`;
   if (status === 401 || status === 403) return failure('ApiForbidden', said);
   if (status === 422 && doesNotApply(text)) return Object.assign(new Error(messageOf(said)), { status: 409 });
   if (status === 404 || status === 409)
     return Object.assign(new Error(messageOf(said)), { status, namesObject: namesObject(text) });
-  // Overloaded, shutting down, or etcd has no leader: all of these pass.
+  // Overloaded, shutting down, or etcd has no leader: all are transient.
   if (status === 429 || status >= 500) return failure('ApiUnreachable', said);
   return failure('PreconditionFailed', said);
 }
@@ -23,7 +23,7 @@ export function isNotFound(error: unknown): boolean {
   return error instanceof Error && (error as ApiAnswerError).status === 404;
 }
 
-/** The object is surely gone. An unknown kind and a proxy's own page are 404, too. */
+/** True only if the object itself is gone. An unknown kind or a proxy's error page also returns 404. */
 export function isObjectGone(error: unknown): boolean {
   return isNotFound(error) && (error as ApiAnswerError).namesObject === true;
 }
@@ -32,15 +32,15 @@ export function isConflict(error: unknown): boolean {
   return error instanceof Error && (error as ApiAnswerError).status === 409;
 }
 
-/** The connection ended before the answer: whether the request was carried out is unknown. */
+/** The connection closed before the response arrived, so the request may or may not have been processed. */
 export function isConnectionCut(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException | undefined)?.code;
   return code === 'ECONNRESET' || code === 'EPIPE';
 }
 
 /**
- * A `test` of the JSON patch failed or a path is missing: the object has changed since it was read. The API server then
- * says "Invalid" without causes; for an invalid object it names them.
+ * A JSON patch `test` failed or a path is missing, so the object changed since it was read. The API server then returns
+ * "Invalid" without causes; for an invalid object it lists the causes.
  */
 function doesNotApply(text: string): boolean {
   try {
@@ -60,13 +60,13 @@ function namesObject(text: string): boolean {
   }
 }
 
-/** The message of a Status object, or else the start of the answer. */
+/** The message of a Status object, or else the start of the response body. */
 function statusMessage(text: string): string {
   try {
     const { message } = JSON.parse(text) as { message?: unknown };
     if (typeof message === 'string') return message;
   } catch {
-    // A proxy's own page.
+    // A proxy's error page.
   }
   return text.slice(0, 200);
 }

@@ -7,36 +7,36 @@ import { type ApiRoute, endpointRoute, type MasterApi, masterRoute } from './rou
 import { anyForm, type ApiCall } from './send-call.ts';
 
 /**
- * One cluster's API: paths and JSON objects.
+ * A client for one cluster's API, in terms of paths and JSON objects.
  *
- * client-node reads the kubeconfig (contexts, exec plug-ins, certificates, `tls-server-name`) but does not make the
+ * client-node loads the kubeconfig (contexts, exec plugins, certificates, `tls-server-name`) but does not make the
  * calls: a PUT must send back exactly the object that was read, and each call needs its own deadline and its share of
  * the budget.
  *
- * Every call throws `ApiUnreachable` when no answer came in time, `ApiForbidden` for 401 and 403, an error for which
- * `isNotFound` or `isConflict` holds, or `PreconditionFailed` for any other refusal.
+ * Every call throws `ApiUnreachable` on a timeout, `ApiForbidden` for 401 and 403, an error that matches `isNotFound`
+ * or `isConflict`, or `PreconditionFailed` for any other rejection.
  */
 export interface Kubernetes {
   /** From the kubeconfig: `https://api.prod-eu-1.example:6443`. */
   readonly server: string;
   /** The master through which the API is reached now. Undefined while the endpoint is used. */
   detour(): Detour | undefined;
-  /** `accept`: another form than the object itself. */
+  /** `accept`: requests a different representation, such as a table. */
   get<T>(path: string, query?: Record<string, string>, accept?: string): Promise<T>;
   /** A container's log. */
   log(path: string, query: Record<string, string>): Promise<string>;
-  /** Not repeated if the answer is lost: the caller reads back. */
+  /** Not retried if the response is lost: the caller reads the object back. */
   post<T>(path: string, body: unknown): Promise<T>;
-  /** A POST that changes nothing, and may be repeated like a read. */
+  /** A POST that changes nothing and can be retried like a read. */
   review<T>(path: string, body: unknown): Promise<T>;
   put<T>(path: string, body: unknown): Promise<T>;
-  /** A JSON patch (RFC 6902). If a `test` fails or a path is gone, that is a conflict. */
+  /** A JSON patch (RFC 6902). A failed `test` or a missing path is a conflict. */
   patch<T>(path: string, body: unknown): Promise<T>;
-  /** A server-side apply. With `dryRun` the server only says what would be there. */
+  /** A server-side apply. With `dryRun`, the server returns the result without storing it. */
   apply<T>(path: string, body: unknown, options: { manager: string; dryRun: boolean }): Promise<T>;
   /** `body`: DeleteOptions. */
   delete<T>(path: string, body: unknown): Promise<T>;
-  /** By how much the API server's clock is ahead of this host's, to the second. */
+  /** How far the API server's clock is ahead of this host's, accurate to one second. */
   clockOffsetMs(): number;
   close(): void;
 }
@@ -45,15 +45,15 @@ export interface KubernetesOptions {
   kubeconfig: string;
   context?: string;
   budget: Budget;
-  /** The next look may use its connections. Not for changes: one that is lost is not sent again. */
+  /** Lets the next observation reuse the connections. Not for writes, because a lost write is not resent. */
   keep?: boolean;
   /** Aborts all open calls. */
   signal?: AbortSignal;
-  /** For each call. */
+  /** Per call. */
   timeoutMs?: number;
-  /** Used in this order when the endpoint does not answer. */
+  /** Fallbacks, tried in this order if the endpoint does not respond. */
   masters?: readonly MasterApi[];
-  /** Keeps the last detour for the next connection. */
+  /** Caches the last fallback route for the next connection. */
   memory?: { recall: () => Detour | undefined; note: (detour: Detour | undefined) => void };
 }
 
@@ -119,7 +119,7 @@ export async function connectKubernetes(options: KubernetesOptions): Promise<Kub
 }
 
 function routesTo(target: ApiTarget, masters: readonly MasterApi[] = []): [ApiRoute, ...ApiRoute[]] {
-  // Every role of deploy/rbac may read Nodes; and a refusal is an answer, too.
+  // Every role in deploy/rbac can read Nodes, and a rejection still counts as a response.
   const probed = `/api/v1/nodes/${encodeURIComponent(masters[0]?.name ?? '')}`;
   return [
     endpointRoute(target, probed, masters.length === 0),
@@ -139,7 +139,7 @@ function parseJson(text: string, what: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    // A proxy may answer 200 with its own page.
-    throw failure('ApiUnreachable', `${what}: the answer is not JSON: ${text.slice(0, 80)}`);
+    // A proxy may return 200 with its own page.
+    throw failure('ApiUnreachable', `${what}: the response is not JSON: ${text.slice(0, 80)}`);
   }
 }

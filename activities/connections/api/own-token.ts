@@ -4,15 +4,15 @@ import type { OwnToken } from '../../../domain/cluster/own-token.ts';
 import { writtenText } from '../../../domain/written-text.ts';
 import type { ClusterConnection } from '../cluster.ts';
 
-/** A token that stands in a kubeconfig itself. */
+/** A token embedded in a kubeconfig. */
 export interface WrittenToken extends OwnToken {
   /** The secret. */
   jwt: string;
-  /** It ends together with this object: `Secret`, `Pod` or `Node`. */
+  /** The token is invalidated when this object is deleted: `Secret`, `Pod` or `Node`. */
   boundTo?: string;
 }
 
-/** Undefined where somebody else sees to the credential, it never ends, or the file cannot be read: that is told elsewhere. */
+/** Undefined if the credential is managed externally or never expires, or if the file is unreadable. */
 export async function readOwnToken({
   kubeconfig,
   context,
@@ -28,7 +28,7 @@ interface Kubeconfig {
   users?: { name?: string; user?: Record<string, unknown> }[];
 }
 
-/** Each of these is used instead of the token, or beside it, and renewed by others. */
+/** Credentials that replace or accompany the token, and are renewed externally. */
 const otherWays = [
   'tokenFile',
   'exec',
@@ -38,7 +38,7 @@ const otherWays = [
   'username',
 ];
 
-/** The token of a service account that the context uses, if it has an end. */
+/** The service account token that the context uses, if it has an expiry. */
 export function tokenIn(kubeconfig: Uint8Array, context?: string): WrittenToken | undefined {
   try {
     const config = parse(writtenText(kubeconfig)) as Kubeconfig;
@@ -52,7 +52,7 @@ export function tokenIn(kubeconfig: Uint8Array, context?: string): WrittenToken 
   }
 }
 
-/** What a service account's token says about itself; undefined for any other text, and for one without an end. Its signature is not checked. */
+/** Decodes a service account token without verifying it. Undefined for other text and for tokens without an expiry. */
 export function readJwt(jwt: string): WrittenToken | undefined {
   try {
     const claims = JSON.parse(Buffer.from(jwt.split('.')[1] ?? '', 'base64url').toString('utf8')) as {

@@ -15,26 +15,20 @@ export interface ApiRoute {
   close(): void;
 }
 
-/** A master whose own API server may be used when the endpoint does not answer. */
+/** A master whose API server can be used if the endpoint does not respond. */
 export interface MasterApi {
   name: string;
-  /**
-   * Opens a connection to its API server's port. Credential and certificate authorities are the same as for the
-   * endpoint.
-   */
+  /** Opens a connection to the master's API server port. The credential and CAs are the same as for the endpoint. */
   dial: () => Duplex;
 }
 
-/** One look makes a dozen calls at once, and each connection is an ssh process. */
+/** An observation makes a dozen concurrent calls, and each connection is an ssh process. */
 const MAX_CONNECTIONS = 4;
 const CONNECT_MS = 3000;
-/**
- * Names in the certificates with which OpenShift's API servers serve their own machine. The second certificate is valid
- * for ten years.
- */
+/** Names in the localhost serving certificates of OpenShift's API servers. The second is valid for ten years. */
 const ownNames = ['localhost', 'localhost-recovery'] as const;
 
-/** `alone`: there is no other route, so giving up early gains nothing. */
+/** `isOnlyRoute`: with no fallback, a short connect timeout gains nothing. */
 export function endpointRoute(
   { server, tls, agent, close }: ApiTarget,
   probed: string,
@@ -66,8 +60,8 @@ export function masterRoute({ tls }: ApiTarget, { name, dial }: MasterApi, probe
 }
 
 /**
- * Asks whether the server is ready, and makes one read with our credential. A 4xx to that is an answer: another route
- * must never be a way around a refusal. But a master is our own choice, so it must say that it is ready.
+ * Checks readiness and makes one authenticated read. A 4xx passes, because another route must never be a way around a
+ * rejection. A master is a fallback that cpr selects, so it must also report ready.
  */
 async function probe(
   address: ApiAddress,
@@ -98,14 +92,14 @@ class DialledAgent extends Agent {
   override createConnection(options: ConnectionOptions): Duplex {
     const stream = this.dial();
     const socket = connect({ ...options, socket: stream });
-    // The stream's error says why it broke; that of TLS only says that it did.
+    // The stream's error has the cause; the TLS error only reports that the connection broke.
     stream.on('error', (error) => socket.destroy(error));
     socket.on('close', () => stream.destroy());
     return socket;
   }
 }
 
-/** OpenSSL did not accept the certificate, or it is for another name. */
+/** OpenSSL rejected the certificate, or its name does not match. */
 function isCertificateError(error: unknown): boolean {
   const { code = '' } = error as NodeJS.ErrnoException;
   return /^(CERT_|ERR_TLS_CERT|UNABLE_TO_|DEPTH_ZERO_|SELF_SIGNED_|HOSTNAME_MISMATCH)/.test(code);

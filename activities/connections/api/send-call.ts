@@ -5,32 +5,32 @@ import { gunzip } from 'node:zlib';
 import type { Budget } from './budget.ts';
 import { isConnectionCut } from './kubernetes-errors.ts';
 
-/** One call to the API, whatever its route. */
+/** One API call, independent of the route. */
 export interface ApiCall {
   method: string;
   /** Including the query. */
   path: string;
   body?: unknown;
-  /** A call that changes something is sent only once. */
+  /** A mutating call is sent only once. */
   changes: boolean;
-  /** Absent: JSON. */
+  /** Defaults to JSON. */
   accept?: string | undefined;
-  /** Of the body. Absent: JSON, and for a PATCH a JSON patch. */
+  /** Defaults to JSON, or to JSON patch for a PATCH. */
   contentType?: string | undefined;
-  /** The API server asks a kubelet for it. If that is gone, no other route helps, and waiting does not either. */
+  /** The API server proxies the call to a kubelet. If the kubelet is down, neither failover nor waiting helps. */
   fromKubelet?: true;
 }
 
 const KUBELET_MS = 2000;
 
-/** `accept` of what is no JSON. */
+/** The `accept` value for non-JSON responses. */
 export const anyForm = '*/*';
 
-/** Where a call is sent: the start of its URL, and the options for node:https. */
+/** Where a call is sent: the base URL and the options for node:https. */
 export interface ApiAddress {
   url: string;
   request: RequestOptions;
-  /** How long connecting may take, TLS handshake included. Absent: as long as the call. */
+  /** Connect timeout, including the TLS handshake. Defaults to the call's timeout. */
   connectMs?: number;
 }
 
@@ -43,11 +43,11 @@ export interface CallLimits {
 export interface ApiAnswer {
   status: number;
   text: string;
-  /** The server's clock, in milliseconds since 1970. */
+  /** The server's clock, in Unix milliseconds. */
   date: number | undefined;
 }
 
-/** Any status is an answer. Throws when none came in time. */
+/** Returns the response whatever its status. Throws if none arrives in time. */
 export async function sendCall(
   address: ApiAddress,
   call: ApiCall,
@@ -60,10 +60,10 @@ export async function sendCall(
   try {
     return await send(address, call, budget, either);
   } catch (error) {
-    // A load balancer may close an idle connection. Only a read may simply be repeated.
+    // A load balancer may close an idle connection. Only reads are safe to retry.
     if (!call.changes && isConnectionCut(error) && !deadline.aborted)
       return send(address, call, budget, either);
-    throw deadline.aborted ? new Error(`no answer within ${waitMs / 1000} s`) : error;
+    throw deadline.aborted ? new Error(`no response within ${waitMs / 1000} s`) : error;
   }
 }
 
@@ -102,7 +102,7 @@ function bodyType(method: string): string {
   return method === 'PATCH' ? 'application/json-patch+json' : 'application/json';
 }
 
-/** A busy server may take its time to answer, but not to accept a connection: then the network swallows packets. */
+/** A busy server may respond slowly, but still accepts connections quickly. A slow connect means dropped packets. */
 function limitConnecting(call: ReturnType<typeof httpsRequest>, connectMs: number): void {
   call.once('socket', (socket) => {
     if (!socket.connecting) return;
@@ -115,10 +115,10 @@ function limitConnecting(call: ReturnType<typeof httpsRequest>, connectMs: numbe
 }
 
 const unzip = promisify(gunzip);
-/** Of an answer that was compressed. A look reads nothing near it. */
+/** Maximum size of a decompressed response. Observations stay far below it. */
 const MAX_UNZIPPED = 64 * 1024 * 1024;
 
-/** The budget counts what came over the network. */
+/** The budget counts bytes on the wire, before decompression. */
 async function readAll(response: IncomingMessage, budget: Budget): Promise<ApiAnswer> {
   const chunks: Buffer[] = [];
   for await (const chunk of response as AsyncIterable<Buffer>) {

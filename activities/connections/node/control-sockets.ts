@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** The path of a unix socket has at most 107 bytes, and ssh adds 17 for a temporary name. */
+/** A Unix socket path is limited to 107 bytes, and ssh adds 17 for a temporary name. */
 const HASH_CHARACTERS = 24;
 const LONGEST_DIRECTORY = 107 - HASH_CHARACTERS - 17 - '/99-'.length;
 const PREFIX = 'cpr-ssh-';
@@ -12,20 +12,20 @@ const SOCKET = new RegExp(`^\\d{1,2}-[0-9a-f]{${HASH_CHARACTERS}}$`);
 const CLOSE_MS = 1000;
 
 /**
- * A private directory in which ssh keeps its shared connections; both end with this process. With a shared connection
- * only the first script on a node waits for the handshake and the login.
+ * A private directory for SSH control sockets. The directory and its connections are removed when this process exits.
+ * With a shared connection, only the first script on a node waits for the handshake and login.
  */
 export interface ControlSockets {
   /** For ssh's `ControlPath`. */
   pathFor(destination: SshDestination): string;
-  /** After a call has hung, the next one opens a new connection. */
+  /** Makes the next call open a new connection, after a call has hung. */
   discard(destination: SshDestination): void;
   remove(): void;
 }
 
 /**
- * Everything that decides which machine a connection leads to. ssh's own `%C` leaves out the configuration file and the
- * jump host in it: two clusters with the same names and addresses behind different jump hosts would share a connection,
+ * Everything that determines which machine a connection reaches. The `%C` token of ssh omits the configuration file and
+ * its jump host: two clusters with the same names and addresses behind different jump hosts would share a connection,
  * and a script for one would run on the other.
  */
 export interface SshDestination {
@@ -42,18 +42,18 @@ function keyOf({ cluster, node, address, user, config }: SshDestination): string
   return createHash('sha256').update(parts).digest('hex').slice(0, HASH_CHARACTERS);
 }
 
-/** The directories to remove when this process ends. One listener serves all, since Node warns of more than ten. */
+/** Directories to remove on exit. They share one listener, because Node warns about more than ten. */
 const inUse = new Set<string>();
 
 function removeAll(): void {
   for (const directory of inUse) closeAndRemove(directory);
 }
 
-/** A shared connection would outlive this process by minutes, and can only be ended while its socket exists. */
+/** A shared connection would outlive this process by minutes, and can be closed only while its socket exists. */
 function closeAndRemove(directory: string): void {
   for (const name of readdirSync(directory).filter((entry) => SOCKET.test(entry))) {
     const path = `ControlPath=${join(directory, name)}`;
-    // It may have ended already.
+    // The connection may already be closed.
     spawnSync('ssh', ['-F', 'none', '-O', 'exit', '-o', path, '--', 'any'], {
       stdio: 'ignore',
       timeout: CLOSE_MS,
@@ -101,11 +101,11 @@ function makeDirectory(parents: string[]): string {
     }
   }
   throw new Error(
-    `no writable directory with a short path for ssh control sockets among ${parents.join(', ')}: set XDG_RUNTIME_DIR`,
+    `no writable directory with a short path for SSH control sockets among ${parents.join(', ')}: set XDG_RUNTIME_DIR`,
   );
 }
 
-/** Removes what killed workers have left, and ends their connections. */
+/** Removes the directories of killed workers and closes their connections. */
 function sweep(parent: string): void {
   for (const name of readdirSync(parent)) {
     const [, pid] = /^cpr-ssh-(\d+)-\w{6}$/.exec(name) ?? [];

@@ -6,18 +6,16 @@ import { listMachines } from '../objects/platform-reads.ts';
 import { readNode } from '../objects/reads.ts';
 import type { NodeLane } from './lane.ts';
 
-/** Where a master may be that does not answer at the inventory's address. Throws only when `signal` aborts. */
+/** Finds other addresses for a master that does not respond at its inventory address. Throws only on abort. */
 export type FindAddresses = (node: string, signal?: AbortSignal) => Promise<string[]>;
 
-/** Trying one costs a connection attempt. */
+/** Each address costs a connection attempt. */
 const MAX_ADDRESSES = 3;
 const CALL_TIMEOUT_MS = 5000;
-/**
- * Four calls are needed; the rest is for finding a route through one of three masters when the endpoint is down too.
- */
+/** Four calls are needed. The rest allow failover through one of three masters if the endpoint is also down. */
 const limits = { apiCalls: 30, bytes: 8 * 1024 * 1024 };
 
-/** Asks the cluster's API: first the Node's own addresses, then those of its Machine. */
+/** Reads the addresses from the API: first the Node's, then its Machine's. */
 export function findAddressesInCluster(
   cluster: ClusterConnection,
   lane: Pick<NodeLane, 'dial'>,
@@ -28,14 +26,14 @@ export function findAddressesInCluster(
         { cluster, lane, signal },
         async (api) => {
           const { status } = await readNode(api, node);
-          // Without a Machine, or without the right to read it, the Node's addresses are all there is.
+          // Without a Machine, or permission to read it, only the Node's addresses are available.
           const machines = (await listMachines(api).catch(() => undefined)) ?? [];
           const own = machines.filter((machine) => machine.status?.nodeRef?.name === node);
           return [status, ...own.map((machine) => machine.status)].flatMap((one) => one?.addresses ?? []);
         },
         { budget: createBudget(limits), timeoutMs: CALL_TIMEOUT_MS },
       );
-      // The API accepts any text as an address, and ssh passes ours to a shell where a ProxyCommand is configured.
+      // The API accepts any text as an address, and ssh passes it to a shell if a ProxyCommand is configured.
       const internal = addresses.flatMap(({ type, address = '' }) =>
         type === 'InternalIP' && isIP(address) !== 0 ? [address] : [],
       );

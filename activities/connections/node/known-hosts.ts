@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { lastLine, runBounded } from '../bounded-command.ts';
 import type { ClusterConnection } from '../cluster.ts';
 
-/** The workers that ssh would refuse for lack of a host key. Connects to nothing. Throws if ssh cannot read its configuration. */
+/** Lists worker nodes without a known host key. Opens no connection. Throws if ssh cannot read its configuration. */
 export async function withoutHostKey(
   { ssh, masters, nodeAccess }: ClusterConnection,
   workers: string[],
@@ -12,7 +12,7 @@ export async function withoutHostKey(
   if (nodeAccess === 'pod' || workers.length === 0) return [];
   const run = (...argv: string[]) =>
     runBounded(argv, '', { timeoutMs: 10_000, stdoutBytes: 100_000, signal });
-  // Workers are reached with the settings of the first master.
+  // Worker nodes use the SSH settings of the first master.
   const [master = ''] = Object.keys(masters);
   const { code, stdout, stderr } = await run(
     'ssh',
@@ -29,7 +29,7 @@ export async function withoutHostKey(
     .map((path) => path.replace(/^~/, homedir()))
     .filter((path) => existsSync(path));
   const missing = new Set(workers);
-  // ssh-keygen also matches hashed names, patterns and certificate authorities.
+  // ssh-keygen also matches hashed names, patterns and CAs.
   for (const file of files)
     for (const name of missing)
       if ((await run('ssh-keygen', '-F', name, '-f', file)).code === 0) missing.delete(name);

@@ -1,48 +1,45 @@
 import type { Duplex } from 'node:stream';
 import type { NodeScriptName } from '../../node-scripts/scripts.ts';
 
-/**
- * Runs our small root scripts on the masters of one cluster, over ssh or in a short-lived pod. Nothing is installed
- * there.
- */
+/** Runs node scripts as root on a cluster's masters, over SSH or in a short-lived pod. Installs nothing on them. */
 export interface NodeLane {
   /**
-   * Throws `NodeUnreachable` (no connection, or it was lost), `OutcomeUnknown` (the script sent no result, or another
-   * one holds the node's lock), `NodeScriptFailed` or `PreconditionFailed` (the script refuses, or this worker does not
-   * have the approved one) and `UnknownNode`.
+   * Throws `NodeUnreachable` (no connection, or connection lost), `OutcomeUnknown` (no result, or another script holds
+   * the node's lock), `NodeScriptFailed`, `PreconditionFailed` (the script refused, or this worker does not have the
+   * approved version) or `UnknownNode`.
    */
   run(call: NodeScriptCall): Promise<Record<string, string>>;
-  /** The same for a script that sends a file. Once this returns, `body` has been given every byte. */
+  /** Like `run`, for a script that sends a file. When this returns, `body` has received every byte. */
   stream(call: NodeStreamCall): Promise<Record<string, string>>;
   /**
-   * Opens a connection to a port on the master's own loopback address; what goes wrong is the stream's error. Absent
-   * where the lane cannot do that.
+   * Opens a connection to a port on the master's loopback address. Failures are emitted as stream errors. Absent if the
+   * transport does not support it.
    */
   dial?: (node: string, port: number) => Duplex;
 }
 
 export interface NodeStreamCall extends NodeScriptCall {
   maxBytes: number;
-  /** Gets the file piece by piece; no more is read while it works. If it throws, the script is ended. */
+  /** Receives the file in chunks. Reading pauses while it runs. If it throws, the script is stopped. */
   body: (bytes: Buffer) => Promise<void>;
 }
 
 export interface NodeScriptCall {
   node: string;
   script: NodeScriptName;
-  /** The run that the script works for. */
+  /** The run that the script belongs to. */
   runId: string;
   /** Never a secret: arguments may be shown in errors. */
   args?: string[];
-  /** Secrets go here, and nowhere else. */
+  /** The only place for secrets. */
   input?: string;
-  /** The approved SHA-256 of each script: only a text with this hash is sent. Absent: the worker's own text is. */
+  /** The approved SHA-256 of each script; only a matching version is sent. Defaults to the worker's own version. */
   approved?: Readonly<Record<string, string>>;
   timeoutMs?: number;
   signal?: AbortSignal;
 }
 
-/** A lane on which only approved scripts run; without a list, any of ours. */
+/** Restricts a transport to the approved scripts. Without a list, any of cpr's scripts can run. */
 export function approvedOnly(lane: NodeLane, approved: NodeScriptCall['approved']): NodeLane {
   if (approved === undefined) return lane;
   return {

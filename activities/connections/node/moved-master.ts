@@ -2,17 +2,17 @@ import { type CommandEnd, type CommandLimits, lastLine } from '../bounded-comman
 import { type ClusterConnection, masterOf } from '../cluster.ts';
 import type { FindAddresses } from './find-addresses.ts';
 
-/** The addresses at which a master may answer, and where one that has moved was found. */
+/** Tracks a master's candidate addresses, and where it was found after an address change. */
 export interface MasterAddresses {
-  /** Where it was last found, or else the inventory's address. Throws `UnknownNode`. */
+  /** The last known address, or else the inventory's. Throws `UnknownNode`. */
   first(node: string): string;
-  /** All others than `tried`, the most likely first. */
+  /** All addresses except `tried`, most likely first. */
   others(node: string, tried: string, signal: AbortSignal | undefined): AsyncIterable<string>;
-  /** Remembers whether the master answered at this address. */
+  /** Records whether the master responded at this address. */
   note(node: string, address: string, isThere: boolean): void;
 }
 
-/** Kept by this process, so that the next script does not have to wait for the old address to time out. */
+/** Cached per process, so that the next script does not wait for the old address to time out. */
 const lastFound = new Map<string, string>();
 
 export function createMasterAddresses(
@@ -39,9 +39,9 @@ export function createMasterAddresses(
 type SendTo = (address: string, limits: CommandLimits) => Promise<CommandEnd>;
 
 /**
- * Sends a script to one address after the other until it begins on the right machine. Once it has begun there it is
- * never sent again, whatever its outcome. If it begins nowhere, the result is that of the first address, with the
- * errors of all. All attempts together take no longer than one script may.
+ * Tries each address in turn until the script starts on the right machine. Once started there, it is never sent again,
+ * whatever the outcome. If it starts nowhere, returns the first address's result with the errors from all addresses.
+ * All attempts share one script timeout.
  */
 export async function sendToMaster(
   addresses: MasterAddresses,
@@ -71,11 +71,11 @@ export async function sendToMaster(
 }
 
 function reasonOf(end: CommandEnd): string {
-  if (isOtherMachine(end)) return 'another machine';
-  return lastLine(end.stderr) || (end.cut ?? 'no answer');
+  if (isOtherMachine(end)) return 'a different machine responded';
+  return lastLine(end.stderr) || (end.cut ?? 'no response');
 }
 
-/** A script says that it has begun before it does anything. */
+/** A script prints its start marker before it does anything else. */
 async function sendAndWatch(
   address: string,
   limits: CommandLimits,
@@ -93,12 +93,12 @@ async function sendAndWatch(
   return { end, begun: taken || /^@@cpr-begin /m.test(end.stdout) };
 }
 
-/** 255 is ssh's own exit code. Any other one, such as that of a refused sudo, comes from the right machine. */
+/** 255 is the exit code of ssh itself. Any other code, such as from a denied sudo, comes from the right machine. */
 function hasNoAnswer({ code, cut }: CommandEnd): boolean {
   return code === 255 || cut !== undefined;
 }
 
-/** `expect_node` found another node name and did nothing: the address now belongs to another machine. */
+/** `expect_node` found a different node name and did nothing: the address now belongs to another machine. */
 function isOtherMachine({ stdout }: CommandEnd): boolean {
   const [, encoded = ''] = /^@@cpr-result \S+ \S+ \S+ precondition (\S*)\r?$/m.exec(stdout) ?? [];
   return Buffer.from(encoded, 'base64')

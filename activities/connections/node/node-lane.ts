@@ -13,17 +13,17 @@ export interface NodeLaneOptions {
   /** The ssh command; for tests. */
   ssh?: string;
   sockets?: ControlSockets;
-  /** Asked when a master does not answer at the inventory's address. Absent: no other address is tried. */
+  /** Called if a master does not respond at its inventory address. If absent, no other address is tried. */
   findAddresses?: FindAddresses;
-  /** Where masters that have moved were last found. */
+  /** Last known addresses of masters whose address changed. */
   moved?: Map<string, string>;
 }
 
 let ownSockets: ControlSockets | undefined;
 
 /**
- * The lane over the system's OpenSSH. A master whose address has changed since the inventory was written is tried at
- * its new one; its host key and its node name must still match.
+ * A transport that uses the system's OpenSSH. If a master's address has changed since the inventory was written, the
+ * new address is tried; the host key and node name must still match.
  */
 export function createNodeLane(cluster: ClusterConnection, options: NodeLaneOptions = {}): NodeLane {
   const { ssh = 'ssh', sockets = (ownSockets ??= createControlSockets()) } = options;

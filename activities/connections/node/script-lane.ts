@@ -8,16 +8,16 @@ import type { NodeLane, NodeScriptCall } from './lane.ts';
 import { type Marker, readResult, type ScriptVerdict } from './script-result.ts';
 import { createStreamParts } from './script-stream.ts';
 
-/** Root writes below a directory of this name. */
+/** The run ID names a directory that root writes to. */
 const runIdForm = /^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/;
-/** Until the script's first line: connection, host key, login and sudo. */
+/** Time until the script's first line of output. Covers connection, host key check, login and sudo. */
 const BEGIN_TIMEOUT_MS = 10_000;
 const SCRIPT_TIMEOUT_MS = 60_000;
 const MAX_OUTPUT_BYTES = 8 * 1024 * 1024;
 
 /**
- * Runs a text in a root shell on a master and returns what it printed. Exit code 255: no connection, or it was lost.
- * Any error without a type of ours counts as an unreachable node.
+ * Runs a script in a root shell on a master and returns its output. Exit code 255 means no connection or a lost one.
+ * An error without a cpr failure type counts as an unreachable node.
  */
 export type SendScript = (
   to: Pick<NodeScriptCall, 'node'>,
@@ -25,7 +25,7 @@ export type SendScript = (
   limits: CommandLimits,
 ) => Promise<CommandEnd>;
 
-/** The same scripts, markers and errors whatever sends them. `by` is shown in errors: `ssh`, `a pod`. */
+/** Script, marker and error handling shared by all transports. `by` appears in errors: `ssh` or `a pod`. */
 export function createScriptLane(
   cluster: ClusterConnection,
   by: string,
@@ -48,7 +48,7 @@ export function createScriptLane(
       ...(call.signal ? { signal: call.signal } : {}),
     }).catch((error: Error) => {
       call.signal?.throwIfAborted();
-      // Of a stream this is what its reader threw.
+      // For a stream, this is the consumer's error.
       if (output.take || failureTypeOf(error) !== undefined) throw error;
       throw failure('NodeUnreachable', `${call.node}: ${error.message}`);
     });
@@ -65,16 +65,16 @@ export function createScriptLane(
       const end = await send(call, marker, { stdoutBytes, take: (chunk) => parts.take(chunk) });
       const values = judge({ ...end, stdout: parts.text() }, marker, call.node, by);
       if (parts.isWhole()) return values;
-      throw failure('OutcomeUnknown', `${call.node}: ${marker.step} did not send the whole file`);
+      throw failure('OutcomeUnknown', `${call.node}: ${marker.step} did not send the complete file`);
     },
   };
 }
 
-/** Checks the call, and gives it the marker by which its output is recognised. */
+/** Validates the call and creates the marker that identifies its output. */
 function markerFor(cluster: ClusterConnection, call: NodeScriptCall): Marker {
   masterOf(cluster, call.node);
   if (!runIdForm.test(call.runId)) {
-    throw failure('PreconditionFailed', `'${call.runId}' cannot be the name of a directory on a node`);
+    throw failure('PreconditionFailed', `'${call.runId}' is not a valid directory name on a node`);
   }
   return {
     runId: call.runId,
@@ -83,11 +83,11 @@ function markerFor(cluster: ClusterConnection, call: NodeScriptCall): Marker {
   };
 }
 
-/** After an upgrade of the worker this may be the text of an earlier version: nobody has approved the new one. */
+/** After a worker upgrade this may return an earlier version of the script, because the new one is not approved. */
 function approvedCode({ node, script, approved }: NodeScriptCall): string {
   const code = approved ? codeWithHash(script, approved[script]) : codeOf(script);
   if (code !== undefined) return code;
-  const sentence = `${node}: this worker does not have the ${script} that was approved; start a worker of the approved version, then retry`;
+  const sentence = `${node}: this worker does not have the approved version of ${script}; start a worker of the approved version, then retry`;
   throw failure('PreconditionFailed', sentence);
 }
 
@@ -103,14 +103,14 @@ function judge(end: CommandEnd, marker: Marker, node: string, by: string): Recor
   const notBegun = result.state === 'not-begun';
   if (end.code === 255 || (end.cut !== undefined && notBegun)) {
     const what = notBegun
-      ? `${node} cannot be reached by ${by}`
+      ? `${node} is unreachable via ${by}`
       : `${node}: connection lost during ${marker.step}`;
     throw failure('NodeUnreachable', `${what}: ${because}`);
   }
-  throw failure('OutcomeUnknown', `${node}: ${marker.step} ended without its result line: ${because}`);
+  throw failure('OutcomeUnknown', `${node}: ${marker.step} exited without a result line: ${because}`);
 }
 
-/** In the script's own words. `unbegun`: no attempt of this act has changed anything. */
+/** Uses the script's own error message. `unbegun`: no attempt of this action has changed anything. */
 function refusal(
   verdict: Exclude<ScriptVerdict, 'ok'>,
   where: string,

@@ -2,11 +2,11 @@
 export type ScriptResult =
   /** The script never reached a root shell. */
   | { state: 'not-begun' }
-  /** It began, but its end was not seen: what it did is unknown. */
+  /** The script started but its result was not received, so its effects are unknown. */
   | { state: 'unfinished' }
   | { state: 'ended'; verdict: ScriptVerdict; values: Record<string, string> };
 
-/** `busy`: another script holds the node's lock. `unknown`: the script could not find out what it needs to know. */
+/** `busy`: another script holds the node's lock. `unknown`: the script could not determine the state it needs. */
 export type ScriptVerdict = 'ok' | 'failed' | 'precondition' | 'busy' | 'unknown';
 
 const verdicts: readonly string[] = ['ok', 'failed', 'precondition', 'busy', 'unknown'];
@@ -14,13 +14,13 @@ const verdicts: readonly string[] = ['ok', 'failed', 'precondition', 'busy', 'un
 export interface Marker {
   runId: string;
   step: string;
-  /** New for each call, so that no file name or log line on the node can imitate a result. */
+  /** Unique per call, so that no file name or log line on the node can imitate a result. */
   nonce: string;
 }
 
 /**
- * Reads `@@cpr-result <run> <step> <nonce> <verdict> <base64 of key=value, each ended by a NUL>`. All other output is
- * ignored: banners of sshd, login scripts, names and lines found on the node.
+ * Parses `@@cpr-result <run> <step> <nonce> <verdict> <base64 of NUL-terminated key=value pairs>`. Ignores all other
+ * output: sshd banners, login scripts, and names and lines found on the node.
  */
 export function readResult(output: string, marker: Marker): ScriptResult {
   const call = `${marker.runId} ${marker.step} ${marker.nonce}`;
@@ -33,7 +33,7 @@ export function readResult(output: string, marker: Marker): ScriptResult {
     .slice(`@@cpr-result ${call} `.length)
     .split(' ');
   const values = readValues(encoded);
-  // Two results, or one in an unknown form, tell as little as none.
+  // A duplicate or malformed result counts as no result.
   if (ended.length > 1 || more.length > 0 || !isVerdict(verdict) || values === undefined) {
     return { state: 'unfinished' };
   }

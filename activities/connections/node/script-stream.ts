@@ -1,6 +1,6 @@
 import type { Marker } from './script-result.ts';
 
-/** For all that is printed around the file: marker lines, and banners of sshd. */
+/** Limit for output other than the file: marker lines and sshd banners. */
 const MAX_TEXT_BYTES = 1024 * 1024;
 
 /**
@@ -8,11 +8,11 @@ const MAX_TEXT_BYTES = 1024 * 1024;
  * `@@cpr-stream <run> <step> <nonce> <bytes>` and has exactly that many bytes.
  */
 export interface StreamParts {
-  /** Passes on the part of this chunk that belongs to the file. Throws when the output has another form. */
+  /** Forwards the part of this chunk that belongs to the file. Throws if the output is malformed. */
   take(chunk: Buffer): Promise<void>;
   /** The text around the file, for `readResult`. */
   text(): string;
-  /** Whether every byte of the file has come. */
+  /** Whether every byte of the file has arrived. */
   isWhole(): boolean;
 }
 
@@ -34,7 +34,8 @@ export function createStreamParts(
   }
   function keepText(chunk: Buffer): void {
     textBytes += chunk.length;
-    if (textBytes > MAX_TEXT_BYTES) throw new Error(`more than ${MAX_TEXT_BYTES} bytes around the file`);
+    if (textBytes > MAX_TEXT_BYTES)
+      throw new Error(`more than ${MAX_TEXT_BYTES} bytes of output outside the file`);
     if (chunk.length > 0) after.push(chunk);
   }
   return {
@@ -44,10 +45,11 @@ export function createStreamParts(
       const found = headerIn(before, header);
       if (!found) {
         if (before.length > MAX_TEXT_BYTES)
-          throw new Error(`more than ${MAX_TEXT_BYTES} bytes before the file`);
+          throw new Error(`more than ${MAX_TEXT_BYTES} bytes of output before the file`);
         return;
       }
-      if (found.bytes > maxBytes) throw new Error(`the file has ${found.bytes} bytes, more than ${maxBytes}`);
+      if (found.bytes > maxBytes)
+        throw new Error(`the file is ${found.bytes} bytes, over the limit of ${maxBytes}`);
       left = found.bytes;
       const rest = before.subarray(found.end);
       before = before.subarray(0, found.end);
@@ -63,6 +65,6 @@ function headerIn(text: Buffer, header: string): { bytes: number; end: number } 
   const end = at < 0 ? -1 : text.indexOf('\n', at + 1);
   if (end < 0) return undefined;
   const written = text.toString('latin1', at + 1 + header.length, end);
-  if (!/^\d{1,15}$/.test(written)) throw new Error('the file has no size');
+  if (!/^\d{1,15}$/.test(written)) throw new Error('the stream header has no valid file size');
   return { bytes: Number(written), end: end + 1 };
 }

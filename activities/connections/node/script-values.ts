@@ -1,13 +1,13 @@
 import { redact } from '../../redact.ts';
 
-/** The result of a node script, by key. A value may hold any bytes. */
+/** The result of a node script, by key. A value may contain any bytes. */
 export type Values = Readonly<Record<string, string>>;
 
-/** Each of these throws an Error that names the key. */
+/** These helpers throw an Error that names the key. */
 
 export function need(values: Values, key: string): string {
   const value = values[key];
-  if (value === undefined) throw new Error(`the node script did not send ${key}`);
+  if (value === undefined) throw new Error(`the node script did not return ${key}`);
   return value;
 }
 
@@ -28,7 +28,7 @@ export function time(text: string, key: string): string {
   return new Date(ms).toISOString();
 }
 
-/** The lines that are not empty. */
+/** The non-empty lines. */
 export function linesOf(text: string): string[] {
   return text.split('\n').filter((line) => line !== '');
 }
