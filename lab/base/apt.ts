@@ -4,17 +4,17 @@ import { join } from 'node:path';
 import { aptProxies } from '../host/proxies.ts';
 import { mustRun } from '../host/run.ts';
 
-/** Where Debian packages come from. */
+/** Debian package mirror. */
 export interface Mirror {
   main: string;
   security: string;
-  /** Keyring for both; without it apt uses its own trusted keys. */
+  /** Keyring for both archives. Default: apt's trusted keys. */
   signedBy?: string;
 }
 
-/** apt with its own configuration and state: it neither reads nor changes the host's packages, lists and locks. */
+/** apt with its own configuration and state, isolated from the host's packages, lists and locks. */
 export interface PrivateApt {
-  /** deb822 file that names the suite. */
+  /** Path of the deb822 sources file. */
   sources: string;
   /** Unpacks packages, without their dependencies, into a directory. */
   extract(into: string, packages: readonly string[]): Promise<void>;
@@ -63,7 +63,7 @@ function privateOptions(dir: string): string[] {
     'Dir::Cache::archives': join(dir, 'archives'),
     // Only root can write to the directory; apt would warn that its unprivileged user cannot.
     'APT::Sandbox::User': 'root',
-    // By default an unreachable mirror is only a warning, and later no package is found.
+    // By default an unreachable mirror is only a warning, and package downloads fail later.
     'APT::Update::Error-Mode': 'any',
   };
   return Object.entries(settings).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
@@ -90,8 +90,8 @@ async function hostMirror(): Promise<Mirror> {
 }
 
 /**
- * The Debian mirror in a host's apt sources (one-line or deb822 format): a company's machine often reaches no other.
- * Third-party archives have other paths. Without a mirror there, Debian's own.
+ * Finds the Debian mirror in the host's apt sources (one-line or deb822 format), because corporate machines often
+ * cannot reach any other. Third-party archives have different paths. Falls back to the official mirror.
  */
 export function mirrorIn(aptSources: string): Mirror {
   const uris = aptSources

@@ -13,16 +13,16 @@ import type { Platform } from '../platforms.ts';
 import { ensureImages } from './images.ts';
 import { ensureBase, ensureDebian } from './root.ts';
 
-/** What the lab needs, built or downloaded once; the lab only reads it. */
+/** Artifacts that are built or downloaded once. The lab only reads them. */
 export interface Foundations {
   /**
-   * Debian root that all nodes share as the lower layer of their overlays: systemd, sshd (key only, user `core`,
-   * no key in it: each lab writes `/home/core/.ssh/authorized_keys` into its nodes' own layer), sudo, containerd,
-   * runc, haproxy, CNI plugins in /usr/lib/cni; kubelet, kubectl and crictl in /usr/local/bin. No etcdctl, as on RHCOS.
-   * Not enabled: kubelet (the lab brings the unit) and haproxy. No ssh host keys, no hostname, an empty machine-id.
+   * Debian root that all nodes share as their lower overlay layer: systemd, sshd (key authentication only, user `core`;
+   * each lab writes `/home/core/.ssh/authorized_keys` to the node's upper layer), sudo, containerd, runc, haproxy, CNI
+   * plugins in /usr/lib/cni, and kubelet, kubectl and crictl in /usr/local/bin. No etcdctl, as on RHCOS. The kubelet
+   * (the lab installs its unit) and haproxy are not enabled. No SSH host keys, no hostname, and an empty machine-id.
    */
   baseRoot: string;
-  /** Holds `pause.tar`, `etcd.tar` and `hyperkube.tar`: OCI archives for `ctr image import`, layers not compressed. */
+  /** Contains `pause.tar`, `etcd.tar` and `hyperkube.tar`: uncompressed OCI archives for `ctr image import`. */
   imagesDir: string;
   /** kube-apiserver, kube-controller-manager, kube-scheduler, kubelet, kubectl. */
   binDir: string;
@@ -30,21 +30,21 @@ export interface Foundations {
   kubernetesVersion: string;
   /** "3.5.16". */
   etcdVersion: string;
-  /** Its name inside the archive; also containerd's sandbox image in the base. */
+  /** Image name in the archive. Also containerd's sandbox image in the base root. */
   pauseImage: string;
   /**
-   * By digest, as a release names its images: `lab.local/etcd@sha256:…`. busybox, etcd, etcdctl, etcdutl and
-   * etcd-readyz in /usr/bin; no entry point: the pod brings its script.
+   * Referenced by digest, as in an OpenShift release: `lab.local/etcd@sha256:…`. Has busybox, etcd, etcdctl, etcdutl
+   * and etcd-readyz in /usr/bin. No entry point: the pod supplies its own script.
    */
   etcdImage: string;
-  /** By digest. busybox, kube-apiserver, kube-controller-manager, kube-scheduler in /usr/bin. */
+  /** Referenced by digest. Has busybox, kube-apiserver, kube-controller-manager and kube-scheduler in /usr/bin. */
   hyperkubeImage: string;
 }
 
 export interface FoundationOptions {
   progress: Progress;
   signal?: AbortSignal | undefined;
-  /** Asked when Kubernetes is missing, before any long work begins. Default: conda-forge, or a build. */
+  /** Called if Kubernetes is not cached, before any slow work starts. Default: conda-forge, or a build. */
   chooseSource?: ChooseSource | undefined;
   /** `main` runs etcd 3.6; the others run Debian's etcd 3.5. */
   platform?: Platform | undefined;
@@ -56,13 +56,13 @@ interface Tools {
   etcdDir: string | undefined;
 }
 
-/** Makes what is missing; with everything there it takes milliseconds. Throws sentences that name the remedy. */
+/** Builds missing artifacts; takes milliseconds if all are cached. Error messages include the fix. */
 export async function ensureFoundations(options: FoundationOptions): Promise<Foundations> {
   const { progress, platform, chooseSource = (preferred) => preferred ?? 'build' } = options;
   await ensureCommands(LAB_COMMANDS, progress, options.signal);
   const source = await sourceOfKubernetes(chooseSource, options);
   let tools: Promise<Tools> | undefined;
-  // Compiles while the rest is downloaded; a missing compiler or network shows in the first minute.
+  // Compile during the downloads, so that a missing compiler or network is reported in the first minute.
   const [debian, toolDirs, kubernetes] = await together<[string, Tools, Kubernetes]>(options.signal, [
     (signal) => ensureDebian({ progress, signal }),
     (signal) => {
@@ -72,7 +72,7 @@ export async function ensureFoundations(options: FoundationOptions): Promise<Fou
     async (signal) => {
       if (source === 'build') {
         await fetchSources({ progress, signal });
-        // Two builds at the same time would compile their common packages twice.
+        // Concurrent builds would compile their shared packages twice.
         await tools;
       }
       return ensureKubernetes(source, { progress, signal });

@@ -15,10 +15,10 @@ export interface Images {
 }
 
 interface ImagesOptions {
-  /** The Debian root: busybox, etcd 3.5 and shared libraries come from it. */
+  /** The Debian root, which provides busybox, etcd 3.5 and shared libraries. */
   debian: string;
   binDir: string;
-  /** pause and etcd-readyz come from it. */
+  /** Provides pause and etcd-readyz. */
   toolsDir: string;
   /** An etcd build to use instead of Debian's. */
   etcdDir: string | undefined;
@@ -27,13 +27,13 @@ interface ImagesOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** Raise it when the layout of the images changes; the key covers their binaries. */
+/** Increment when the image layout changes. The cache key already covers the binaries. */
 const LAYOUT = 'layout-3';
 const CONTROL_PLANE = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
-/** Each command, and its name in a Go build. */
+/** Maps each command to its name in a Go build. */
 const ETCD = { etcd: 'server', etcdctl: 'etcdctl', etcdutl: 'etcdutl' };
 
-/** The three archives, packed from Debian's and our own binaries: the lab has no registry. */
+/** Packs the three image archives from local binaries, because the lab has no registry. */
 export async function ensureImages(options: ImagesOptions): Promise<Images> {
   const { debian, binDir, toolsDir, etcdDir = '', kubernetesVersion, progress, signal } = options;
   const target = join(
@@ -80,7 +80,7 @@ async function pack(
     await addLibc(debian, rootfs, signal);
     for (const name of CONTROL_PLANE) await cp(join(binDir, name), join(rootfs, 'usr/bin', name));
   });
-  // Also kept beside the archives, for the lab's own faults and checks.
+  // Also kept next to the archives for the lab's faults and checks.
   const etcdBin = join(dir, 'bin');
   for (const [name, built] of Object.entries(ETCD))
     await cp(etcdDir ? join(etcdDir, built) : join(debian, 'usr/bin', name), join(etcdBin, name));
@@ -96,7 +96,7 @@ async function pack(
   await writeFile(join(dir, 'etcd.version'), `${etcdVersion}\n`);
 }
 
-/** A shell and the usual commands, so that pods can run scripts and a person can look around in them. */
+/** Adds a shell and common commands for pod scripts and debugging. */
 async function addBusybox(debian: string, rootfs: string, signal?: AbortSignal): Promise<void> {
   for (const dir of ['bin', 'etc', 'tmp', 'root', 'usr/bin'])
     await mkdir(join(rootfs, dir), { recursive: true });

@@ -8,7 +8,7 @@ import { digestOf } from '../host/cache.ts';
 import { mustRun } from '../host/run.ts';
 
 export interface ImageOptions {
-  /** "lab.local/pause:1"; nothing is ever pulled by it. */
+  /** For example "lab.local/pause:1". The image is never pulled. */
   name: string;
   /** Directory that becomes the image's only layer. */
   rootfs: string;
@@ -17,15 +17,15 @@ export interface ImageOptions {
   out: string;
   entrypoint?: readonly string[];
   cmd?: readonly string[];
-  /** "65532:0": who the image runs as; absent: root. */
+  /** User that the image runs as, such as "65532:0". Default: root. */
   user?: string;
-  /** "HOME=/tmp"; added to PATH. */
+  /** Variables in addition to PATH, such as "HOME=/tmp". */
   env?: readonly string[];
   workingDir?: string;
   labels?: Readonly<Record<string, string>>;
-  /** Directories in `rootfs` that anybody may write to, like /tmp. All else only root may change. */
+  /** World-writable directories in `rootfs`, like /tmp. Everything else is writable only by root. */
   writable?: readonly string[];
-  /** For an image that is copied to other machines. In the lab, decompressing would take longer than reading. */
+  /** For images that are copied to other machines. In the lab, decompressing takes longer than reading. */
   compress?: boolean;
   signal?: AbortSignal | undefined;
 }
@@ -39,7 +39,7 @@ interface Descriptor {
 const EPOCH = '1970-01-01T00:00:00Z';
 const PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** A stored layer, and the digest of its uncompressed tar, which the image's configuration names. */
+/** A stored layer and the digest of its uncompressed tar, which the image configuration refers to. */
 interface Layer {
   stored: Descriptor;
   diffId: string;
@@ -47,7 +47,7 @@ interface Layer {
 
 /**
  * Packs a directory as an OCI image archive for `ctr image import` and `podman load`, with a `manifest.json` for
- * `docker load`. The same files give the same bytes. Resolves to the image's digest, "sha256:…".
+ * `docker load`. The output is reproducible. Resolves to the image digest, "sha256:…".
  */
 export async function packImage(image: ImageOptions): Promise<string> {
   const blobs = join(image.work, 'blobs', 'sha256');
@@ -154,7 +154,7 @@ async function tarRoot({ rootfs, writable = [], signal }: ImageOptions, out: str
 const CREATE = ['--create', '--mode=u=rwX,go=rX'];
 const APPEND_WRITABLE = ['--append', '--mode=1777'];
 
-/** Times, owners, umask and directory order of this machine do not get into the archive. */
+/** Excludes timestamps, owners, umask and directory order so that the archive is reproducible. */
 async function tar(
   dir: string,
   out: string,

@@ -1,10 +1,10 @@
-/** What is in the nodes' Debian root. All exports are hashed: a change of one builds a new root at the next `up`. */
+/** Contents of the nodes' Debian root. All exports are hashed: any change rebuilds the root at the next `up`. */
 
 export const SUITE = 'trixie';
 export const LOGIN_USER = 'core';
 export const PAUSE_IMAGE = 'lab.local/pause:1';
 
-/** systemd and ssh as on a real master; the container runtime; what the kubelet calls; what node scripts call. */
+/** systemd and SSH as on a real master, the container runtime, and the tools that the kubelet and node scripts run. */
 export const PACKAGES = [
   ['systemd', 'systemd-sysv', 'dbus', 'openssh-server', 'sudo', 'mount', 'procps', 'kmod', 'ca-certificates'],
   [
@@ -21,12 +21,12 @@ export const PACKAGES = [
   ['openssl', 'jq', 'gawk', 'curl', 'iputils-ping'],
 ].flat();
 
-/** Documentation takes half of the disk space, and nobody reads it on a node. */
+/** Documentation would take half of the disk space. */
 export const EXCLUDED = ['/usr/share/doc/*', '/usr/share/man/*', '/usr/share/locale/*'];
 
 /**
- * Units that a node must not start: timers that would disturb a measurement, whatever handles hardware or the host's
- * kernel (udev, modules, sysctl), and the package's own etcd.
+ * Units that must not start on a node: timers that would skew measurements, units that manage hardware or the host
+ * kernel (udev, modules, sysctl), and Debian's etcd service.
  */
 const MASKED = [
   ['apt-daily.timer', 'apt-daily-upgrade.timer', 'dpkg-db-backup.timer', 'e2scrub_all.timer', 'fstrim.timer'],
@@ -44,16 +44,16 @@ const MASKED = [
   ['dev-hugepages.mount', 'dev-mqueue.mount'],
 ].flat();
 
-/** Their packages enable them; here the lab decides for each node. */
+/** Enabled by their packages, but the lab enables them per node. */
 const NOT_ENABLED = ['haproxy.service'];
 
-/** Symbolic links, path in the root to target. */
+/** Symbolic links: path in the root to target. */
 export const LINKS: Readonly<Record<string, string>> = {
   '/etc/systemd/system/default.target': '/lib/systemd/system/multi-user.target',
   ...Object.fromEntries(MASKED.map((unit) => [`/etc/systemd/system/${unit}`, '/dev/null'])),
 };
 
-/** Removed after the installation: ssh host keys and machine identity are made anew for every node. */
+/** Removed after installation: SSH host keys and machine identity are generated per node. */
 export const REMOVED = [
   ['/etc/hostname', '/etc/resolv.conf', '/var/lib/dbus/machine-id', '/etc/ssh/ssh_host_*'],
   NOT_ENABLED.map((unit) => `/etc/systemd/system/multi-user.target.wants/${unit}`),
@@ -71,11 +71,11 @@ interface RootFile {
 
 const CRI = 'plugins."io.containerd.grpc.v1.cri"';
 
-/** Files, path in the root to content; mode 0644 unless said otherwise. */
+/** Files: path in the root to content. The default mode is 0644. */
 export const FILES: Readonly<Record<string, RootFile>> = {
   '/etc/machine-id': { content: '' },
   '/etc/fstab': { content: '' },
-  // pam_env complains on every login when it is missing.
+  // pam_env logs an error on every login if this file is missing.
   '/etc/default/locale': { content: 'LANG=C.UTF-8\n' },
   // The CRI plugin copies it for hostNetwork pods and fails without it. There is no name server in the lab.
   '/etc/resolv.conf': { content: 'options timeout:1 attempts:1\n' },

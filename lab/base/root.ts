@@ -14,7 +14,7 @@ interface RootOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** The base without our binaries: for a new Kubernetes, Debian is not downloaded again. */
+/** The base root without lab binaries, so that a new Kubernetes version does not download Debian again. */
 export async function ensureDebian({ progress, signal }: RootOptions): Promise<string> {
   const target = join(cacheDir(), 'debian', `${recipe.SUITE}-${keyOf(JSON.stringify(recipe))}`);
   const what = `the nodes' Debian ${recipe.SUITE} root`;
@@ -39,7 +39,7 @@ export async function ensureBase({
   const commands = [join(binDir, 'kubelet'), join(binDir, 'kubectl'), join(crictlDir, 'crictl')];
   const build = async (root: string) => {
     await mustRun(['cp', '--archive', '--link', debian, root], { signal });
-    // RHCOS has etcd's programs only in its image, so no node script may find them on the host.
+    // RHCOS has the etcd binaries only in the container image, so node scripts must not find them on the host.
     await removeMatching(root, '/usr/bin/etcd*');
     for (const command of commands) await cp(command, join(root, 'usr/local/bin', basename(command)));
   };
@@ -53,7 +53,7 @@ export async function ensureBase({
 }
 
 async function buildDebian(root: string, step: Step, signal?: AbortSignal): Promise<void> {
-  // Beside the root, where the next build removes what an interrupted one has left.
+  // Next to the root, so that the next build cleans up after an interrupted build.
   const work = `${root}.work`;
   try {
     step.update('reading the package lists');
@@ -70,14 +70,14 @@ async function buildDebian(root: string, step: Step, signal?: AbortSignal): Prom
   }
 }
 
-/** What is installed, and how. */
+/** Packages to install and installation options. */
 interface Selection {
   variant: 'minbase' | 'essential';
   packages: readonly string[];
   env?: NodeJS.ProcessEnv;
 }
 
-/** `work` has mmdebstrap in `tools`. */
+/** Expects mmdebstrap in `work`/tools. */
 export async function mmdebstrap(
   root: string,
   work: string,
@@ -88,8 +88,8 @@ export async function mmdebstrap(
 ): Promise<void> {
   const tools = join(work, 'tools', 'usr', 'bin');
   const exclude = recipe.EXCLUDED.map((path) => `--dpkgopt=path-exclude=${path}`);
-  // In its own namespaces, which die with this process. Otherwise its mounts in the root (/dev, /proc) could stay, and
-  // deleting an interrupted root would delete the host's own files.
+  // Run in namespaces that are destroyed with this process. Otherwise the mounts in the root (/dev, /proc) could
+  // remain, and deleting an interrupted root would delete host files.
   const contained = 'unshare --mount --pid --fork --kill-child --mount-proc'.split(' ');
   const command = [
     join(tools, 'mmdebstrap'),
@@ -110,7 +110,7 @@ export async function mmdebstrap(
   });
 }
 
-/** Progress in a line of dpkg or apt; undefined for lines that show none. */
+/** Extracts progress from a line of dpkg or apt output, if it has any. */
 export function packageProgress(line: string): string | undefined {
   const downloading = /^Get:(\d+) \S+ \S+ \S+ (\S+) /.exec(line);
   if (downloading) return `downloading package ${downloading[1]}: ${downloading[2]}`;
@@ -124,7 +124,7 @@ async function configure(root: string, signal?: AbortSignal): Promise<void> {
   await mustRun(['chroot', root, 'useradd', '--create-home', '--shell', '/bin/bash', recipe.LOGIN_USER], {
     signal,
   });
-  // No password. "!" instead of "*" would be a locked account to sshd.
+  // No password. sshd would treat "!" as a locked account.
   await mustRun(['chroot', root, 'usermod', '--password', '*', recipe.LOGIN_USER], { signal });
   for (const pattern of recipe.REMOVED) await removeMatching(root, pattern);
   for (const dir of recipe.DIRECTORIES) await mkdir(join(root, dir), { recursive: true });
@@ -146,20 +146,20 @@ async function removeMatching(root: string, pattern: string): Promise<void> {
     if (matchesGlob(name, basename(pattern))) await rm(join(dir, name), { force: true });
 }
 
-/** Adds the remedy to common failures. */
+/** Adds troubleshooting advice to common errors. */
 export function explained(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
   if (/NO_PUBKEY|not signed/.test(error.message)) {
     return new Error(
-      `${error.message}\nThis machine does not know the keys of Debian ${recipe.SUITE}: ` +
+      `${error.message}\nThis machine does not have the signing keys for Debian ${recipe.SUITE}: ` +
         'install a current debian-archive-keyring with apt-get, then run the same command again.',
       { cause: error },
     );
   }
   if (/Could not resolve|Failed to fetch|Unable to connect|Temporary failure/.test(error.message)) {
     return new Error(
-      `${error.message}\nThe Debian mirror could not be reached. It comes from the apt sources of this machine (/etc/apt). ` +
-        'Check them, the network, and HTTP_PROXY where there is a proxy; then run the same command again.',
+      `${error.message}\nThe Debian mirror is unreachable. It is configured in this machine's apt sources (/etc/apt). ` +
+        'Check the sources, the network, and HTTP_PROXY if you use a proxy, then run the same command again.',
       { cause: error },
     );
   }

@@ -10,10 +10,10 @@ export interface EnsureOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** A build with its directory in the cache, which exists once it is complete. */
+/** A build and its cache directory, which exists only once the build is complete. */
 export interface CachedBuild extends GoBuild {
   dir: string;
-  /** How long it takes on an idle machine. */
+  /** Typical duration on an idle machine. */
   usually: string;
 }
 
@@ -24,7 +24,7 @@ const ETCD = join(import.meta.dirname, 'etcd');
 const TEMPORAL = join(import.meta.dirname, 'temporal');
 const TEMPORAL_SERVER = join(import.meta.dirname, 'temporal-server');
 
-/** Of Kubernetes, what the lab runs. */
+/** The Kubernetes binaries that the lab runs. */
 export const KUBERNETES_COMMANDS = [
   'kube-apiserver',
   'kube-controller-manager',
@@ -32,7 +32,7 @@ export const KUBERNETES_COMMANDS = [
   'kubectl',
   'kube-scheduler',
 ] as const;
-/** Our own: the pause container, and the server that answers for etcd on port 9980. */
+/** The lab's own binaries: the pause container and the etcd readiness server on port 9980. */
 const OWN_COMMANDS = ['pause', 'etcd-readyz'] as const;
 
 export async function kubernetesVersion(): Promise<string> {
@@ -47,7 +47,7 @@ export async function kubernetesBuild(): Promise<CachedBuild> {
     packages: KUBERNETES_COMMANDS.map((name) => `k8s.io/kubernetes/cmd/${name}`),
     variables: versionVariables(version),
     mainModule: `k8s.io/kubernetes@${version}`,
-    // Measured: modules with their sources, unpacked, and the downloaded archives of them.
+    // Measured: the unpacked module sources plus their downloaded archives.
     moduleBytes: 700_000_000,
     usually: '5 min on 2 cores',
   });
@@ -91,7 +91,7 @@ export async function etcdBuild(): Promise<CachedBuild> {
   });
 }
 
-/** Builds the `temporal` command, server and Web UI included, when it is missing; returns its path. */
+/** Builds the `temporal` CLI, including the server and Web UI, if it is missing. Returns its path. */
 export async function ensureTemporal(options: EnsureOptions): Promise<string> {
   const goMod = await readFile(join(TEMPORAL, 'go.mod'), 'utf8');
   const version = requiredVersion(goMod, 'github.com/temporalio/cli');
@@ -107,7 +107,7 @@ export async function ensureTemporal(options: EnsureOptions): Promise<string> {
   return join(await ensureBuilt(build, options), 'temporal');
 }
 
-/** What a production Temporal is made of: `server`, and `sql` for its schema. */
+/** The binaries of a production Temporal deployment: `server`, and `sql` for its schema. */
 export async function ensureTemporalServer(options: EnsureOptions): Promise<{ server: string; sql: string }> {
   const goMod = await readFile(join(TEMPORAL_SERVER, 'go.mod'), 'utf8');
   const version = requiredVersion(goMod, 'go.temporal.io/server');
@@ -124,7 +124,7 @@ export async function ensureTemporalServer(options: EnsureOptions): Promise<{ se
   return { server: join(dir, 'server'), sql: join(dir, 'sql') };
 }
 
-/** Builds what is missing and returns its directory, which never holds half a build. */
+/** Builds if necessary and returns the directory, which never contains a partial build. */
 export async function ensureBuilt(build: CachedBuild, { progress, signal }: EnsureOptions): Promise<string> {
   if (await exists(build.dir)) return build.dir;
   const { what, usually } = build;
@@ -134,7 +134,7 @@ export async function ensureBuilt(build: CachedBuild, { progress, signal }: Ensu
   return buildOnce(build.dir, work, { what, progress, signal });
 }
 
-/** The key covers all that determines the binaries: modules, flags and our own sources. */
+/** The cache key covers everything that affects the binaries: modules, flags and local sources. */
 async function cachedBuild(
   name: string,
   build: Omit<CachedBuild, 'dir'>,
@@ -145,7 +145,7 @@ async function cachedBuild(
   return { ...build, dir: join(cacheDir(), 'bin', `${name}-${key}`) };
 }
 
-/** What `--version` and /version answer. A Go module has neither commit nor date. */
+/** Values for `--version` and /version. A Go module has no commit or date. */
 export function versionVariables(version: string): Record<string, string> {
   const [major = '', minor = ''] = version.replace(/^v/, '').split('.');
   const values = {

@@ -12,13 +12,13 @@ export interface GoBuild {
   what: string;
   /** Directory with the go.mod. */
   module: string;
-  /** Import paths, or ./directories of the module's own; a command is called as the last part of its path. */
+  /** Import paths, or ./directories within the module. Each binary is named after the last path element. */
   packages: readonly string[];
   /** Go linker variables, "import/path.name" to value. */
   variables: Readonly<Record<string, string>>;
-  /** The module with the commands, "k8s.io/kubernetes@v1.34.4": … */
+  /** The module that contains the commands, such as "k8s.io/kubernetes@v1.34.4". */
   mainModule?: string;
-  /** … while Go has not downloaded it, this many bytes are to come, with all that it requires. */
+  /** Disk space needed for `mainModule` and its dependencies, if Go has not downloaded it yet. */
   moduleBytes?: number;
 }
 
@@ -32,14 +32,14 @@ const CACHE_BYTES_PER_PACKAGE = 1_200_000;
 const BINARY_BYTES = 250_000_000;
 
 /**
- * Builds the commands of `build` into the directory `out`, all in one call: one is linked while the next is compiled.
- * What an interrupted build has compiled is in Go's own cache and is not compiled again.
+ * Builds the commands of `build` into `out` in a single call, so that linking and compiling overlap.
+ * An interrupted build resumes from Go's build cache.
  */
 export async function goBuild(build: GoBuild, out: string, step: Step, signal?: AbortSignal): Promise<void> {
   await withCaches(build, signal, (caches, options) => compile(build, out, step, caches, options));
 }
 
-/** Downloads the modules that Go lacks, which can be done while another build uses the processor. */
+/** Downloads missing modules. This can run while another build uses the CPU. */
 export async function fetchModules(build: GoBuild, step: Step, signal?: AbortSignal): Promise<void> {
   await withCaches(build, signal, async (caches, options) => {
     await requireSpaceForModules(build, caches);
@@ -91,9 +91,9 @@ async function compile(
 }
 
 /**
- * -buildvcs: the commit of this repository says nothing about a binary made of other modules.
- * -l, -dwarf: without inlining and debug information it compiles in two thirds of the time, and the lab uses no more
- * processor time.
+ * -buildvcs: this repository's commit is irrelevant to a binary that is built from other modules.
+ * -l, -dwarf: without inlining and debug information, the build takes two thirds of the time, and the lab's CPU usage
+ * does not increase.
  */
 const COMPILE_FLAGS = [
   '-mod=readonly',
@@ -102,13 +102,13 @@ const COMPILE_FLAGS = [
   '-gcflags=all=-l -dwarf=false',
 ];
 
-/** The flags that decide the content of a binary, apart from its module. */
+/** The flags that determine a binary's content. */
 export function buildFlags(variables: Readonly<Record<string, string>>): string[] {
   const set = Object.entries(variables).map(([name, value]) => `-X ${name}=${value}`);
   return [...COMPILE_FLAGS, '-ldflags', ['-s', '-w', ...set].join(' ')];
 }
 
-/** "package 812 of 1947", and "linking" after the last one: that prints nothing and takes a while. */
+/** Returns "compiling package 812 of 1947", then "linking", which is slow and prints nothing. */
 export function compileProgress(compiled: number, total: number): string {
   return compiled >= total ? 'linking' : `compiling package ${compiled + 1} of ${total}`;
 }
@@ -123,14 +123,14 @@ export function downloadedModule(line: string): string | undefined {
   return /^go: downloading (\S+ \S+)$/.exec(line)?.[1];
 }
 
-/** Bytes that compiling `packages` packages and linking `commands` commands of them writes. */
+/** Disk space needed to compile `packages` packages and link `commands` binaries. */
 export function spaceFor(packages: number, commands: number): number {
   return packages * CACHE_BYTES_PER_PACKAGE + commands * BINARY_BYTES;
 }
 
 /**
- * How many packages the cache lacks: exact also after an interrupted build. Downloads missing modules, since Go needs
- * them to find out.
+ * Counts the packages missing from the build cache, which is accurate even after an interrupted build. Downloads
+ * missing modules, because Go needs them for this.
  */
 async function packagesToCompile(build: GoBuild, step: Step, options: RunOptions): Promise<number> {
   let modules = 0;
@@ -157,7 +157,7 @@ async function goCaches(options: RunOptions): Promise<GoCaches> {
   return JSON.parse(stdout) as GoCaches;
 }
 
-/** Why Go could not fetch a module: "lookup proxy.example: no such host". */
+/** Extracts the network error from a failed module download: "lookup proxy.example: no such host". */
 export function unreachable(error: unknown): string | undefined {
   const message = error instanceof Error ? error.message : '';
   return /: ((?:dial tcp|proxyconnect|net\/http|context deadline)[^\n]*)/.exec(message)?.[1];
@@ -165,24 +165,24 @@ export function unreachable(error: unknown): string | undefined {
 
 function offlineSentence({ what }: GoBuild, why: string): string {
   return (
-    `The Go modules of ${what} cannot be fetched: ${why}. Check the network, and HTTPS_PROXY or GOPROXY where there is ` +
-    'a proxy; then run the same command again: it continues where this one stopped.'
+    `Cannot download the Go modules for ${what}: ${why}. Check the network, and HTTPS_PROXY or GOPROXY if you use ` +
+    'a proxy, then run the same command again to resume.'
   );
 }
 
 function fullSentence(build: GoBuild, { GOCACHE, GOMODCACHE }: GoCaches): string {
   return (
     `The disk filled up while building ${build.what}. ` +
-    `Go's caches are in ${GOCACHE} and ${GOMODCACHE}, what is built goes to ${cacheDir()}. ` +
-    'Free some space there and run the same command again: it continues where it stopped.'
+    `Go's caches are in ${GOCACHE} and ${GOMODCACHE}, and build output is in ${cacheDir()}. ` +
+    'Free some space there and run the same command again to resume.'
   );
 }
 
-/** The version at which a go.mod requires `module`: "v1.34.4". */
+/** The version of `module` that a go.mod requires, such as "v1.34.4". */
 export function requiredVersion(goMod: string, module: string): string {
   for (const line of goMod.split('\n')) {
     const [name, version] = line.replace(/^require\s+/, '').trim().split(/\s+/);
     if (name === module && version?.startsWith('v')) return version;
   }
-  throw new Error(`go.mod requires no ${module}`);
+  throw new Error(`go.mod does not require ${module}`);
 }

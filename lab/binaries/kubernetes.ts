@@ -7,20 +7,20 @@ import { ensureBuilt, type EnsureOptions, kubernetesBuild, kubernetesVersion } f
 import { ensureRelease, releaseDir } from './release.ts';
 import { ensureGo } from './toolchain.ts';
 
-/** Where a missing Kubernetes comes from: its Go modules, its official release, or conda-forge. */
+/** Source of the Kubernetes binaries: a build from Go modules, the official release, or conda-forge. */
 export type Source = 'build' | 'download' | 'conda';
 
-/** Asked only when Kubernetes is missing. `preferred` applies unless the user has named another source. */
+/** Called only if Kubernetes is not cached. `preferred` applies unless the user specified another source. */
 export type ChooseSource = (preferred?: Source) => Source | Promise<Source>;
 
-/** The commands of Kubernetes. */
+/** The Kubernetes binaries. */
 export interface Kubernetes {
   dir: string;
   /** "v1.34.4". */
   version: string;
 }
 
-/** Asks `choose` only if no Kubernetes is cached, and once more if conda-forge fails. */
+/** Calls `choose` only if Kubernetes is not cached, and again if the conda-forge installation fails. */
 export async function sourceOfKubernetes(choose: ChooseSource, options: EnsureOptions): Promise<Source> {
   if (await exists((await kubernetesBuild()).dir)) return 'build';
   if (await exists(releaseDir(await kubernetesVersion()))) return 'download';

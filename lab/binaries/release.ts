@@ -6,7 +6,7 @@ import type { PinnedFile } from '../host/downloads/download.ts';
 import { during } from '../host/progress.ts';
 import { type EnsureOptions, KUBERNETES_COMMANDS } from './ensure.ts';
 
-/** The official server archives by Node's name for the processor, with the SHA-512 of the release's changelog. */
+/** The official server archives by `process.arch`, with the SHA-512 from the release changelog. */
 const SERVERS = {
   version: 'v1.34.4',
   x64: {
@@ -25,12 +25,12 @@ const OFFICIAL = 'https://dl.k8s.io';
 /** The archive and the commands unpacked from it. */
 const BYTES = 900_000_000;
 
-/** Where the downloaded binaries of `version` are, or would be. */
+/** Cache directory for the downloaded binaries of `version`. */
 export function releaseDir(version: string): string {
   return join(cacheDir(), 'bin', `kubernetes-${version}-release`);
 }
 
-/** The archive for this machine, from Kubernetes' own server or from `CPR_KUBERNETES_MIRROR`. */
+/** The archive for this machine, from the official server or `CPR_KUBERNETES_MIRROR`. */
 export function releaseArchive(
   version: string,
   env: NodeJS.ProcessEnv = process.env,
@@ -39,12 +39,12 @@ export function releaseArchive(
   const server = processor === 'x64' || processor === 'arm64' ? SERVERS[processor] : undefined;
   if (version !== SERVERS.version || !server) {
     throw new Error(
-      `No checksum is known of Kubernetes ${version} for ${processor}, so it cannot be downloaded. Build it: --build.`,
+      `Cannot download Kubernetes ${version} for ${processor}: no checksum is known. Build it with --build.`,
     );
   }
   const mirror = (env['CPR_KUBERNETES_MIRROR'] || OFFICIAL).replace(/\/+$/, '');
   if (!URL.canParse(mirror) || !/^https?:/.test(mirror)) {
-    throw new Error(`CPR_KUBERNETES_MIRROR: expected an address such as ${OFFICIAL}, got ${mirror}.`);
+    throw new Error(`CPR_KUBERNETES_MIRROR: expected a URL such as ${OFFICIAL}, got ${mirror}.`);
   }
   return {
     url: `${mirror}/${version}/kubernetes-server-linux-${server.arch}.tar.gz`,
@@ -52,7 +52,7 @@ export function releaseArchive(
   };
 }
 
-/** Downloads what is missing and returns where it is. */
+/** Downloads the release if it is missing, and returns its directory. */
 export async function ensureRelease(
   version: string,
   { progress, signal }: EnsureOptions,
@@ -67,7 +67,7 @@ export async function ensureRelease(
       (step) =>
         unpackDownload(archive, members, out, { step, signal }).catch((error: Error) => {
           if (signal?.aborted || isDiskFull(error)) throw error;
-          throw new Error(`${error.message} Or build it: --build.`, { cause: error });
+          throw new Error(`${error.message} Or build it with --build.`, { cause: error });
         }),
       { usually: '1 min' },
     );

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 
 /**
- * Every write, and every request of cpr's own identity, without bodies, since those hold tokens. Leases are left out:
- * their renewals are three quarters of all writes.
+ * Logs every write and every request by cpr's identity, without bodies, which can contain tokens. Leases are excluded
+ * because their renewals are three quarters of all writes.
  */
 const POLICY = {
   apiVersion: 'audit.k8s.io/v1',
@@ -20,7 +20,7 @@ export function auditPolicy(): string {
   return stringify(POLICY);
 }
 
-/** What the lab's tests read of a line of the audit log. */
+/** The audit event fields that lab tests use. */
 export interface AuditEvent {
   auditID: string;
   /** The master whose API server wrote it. */
@@ -28,7 +28,7 @@ export interface AuditEvent {
   verb: string;
   user: string;
   requestURI: string;
-  /** Of the object; empty strings where the request names none. */
+  /** Object reference; empty strings if the request has none. */
   resource: string;
   subresource: string;
   namespace: string;
@@ -49,7 +49,7 @@ interface RawEvent {
   requestReceivedTimestamp: string;
 }
 
-/** Reads the lines of one master's log, except a last one that is still being written. */
+/** Parses one master's audit log, ignoring an incomplete last line. */
 export function parseAuditLog(text: string, master: string): AuditEvent[] {
   const lines = text
     .slice(0, text.lastIndexOf('\n') + 1)

@@ -3,13 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { addressOf, apiIntName, INFRA, type LabSettings } from '../../settings.ts';
 import type { ClusterPki } from '../certificates/cluster-pki.ts';
 
-/** A minimal client of the lab's API: the lab must not depend on the client that it is there to test. */
+/** A minimal API client, so that the lab does not depend on the client under test. */
 export interface Api {
   get<T>(path: string): Promise<T>;
   send<T>(method: 'POST' | 'PUT' | 'PATCH' | 'DELETE', path: string, body?: unknown): Promise<T>;
 }
 
-/** An answer that is not 2xx. */
+/** A non-2xx response. */
 export class ApiError extends Error {
   readonly status: number;
   constructor(status: number, message: string) {
@@ -22,7 +22,7 @@ export function apiUrl(settings: LabSettings): string {
   return `https://${addressOf(settings, INFRA)}:6443`;
 }
 
-/** As system:admin, through the endpoint. */
+/** Connects as system:admin through the API endpoint. */
 export function adminApi(settings: LabSettings, pki: ClusterPki): Api {
   return openApi(settings, pki.read('kube-apiserver-server-ca.crt'), {
     cert: pki.read('admin.crt'),
@@ -32,7 +32,7 @@ export function adminApi(settings: LabSettings, pki: ClusterPki): Api {
 
 export type ApiCredential = { cert: string; key: string } | { token: string };
 
-/** Without an agent each request has a connection of its own: a reused one would stay with an API server that was just killed. */
+/** Without an agent, each request opens a new connection: a reused connection could point to a killed API server. */
 export function openApi(
   settings: LabSettings,
   ca: string,
@@ -64,7 +64,7 @@ export function openApi(
           else reject(new ApiError(status, `${method} ${path}: ${status} ${answerMessage(text)}`));
         });
       });
-      out.on('timeout', () => out.destroy(new Error(`${method} ${path}: no answer within 10 s`)));
+      out.on('timeout', () => out.destroy(new Error(`${method} ${path}: no response within 10 s`)));
       out.on('error', reject);
       out.end(body === undefined ? undefined : JSON.stringify(body));
     });
@@ -76,8 +76,8 @@ export function openApi(
 const TOO_MANY_REQUESTS = 429;
 
 /**
- * For some seconds after a custom resource was installed, an API server may answer 429, "storage is (re)initializing",
- * and wants to be asked again.
+ * Retries on 429. For a few seconds after a CRD is installed, the API server may respond with "storage is
+ * (re)initializing".
  */
 export async function untilReady<T>(
   ask: () => Promise<T>,
@@ -94,29 +94,29 @@ export async function untilReady<T>(
   }
 }
 
-/** Makes an object that may be there already. */
+/** Creates an object unless it already exists. */
 export async function create(api: Api, path: string, body: object): Promise<void> {
   await api.send('POST', path, body).catch(unlessStatus(409));
 }
 
-/** Deletes an object that may be gone already. */
+/** Deletes an object if it exists. */
 export async function remove(api: Api, path: string): Promise<void> {
   await api.send('DELETE', path).catch(unlessStatus(404));
 }
 
-/** Treats this answer as success. */
+/** Treats this HTTP status as success. */
 export function unlessStatus(status: number): (error: unknown) => void {
   return (error) => {
     if (!(error instanceof ApiError && error.status === status)) throw error;
   };
 }
 
-/** /readyz and its like answer with plain text. */
+/** Health endpoints such as /readyz return plain text. */
 function parse(text: string): unknown {
   return text.startsWith('{') || text.startsWith('[') ? JSON.parse(text) : text;
 }
 
-/** The message in an error that a server answers in JSON. */
+/** Extracts the message from a JSON error response. */
 export function answerMessage(text: string): string {
   try {
     return (JSON.parse(text) as { message?: string }).message ?? text;

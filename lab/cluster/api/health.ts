@@ -18,7 +18,7 @@ interface ApiObject {
 /** Annotation of a mirror pod with the hash of its manifest. */
 export const MIRROR = 'kubernetes.io/config.mirror';
 
-/** A mirror pod as the API has it. */
+/** A mirror pod as reported by the API. */
 export interface MirrorPod {
   name: string;
   namespace: string;
@@ -26,7 +26,7 @@ export interface MirrorPod {
   /** The hash of the manifest that the kubelet runs. */
   hash: string;
   ready: boolean;
-  /** One of its containers keeps ending, and waits for its next start. */
+  /** One of its containers is in CrashLoopBackOff. */
   loops: boolean;
 }
 
@@ -44,7 +44,7 @@ export async function mirrorPods(api: Api): Promise<MirrorPod[]> {
     }));
 }
 
-/** True when all these nodes are Ready; otherwise a text that names the others. */
+/** Returns true if all the nodes are Ready, or a message that lists the others. */
 export async function notReady(api: Api, nodes: readonly string[]): Promise<true | string> {
   const ready = await readyNodes(api);
   const missing = nodes.filter((node) => !ready.includes(node));
@@ -56,7 +56,7 @@ export async function readyNodes(api: Api): Promise<string[]> {
   return items.filter(isReady).map(({ metadata }) => metadata.name);
 }
 
-/** True when `count` mirror pods are Ready, in the cluster or on `node`. `isWell`: what counts as Ready. */
+/** True if `count` mirror pods are Ready, in the cluster or on `node`. `isHealthy` defines what counts as Ready. */
 export async function missingMirrorPods(
   api: Api,
   count: number,
@@ -68,7 +68,7 @@ export async function missingMirrorPods(
   return ready === count || `${ready} of ${count} mirror pods are Ready`;
 }
 
-/** True when the API server reaches every kubelet, for which it must trust their serving certificates. */
+/** True if the API server can reach every kubelet, which requires trusted serving certificates. */
 export async function unreachableKubelets(lab: Lab): Promise<true | string> {
   for (const node of lab.masters) await lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`);
   return true;

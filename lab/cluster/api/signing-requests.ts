@@ -8,14 +8,14 @@ export const CSRS = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
 export const CLIENT_SIGNER = 'kubernetes.io/kube-apiserver-client-kubelet';
 export const SERVING_SIGNER = 'kubernetes.io/kubelet-serving';
 
-/** A certificate signing request, with its subject read out of the request itself. */
+/** A CSR, with the subject parsed from its PEM. */
 export interface Csr {
   name: string;
   uid: string;
   createdAt: string;
   signerName: string;
   requester: string;
-  /** `master-1` when the subject is exactly a node's; undefined otherwise. */
+  /** The node name, such as `master-1`, if the subject is exactly a node identity. */
   node: string | undefined;
   pending: boolean;
   issued: boolean;
@@ -35,7 +35,7 @@ interface Condition {
   message: string;
 }
 
-/** Every request in the cluster, newest first. */
+/** All CSRs in the cluster, newest first. */
 export async function listCsrs(api: Api): Promise<Csr[]> {
   const { items } = await api.get<{ items: CsrObject[] }>(CSRS);
   return items
@@ -44,20 +44,20 @@ export async function listCsrs(api: Api): Promise<Csr[]> {
 }
 
 export interface ApprovalScope {
-  /** Nodes whose client certificates may be approved, too: all of them during installation, one when it is healed by force. */
+  /** Nodes whose client CSRs may also be approved: all during installation, one during `lab heal`. */
   clientsOf: readonly string[];
 }
 
 /**
- * Approves pending requests once, like OpenShift's machine-approver: serving certificates that a node requests for
- * itself. Client certificates are approved only for the nodes that the caller names: machine-approver never lets an
- * existing node bootstrap again, and the lab is there for exactly that situation.
+ * Approves pending CSRs once, like OpenShift's machine-approver: serving CSRs that a node submits for itself. Client
+ * CSRs are approved only for the specified nodes, because machine-approver never lets an existing node bootstrap
+ * again, and the lab must reproduce that.
  */
 export async function approvePending(api: Api, scope: ApprovalScope): Promise<string[]> {
   const approved: string[] = [];
   const seen = new Set<string>();
   for (const csr of await listCsrs(api)) {
-    // The kubelet waits only for its newest request.
+    // The kubelet waits only for its newest CSR.
     const kind = `${csr.signerName} ${csr.node}`;
     const newest = !seen.has(kind);
     seen.add(kind);
@@ -68,13 +68,13 @@ export async function approvePending(api: Api, scope: ApprovalScope): Promise<st
   return approved;
 }
 
-/** Approves one request, whatever it is for. */
+/** Approves a CSR unconditionally. */
 export async function approve(api: Api, { object }: Csr): Promise<void> {
   const condition: Condition = {
     type: 'Approved',
     status: 'True',
     reason: 'LabApprove',
-    message: 'The lab stands in for the approver.',
+    message: "Approved by the lab's stand-in approver.",
   };
   const conditions = [...(object.status?.conditions ?? []), condition];
   const path = `${CSRS}/${object.metadata.name}/approval`;
