@@ -29,40 +29,40 @@ import type { EtcdActivities } from './etcd/contract.ts';
 import type { LeaseActivities } from './lease/contract.ts';
 
 /**
- * The activities that workflows call. Those that observe or act run on the queue `cluster/<name>`, on a worker with
- * that cluster's credentials; decisions and the run history run on `runbooks`. Observe and act send a heartbeat at
- * least every two seconds: after five seconds without one Temporal starts them again.
+ * The activities that workflows call. Observing and mutating activities run on the task queue `cluster/<name>`, on a
+ * worker with that cluster's credentials; decision and run history activities run on `runbooks`. Observing and mutating
+ * activities heartbeat at least every two seconds, and Temporal retries them after five seconds without a heartbeat.
  *
- * Errors are ApplicationFailures whose `type` is one of `activityErrorTypes`, which also says whether they are retried.
+ * Errors are ApplicationFailures with a `type` from `activityErrorTypes`, which also defines whether they are retried.
  */
 export interface ObserveActivities {
   /**
-   * Reads the state of the whole control plane. What cannot be read is `unknown`, and no error. `briefIfWell`: if nothing
-   * is wrong, only as much is read as shows that. `beforeRestartOf`: while all else is well, only what speaks against
-   * restarting the kubelet on that node.
+   * Reads the state of the entire control plane. Anything unreadable is `unknown`, not an error. `briefIfWell`: on a
+   * healthy cluster, read only enough to confirm that. `beforeRestartOf`: if everything else is healthy, read only what
+   * could block a kubelet restart on that node.
    */
   observeControlPlane(input: {
     cluster: string;
     briefIfWell?: boolean;
     beforeRestartOf?: string;
   }): Promise<Observation>;
-  /** Reads only what the node itself shows, over ssh. */
+  /** Reads only the node's local state, over SSH. */
   observeKubelet(input: NodeRef): Promise<KubeletEvidence>;
   /**
-   * The cluster's policy, and the hashes of this worker's node scripts. A plan names these hashes, so that a vote
-   * covers the scripts.
+   * Returns the cluster's policy and the hashes of this worker's node scripts. A plan includes the hashes, so that an
+   * approval covers the scripts.
    */
   readPolicy(input: {
     cluster: string;
   }): Promise<{ policy: Policy; etcd: EtcdPolicy; scripts: Record<string, string> }>;
   /**
-   * Waits until the proof of recovery has held for `soakMs`. After `timeoutMs` it throws `NotYetHealthy` or
-   * `IdentityMissing`.
+   * Waits until the success criteria have held for `soakMs`. Throws `NotYetHealthy` or `IdentityMissing` after
+   * `timeoutMs`.
    */
   verifyKubeletRecovery(input: VerifyInput): Promise<VerifyResult>;
   /**
-   * Waits until the platform's operators have been settled about the node for `soakMs`. After `timeoutMs` it throws
-   * `NotYetHealthy` with what is missing. ClusterOperators in `unwellBefore` need not settle.
+   * Waits until the platform operators have been stable for the node for `soakMs`. After `timeoutMs`, throws
+   * `NotYetHealthy` with the unmet conditions. ClusterOperators in `unwellBefore` are exempt.
    */
   verifyPlatform(
     input: NodeRef & { soakMs: number; timeoutMs: number; unwellBefore?: string[] },
@@ -70,14 +70,14 @@ export interface ObserveActivities {
 }
 
 /**
- * The looks that only one runbook needs, which names it as its `closerLook`. What cannot be read is `unknown`, and no error. `node`: the
- * one that somebody has named.
+ * Detailed observations, each needed by only one runbook, which names it in its definition. Anything unreadable is
+ * `unknown`, not an error. `node`: the node that the user specified.
  */
 export interface CloserLooks {
   examineKubelets(input: CloserLookInput): Promise<KubeletsExamined>;
   readAwaitedCertificates(input: CloserLookInput): Promise<AwaitedCertificates>;
   measureEtcdSpace(input: CloserLookInput): Promise<SpaceMeasured>;
-  /** `snapshot`: the path of the only one that is looked for. */
+  /** `snapshot`: look only for the snapshot at this path. */
   surveyEtcd(input: CloserLookInput & { snapshot?: string }): Promise<Survey>;
 }
 
@@ -87,102 +87,99 @@ export interface CloserLookInput {
 }
 
 export interface VerifyInput extends RunRef, PriorFaults {
-  /** The approved server. The kubelet's own kubeconfig must name it. */
+  /** The approved server. The kubelet's kubeconfig must point to it. */
   server: string;
-  /** The kubelet's start, ISO 8601. The status of mirror pods must be newer. */
+  /** The kubelet's start time, in ISO 8601. Mirror pod statuses must be newer. */
   since: string;
   soakMs: number;
   timeoutMs: number;
   /**
-   * `recovered`: identity, lease, Ready and mirror pods are as they should be. `graduated`: also, nothing of ours is
-   * left behind. `serving`: as `recovered`, but the kubelet still works with an identity that is not its own.
+   * `recovered`: identity, Lease, Ready condition and mirror pods are healthy. `graduated`: in addition, cpr left
+   * nothing behind. `serving`: like `recovered`, but the kubelet still uses an identity that is not its own.
    */
   stage: Stage;
-  /** No durable bootstrap file can be made now, so it is not checked. */
+  /** A non-expiring bootstrap kubeconfig cannot be created now, so it is not checked. */
   bootstrapOwed?: true;
 }
 
 export type Stage = 'recovered' | 'graduated' | 'serving';
 
 export interface VerifyResult {
-  /** One sentence for each proof. */
+  /** One sentence per verified condition. */
   proofs: string[];
   evidence: KubeletEvidence;
 }
 
 export interface DecideActivities {
   /**
-   * `open`: the runs that go on now, from `recoveryHistory`; what belongs to them is not left behind. `etcd`: absent
-   * when no look at etcd was made.
+   * `open`: the runs in progress, from `recoveryHistory`; their files and settings are not leftovers. `etcd`: absent if
+   * etcd was not observed.
    */
   diagnoseObservation(input: {
     observation: Observation;
     open: Reading<OpenWork>;
     etcd?: EtcdObservation;
   }): Promise<Finding[]>;
-  /**
-   * What still has to be done on a node after a recovery. `first`: the kubelet's own certificate when it was first
-   * seen.
-   */
+  /** Returns the follow-up that a node requires after a recovery. `first`: the kubelet's certificate as first seen. */
   judgeDebt(input: { observation: Observation; node: string; first?: Watched }): Promise<Debt>;
   /**
-   * `because`: why restarting the node's kubelet now would endanger the other masters. Absent: it may be restarted.
-   * `passes`: another master's API server is only starting.
+   * `because`: why restarting the node's kubelet now would endanger the other masters; absent if the restart is safe.
+   * `passes`: the condition is transient, because another master's API server is starting.
    */
   objectToRestart(input: {
     observation: Observation;
     node: string;
     rung?: Rung;
-    /** Set before cluster-admin is lent, not before a restart. */
+    /** Set when checking before a temporary cluster-admin grant rather than before a restart. */
     lending?: true;
   }): Promise<{ because?: string; passes?: true }>;
 }
 
-/** `decide<name>` for each runbook of the registry; the question is the runbook's own. */
+/** One `decide<name>` activity per registered runbook. Each runbook defines its own input type. */
 export type RunbookDecisions = Record<`decide${string}`, (question: never) => Promise<Verdict>>;
 
 /**
- * What Temporal itself knows about a cluster: whether its brake is on, and its earlier recoveries, so that a plan that
+ * Cluster state that is stored in Temporal: whether recoveries are paused, and earlier recoveries, so that a plan that
  * was rejected at 1 a.m. is not proposed again at 1:05.
  */
 export interface RunHistoryActivities {
-  /** `watchdog`: id of the workflow that ends the cluster's lease. */
+  /** `watchdog`: ID of the workflow that reverts the cluster's temporary override. */
   recoveryHistory(input: { workflowId: string; watchdog: string }): Promise<RecoveryHistory>;
-  /** Waits until that run has ended, for `forMs` at most. If Temporal does not answer, that is no end. */
+  /** Waits up to `forMs` for the run to finish. If Temporal does not respond, the run does not count as finished. */
   awaitRunOver(input: { workflow: string; run: string; forMs: number }): Promise<{ over: boolean }>;
-  /** If the brake cannot be read it is `unknown`, and runs wait as if it were on. */
+  /** If the pause state cannot be read it is `unknown`, and runs wait as if paused. */
   readBrake(input: { workflowId: string }): Promise<BrakeReading>;
-  /** Waits until the brake's reading differs from `unlike`, for `forMs` at most. Returns the newest reading. */
+  /** Waits up to `forMs` for the pause state to differ from `unlike`. Returns the latest state. */
   awaitBrake(input: { workflowId: string; unlike: BrakeReading; forMs: number }): Promise<BrakeReading>;
 }
 
 export interface RecoveryHistory {
-  /** The recovery that goes on now. `runId` is its id on the nodes. */
+  /** The recovery in progress. `runId` is its ID on the nodes. */
   open?: { runbook: string; runId: string; startedAt: string };
-  /** Ended recoveries, newest first, ten at most. Each digest is that of its plan with `proposalRunId` as the run. */
+  /** Up to ten finished recoveries, newest first. Each plan digest is computed with `proposalRunId` as the run. */
   closed: ClosedRecovery[];
   leaseWatched: boolean;
 }
 
-/** Runs on the cluster's queue, since the allowed-signers file is kept beside the cluster's credentials. */
+/** Runs on the cluster's queue, because the allowed-signers file is stored with the cluster's credentials. */
 export interface ApproveActivities {
   /**
    * Checks that the signature matches exactly these fields, and that the cluster's allowed-signers file lists its key
-   * for `statement.by`. If that file is missing or unreadable, no signature is valid; that is no error.
+   * for `statement.by`. If the file is missing or unreadable, every signature is refused; no error is thrown.
    */
   verifyStatement(input: VerifyStatementInput): Promise<SignatureVerdict>;
 }
 
 export interface VerifyStatementInput {
   cluster: string;
-  /** All fields of the statement but the signature. */
+  /** All fields of the statement except the signature. */
   statement: Record<string, string>;
   signature: string;
 }
 
-/** Runs on the cluster's queue, since the secrets of webhooks are kept beside the cluster's credentials. */
+/** Runs on the cluster's queue, because webhook secrets are stored with the cluster's credentials. */
 export interface NotifyActivities {
-  /** Tells one of those whom the inventory names. `sent`: false if the run has ended meanwhile, or this kind needs no such message. */
+  /** Calls one notifier from the inventory. `sent` is false if the run has finished or this kind skips the event. */
   notify(input: {
     cluster: string;
     name: string;
@@ -190,9 +187,9 @@ export interface NotifyActivities {
   }): Promise<{ kind: NotifierKind; sent: boolean }>;
 }
 
-/** Runs on the cluster's queue: each worker keeps the reports of its own clusters. */
+/** Runs on the cluster's queue: each worker stores the reports for its own clusters. */
 export interface ReportActivities {
-  /** Waits until that run has ended, and writes its report on the worker's host. Written again, nothing changes. */
+  /** Waits for the run to finish, then writes its report on the worker's host. Idempotent. */
   keepReport(input: {
     cluster: string;
     workflow: string;

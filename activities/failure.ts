@@ -3,8 +3,8 @@ import { type ActivityErrorType, activityErrorTypes } from '../domain/run/error-
 import { redact } from './redact.ts';
 
 /**
- * An expected failure of a listed type. It has no cause: the cause's message and stack would enter the history
- * unredacted. `details` are for the run, and hold no text.
+ * Creates an expected failure of a listed type. It has no cause, because the cause's message and stack would enter the
+ * history unredacted. `details` are flags for the workflow and contain no text.
  */
 export function failure(
   type: ActivityErrorType,
@@ -28,7 +28,7 @@ export function messageOf(error: unknown): string {
   return redact(error instanceof Error ? error.message : String(error));
 }
 
-/** Undefined for an error that is no failure of a listed type. */
+/** Undefined if the error is not a typed failure. */
 export function failureTypeOf(error: unknown): string | undefined {
   return error instanceof ApplicationFailure ? (error.type ?? undefined) : undefined;
 }

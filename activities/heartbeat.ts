@@ -5,7 +5,7 @@ import { redact } from './redact.ts';
 
 const HEARTBEAT_EVERY_MS = 1000;
 
-/** The details of each heartbeat. `cpr status` and the Web UI's Pending Activities show them, and they add nothing to the history. */
+/** Heartbeat details. They appear in `cpr status` and the Web UI's Pending Activities, but not in the history. */
 const details = new AsyncLocalStorage<{ waitingFor?: string[] }>();
 
 /** Publishes the conditions that the current activity is waiting for. */
@@ -17,11 +17,11 @@ export function reportWaiting(conditions: string[]): void {
 }
 
 /**
- * Runs `work` with a heartbeat every second, so that a killed worker is noticed within the heartbeat timeout of five.
+ * Runs `work` with a heartbeat every second, so that a killed worker is detected within the five-second timeout.
  *
- * `work` gets a signal that aborts on cancellation. Whatever it throws after that is replaced by Temporal's own
- * CancelledFailure: the server would refuse an AbortError as a cancellation that nobody requested, and the attempt
- * would hang until it times out.
+ * `work` receives a signal that aborts on cancellation. Any error after that is replaced by Temporal's
+ * CancelledFailure: the server would reject an AbortError as an unrequested cancellation, and the attempt would hang
+ * until it timed out.
  */
 export async function heartbeating<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const context = Context.current();
@@ -38,7 +38,7 @@ export async function heartbeating<T>(work: (signal: AbortSignal) => Promise<T>)
   }
 }
 
-/** Waits, or throws at once when `signal` aborts. */
+/** Waits, or throws immediately when `signal` aborts. */
 export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   await sleep(ms, undefined, { signal });
 }

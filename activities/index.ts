@@ -14,10 +14,10 @@ import { createActActivities } from './kubelet/activities.ts';
 import { createLeaseActivities } from './lease/activities.ts';
 import { createNodeCertificateActivities } from './node-certificates/activities.ts';
 
-/** By ssh, unless the inventory says otherwise. */
+/** Uses SSH unless the inventory sets `nodeAccess: pod`. */
 export function laneTo(cluster: ClusterConnection): NodeLane {
   if (cluster.nodeAccess === 'pod') return createPodLane(cluster);
-  // Workers' addresses are read from their Nodes directly before.
+  // Worker node addresses were just read from their Node objects, so there are no others to try.
   if (cluster.ssh.settingsOf !== undefined) return createNodeLane(cluster);
   const findAddresses = findAddressesInCluster(cluster, createNodeLane(cluster));
   return createNodeLane(cluster, { findAddresses });

@@ -1,8 +1,8 @@
 import { mkdir, rm, rmdir, stat } from 'node:fs/promises';
 
 /**
- * Removes a lock file that is older than `maxAgeMs`. Only one caller at a time may do so: a second one would remove the new lock
- * that the first has just taken.
+ * Removes a lock file that is older than `maxAgeMs`. Only one caller at a time may do so, or a second caller could
+ * remove the new lock that the first has just acquired.
  */
 export async function removeStaleLock(path: string, maxAgeMs: number): Promise<void> {
   const isStale = (now: number) =>

@@ -43,8 +43,8 @@ function runbookDecisions(): RunbookDecisions {
 }
 
 /**
- * SHA-256 of the plan's canonical JSON (RFC 8785), in hexadecimal. The order of fields does not matter, and any
- * language can check it.
+ * Hexadecimal SHA-256 of the plan's canonical JSON (RFC 8785). It is independent of field order and can be verified in
+ * any language.
  */
 export function digestOf(plan: unknown): string {
   const text = canonicalize(plan);

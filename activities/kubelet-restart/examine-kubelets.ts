@@ -11,14 +11,14 @@ import { failure, messageOf } from '../failure.ts';
 import { withWorkers, workerAddress } from '../worker-access.ts';
 import { parseExamined } from './parse-examined.ts';
 
-/** A kubelet that does not answer is asked twice, with ten seconds between. */
+/** An unresponsive kubelet is probed twice, ten seconds apart. */
 const SCRIPT_TIMEOUT_MS = 45_000;
-/** Where more are not Ready, something else is broken than their kubelets. */
+/** If more worker nodes than this are not Ready, the cause is not their kubelets. */
 const MAX_WORKERS = 8;
 
 /**
- * Looks at the named node; or at every master, and at workers that are not Ready. Without the Nodes nobody knows which workers are silent, nor
- * what was cordoned, so nothing is known of any kubelet then. Throws only when the signal aborts.
+ * Inspects the given node, or else every master and the worker nodes that are not Ready. If the Nodes cannot be read,
+ * readiness and cordon state are unknown, so every kubelet is reported as unknown. Throws only if the signal aborts.
  */
 export async function examineKubelets(
   access: ClusterAccess,
@@ -64,7 +64,7 @@ export async function examineKubelets(
     : examined;
 }
 
-/** None, if the named one does not exist. */
+/** Returns an empty list if the given node does not exist. */
 function readNodes(reach: Reach, node: string | undefined): Promise<NodeObject[]> {
   return withApi(reach, async (api) => {
     if (node === undefined) return listNodes(api);
@@ -79,7 +79,7 @@ async function laneTo(
   name: string,
   object: NodeObject | undefined,
 ): Promise<NodeLane> {
-  if (!object) throw failure('UnknownNode', `no Node ${name} could be read in ${reach.cluster.name}`);
+  if (!object) throw failure('UnknownNode', `could not read Node ${name} in ${reach.cluster.name}`);
   return withWorkers(access, reach, { [name]: { address: workerAddress(reach.cluster, object) } }).lane;
 }
 

@@ -16,7 +16,7 @@ const faults = [
   'deadConnection',
 ] as const satisfies (keyof ApiFaults)[];
 
-/** Throws an Error that names what is missing, or neither good nor bad: then nothing of the look is used. */
+/** Throws an Error that names the missing or inconclusive value; the entire observation is then discarded. */
 export function parseExamined(values: Values, node: string): KubeletExamined {
   const unit = need(values, 'unit');
   const nodeTime = time(need(values, 'nodeTime'), 'nodeTime');

@@ -16,7 +16,7 @@ const POLL_MS = 1000;
 
 type Act = KubeletRestartActs['proveKubeletServes'];
 
-/** Then nobody takes the run's directory on the node for what a killed run has left. */
+/** Also marks the run as finished on the node, so that its directory is not mistaken for a killed run's leftovers. */
 export async function proveKubeletServes(
   reach: Reach,
   { soakMs, timeoutMs, ...run }: Parameters<Act>[0],
@@ -27,15 +27,18 @@ export async function proveKubeletServes(
     untilHeld(
       () => look(api, reach, run),
       (missing) =>
-        failure('NotYetHealthy', `${node} is not proved healthy after ${timeoutMs / 1000} s: ${missing}`),
+        failure(
+          'NotYetHealthy',
+          `could not verify that ${node} is healthy within ${timeoutMs / 1000} s: ${missing}`,
+        ),
       { soakMs, timeoutMs, pollMs: POLL_MS, signal },
     ),
   );
   const { changed } = await concludeRun(reach, { ...run, how: 'healed' });
-  return { changed, sentence: `the kubelet on ${node} serves`, proofs };
+  return { changed, sentence: `the kubelet on ${node} is healthy`, proofs };
 }
 
-/** A look that fails proves nothing, but the next one may. */
+/** A failed check counts as unmet; the next one may succeed. */
 async function look(
   api: Kubernetes,
   { cluster, lane, signal }: Reach,
@@ -53,7 +56,7 @@ async function look(
       {
         etcdWasUnhealthy,
         isMaster: Object.hasOwn(cluster.masters, node),
-        // The node's time was read later than ours, so its kubelet's start may seem earlier than it was, but never later.
+        // The node's clock was read after ours, so the kubelet's start time may be underestimated, never overestimated.
         apiAheadMs: asked + api.clockOffsetMs() - Date.parse(seen.kubelet.nodeTime),
       },
     );

@@ -8,7 +8,7 @@ import { runScript } from '../kubelet/run-script.ts';
 
 type Acts = KubeletRestartActs;
 
-/** They look twice, end what hangs, and wait for the start. */
+/** The scripts check twice, kill the hung process and wait for the new one to start. */
 const RESTART_MS = 85_000;
 const HEALTH_MS = 10_000;
 
@@ -18,7 +18,7 @@ export async function keepKubeletTraces(
 ): ReturnType<Acts['keepKubeletTraces']> {
   const { changed, values } = await runScript(reach, run, 'keep-kubelet-traces.sh');
   const { directory = '' } = values;
-  const sentence = `the traces of the kubelet on ${run.node} are ${changed ? 'kept' : 'already'} in ${directory}`;
+  const sentence = `kubelet diagnostics on ${run.node} ${changed ? 'were saved' : 'are already saved'} in ${directory}`;
   return { changed, sentence, directory };
 }
 
@@ -27,12 +27,15 @@ export async function restartRuntime(
   { attempt, ...run }: Parameters<Acts['restartRuntime']>[0],
 ): ReturnType<Acts['restartRuntime']> {
   const args = [String(attempt), await howOthersAre(reach, run.node)];
-  reportWaiting([`the container runtime on ${run.node} does not answer yet`]);
+  reportWaiting([`the container runtime on ${run.node} is not responding yet`]);
   const { changed, values } = await runScript(reach, run, 'restart-runtime.sh', args, {
     timeoutMs: RESTART_MS,
   });
   const what = `${values['unit'] ?? 'the container runtime'} on ${run.node}`;
-  return { changed, sentence: changed ? `${what} was restarted, and answers` : `${what} answers again` };
+  return {
+    changed,
+    sentence: changed ? `${what} was restarted and is responding` : `${what} is responding again`,
+  };
 }
 
 export async function restartStalledKubelet(
@@ -46,16 +49,19 @@ export async function restartStalledKubelet(
   });
   const startedAt = parseSystemdTime(values['started'] ?? '');
   if (startedAt === undefined) {
-    throw failure('OutcomeUnknown', `${run.node}: the kubelet was started, but systemd names no start time`);
+    throw failure(
+      'OutcomeUnknown',
+      `${run.node}: the kubelet was started, but systemd reports no start time`,
+    );
   }
-  const stacks = values['stacks'] === 'yes' ? '; the stacks of the one that hung are in its journal' : '';
-  const sentence = `the kubelet on ${run.node} was started ${changed ? 'at' : 'already, at'} ${startedAt}${stacks}`;
+  const stacks = values['stacks'] === 'yes' ? '; stack traces of the hung kubelet are in the journal' : '';
+  const sentence = `the kubelet on ${run.node} was ${changed ? 'started' : 'already started'} at ${startedAt}${stacks}`;
   return { changed, sentence, startedAt };
 }
 
 /**
- * `well`, or why this master must be left alone: one is touched only while all others carry the control plane. A worker carries nothing. The
- * script judges it, since only the node knows what an earlier attempt has begun.
+ * Returns `well`, or why this master must not be touched: all other masters must be healthy. Worker nodes are exempt.
+ * The script makes the decision, because only the node has a record of what an earlier attempt started.
  */
 async function howOthersAre({ cluster, lane, signal }: Reach, node: string): Promise<string> {
   if (!Object.hasOwn(cluster.masters, node)) return 'well';
@@ -68,7 +74,7 @@ async function howOthersAre({ cluster, lane, signal }: Reach, node: string): Pro
         return apiServer.healthy ? [] : `the API server on ${name} is not healthy: ${apiServer.detail}`;
       } catch (error) {
         signal.throwIfAborted();
-        return `how ${name} is could not be learnt: ${messageOf(error)}`;
+        return `could not check the health of ${name}: ${messageOf(error)}`;
       }
     }),
   );

@@ -15,7 +15,7 @@ import { restartKubelet } from './restart.ts';
 
 type OnNode = NodeRef & Pick<RunRef, 'scripts'>;
 
-/** Each changes one thing. It looks first, so that repeating it is safe. */
+/** Each activity makes one change and checks the current state first, so it is safe to retry. */
 export function createActActivities(access: ClusterAccess): KubeletActs {
   const on =
     <Input extends OnNode, T>(work: (reach: Reach, input: Input) => Promise<T>) =>
@@ -29,7 +29,7 @@ export function createActActivities(access: ClusterAccess): KubeletActs {
     approveKubeletCsr: on((reach, input) => approveKubeletCsr(reach, input, { by: ourName() })),
     installDurableBootstrap: on(installDurableBootstrap),
     restoreKubeletBackup: on(restoreKubeletBackup),
-    // KubeletRestart ends on workers too.
+    // KubeletRestart also concludes runs on worker nodes.
     concludeRun: (input) => reachNode(access, input, (reach) => concludeRun(reach, input)),
     noteWaitingRequest: on(noteWaitingRequest),
     relinkCertificate: on(relinkCertificate),

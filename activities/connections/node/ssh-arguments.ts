@@ -9,8 +9,8 @@ export interface SshNode {
 }
 
 /**
- * ssh looks the name up in its configuration file but connects to our address, so that a file that disagrees with the
- * inventory cannot lead to another machine. An unknown host key is never accepted.
+ * ssh looks up the name in its configuration file but connects to the given address, so that a file that disagrees with
+ * the inventory cannot redirect to another machine. An unknown host key is never accepted.
  */
 export function sshArguments(
   cluster: ClusterConnection,
@@ -22,16 +22,16 @@ export function sshArguments(
     BatchMode: 'yes',
     StrictHostKeyChecking: 'yes',
     HostName: address,
-    // A worker has no entry of its own there. Its key is known by its name, as a master's is.
+    // A worker node has no entry in the SSH configuration. Like a master's, its host key is stored under its name.
     ...(cluster.ssh.settingsOf === undefined ? {} : { HostKeyAlias: name }),
     ConnectTimeout: String(CONNECT_TIMEOUT_S),
-    // A node that dies during a connection is noticed after about six seconds.
+    // A node that dies during a connection is detected after about six seconds.
     ServerAliveInterval: '2',
     ServerAliveCountMax: '3',
     // A forwarded port may use a shared connection, but does not open one.
     ControlMaster: 'command' in what ? 'auto' : 'no',
     ControlPath: controlPath,
-    // Minutes of a roll-out may pass between two scripts of one run.
+    // A rollout can leave minutes between two scripts of one run.
     ControlPersist: '300',
     ForwardAgent: 'no',
     ClearAllForwardings: 'yes',

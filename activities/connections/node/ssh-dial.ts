@@ -6,9 +6,8 @@ import { killGroup, lastLine } from '../bounded-command.ts';
 const STDERR_BYTES = 2000;
 
 /**
- * A connection through `ssh -W`, whose standard input and output are its two directions. No port is opened on this
- * host, and ssh ends with this process, however that dies. Destroying the stream kills ssh and all it started; ssh's
- * own message becomes the stream's error.
+ * A connection over the stdin and stdout of `ssh -W`. No port is opened on this host, and ssh exits whenever this
+ * process does. Destroying the stream kills ssh and its children. An error from ssh becomes the stream's error.
  */
 export function dialBySsh(argv: readonly string[], node: string): Duplex {
   const [command = '', ...args] = argv;
@@ -29,7 +28,7 @@ export function dialBySsh(argv: readonly string[], node: string): Duplex {
   child.stdout.on('data', (chunk: Buffer) => {
     if (!stream.push(chunk)) child.stdout.pause();
   });
-  // ssh's end tells more than a broken pipe.
+  // The exit status of ssh is more informative than a broken pipe.
   child.stdin.on('error', () => {});
   child.on('error', (error: NodeJS.ErrnoException) => {
     const why = error.code === 'ENOENT' ? 'ssh is not installed on this host' : error.message;
@@ -37,7 +36,7 @@ export function dialBySsh(argv: readonly string[], node: string): Duplex {
   });
   child.on('close', (code) => {
     if (code === 0) return void stream.push(null);
-    const how = code === null ? 'ssh was killed by a signal' : `ssh ended with exit code ${code}`;
+    const how = code === null ? 'ssh was killed by a signal' : `ssh exited with code ${code}`;
     stream.destroy(new Error(`${node}: ${redact(lastLine(stderr), 200) || how}`));
   });
   return stream;

@@ -8,9 +8,9 @@ import type {
   PoolObject,
 } from './platform-objects.ts';
 
-/** What the rows of a table show of each kind, and which objects need no more. */
+/** How each kind is built from a table row, and which objects need no full read. */
 
-/** `Ready,SchedulingDisabled`. A row does not tell a kubelet that says it is not ready from one that says nothing. */
+/** Example: `Ready,SchedulingDisabled`. A row does not distinguish a NotReady kubelet from an unresponsive one. */
 export const nodeBrief: Brief<NodeObject> = {
   columns: ['name', 'status', 'roles'],
   objectOf({ name = '', status = '', roles = '' }) {
@@ -25,7 +25,7 @@ export const nodeBrief: Brief<NodeObject> = {
   isPlain: ({ status }) => isSo(status?.conditions, 'Ready', 'True'),
 };
 
-/** `Approved,Issued`. Requests of kubelets that wait are read whole, since their subject names the node. */
+/** Example: `Approved,Issued`. Pending kubelet CSRs are read in full, because their subject names the node. */
 export const csrBrief: Brief<CsrObject> = {
   columns: ['name', 'signername', 'requestor', 'condition'],
   objectOf: ({ name = '', signername = '', requestor = '', condition = '' }) => ({
@@ -37,7 +37,7 @@ export const csrBrief: Brief<CsrObject> = {
     status?.conditions?.length !== 0 || ![clientSigner, servingSigner].includes(spec?.signerName ?? ''),
 };
 
-/** Its metadata say of which manifest it is, and when its kubelet last wrote its status. */
+/** The metadata identifies the pod's manifest and shows when the kubelet last wrote its status. */
 export const podBrief: Brief<PodObject> = {
   columns: ['name', 'ready', 'status'],
   withMetadata: true,
@@ -74,7 +74,7 @@ export const poolBrief: Brief<PoolObject> = {
     isSo(status?.conditions, 'Updating', 'False') && isSo(status?.conditions, 'Degraded', 'False'),
 };
 
-/** Its version is that of the newest upgrade that was completed: the cluster's own, unless one is in progress. */
+/** The version column shows the last completed upgrade: the current version, unless an upgrade is in progress. */
 export const clusterVersionBrief: Brief<ClusterVersionObject> = {
   columns: ['version', 'progressing'],
   objectOf: (row) => ({
@@ -86,7 +86,7 @@ export const clusterVersionBrief: Brief<ClusterVersionObject> = {
   isPlain: ({ status }) => status?.history?.length === 1 && isSo(status.conditions, 'Progressing', 'False'),
 };
 
-/** These states last. A host hangs in any other. */
+/** Stable states. A host in any other state counts as stuck. */
 const settledStates = ['provisioned', 'externally provisioned', 'available', 'ready', 'unmanaged'];
 
 export const hostBrief: Brief<BareMetalHostObject> = {

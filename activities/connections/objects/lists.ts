@@ -2,7 +2,7 @@ import { failure } from '../../failure.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
 import type { ObjectMeta } from './objects.ts';
 
-/** How objects are listed: whole, or briefly. */
+/** Lists objects, either in full or as table rows. */
 
 const PAGE = 500;
 
@@ -10,8 +10,9 @@ export interface ListQuery {
   labelSelector?: string;
   fieldSelector?: string;
   /**
-   * `0`: from the API server's memory, where a list may be some seconds old. Absent: as etcd has it now. Directly before a change only
-   * that will do; but for the pods of one node, Kubernetes 1.28 to 1.30 then reads all pods of the cluster from etcd.
+   * `0` reads from the API server's watch cache, which may be a few seconds stale. If absent, the list comes from etcd.
+   * That is required immediately before a change, but to list one node's pods, Kubernetes 1.28 to 1.30 then reads every
+   * pod in the cluster from etcd.
    */
   resourceVersion?: '0';
 }
@@ -21,13 +22,13 @@ interface Page<T> {
   items?: T[];
 }
 
-/** All pages, or an error: objects on a missing page would look deleted. */
+/** Returns all pages or throws, because objects on a missing page would appear deleted. */
 export async function listAll<T>(api: Kubernetes, path: string, query: ListQuery, max: number): Promise<T[]> {
   const pages = await allPages<Page<T>>(api, path, { query, max });
   return pages.flatMap(({ items = [] }) => items);
 }
 
-/** Page by page, for lists that nobody should hold whole. */
+/** Yields one page at a time, for lists too large to hold in memory. */
 export async function* pagesOf<T>(
   api: Kubernetes,
   path: string,
@@ -37,17 +38,17 @@ export async function* pagesOf<T>(
   for await (const { items = [] } of eachPage<Page<T>>(api, path, { query, max })) yield items;
 }
 
-/** What `kubectl get -o wide` prints of one object, by the column's name in small letters. Absent: the object has nothing there. */
+/** One row of `kubectl get -o wide`, keyed by lowercase column name. Empty cells are undefined. */
 export type Row = Readonly<Record<string, string | undefined>>;
 
 export interface Brief<T> {
-  /** In small letters. Without one of them, as in some releases, the objects are read whole. */
+  /** Required columns, in lowercase. If one is missing, as in some releases, the objects are read in full. */
   columns: readonly string[];
-  /** The object, as far as its row shows it. */
+  /** Builds a partial object from its row. */
   objectOf: (row: Row, metadata: ObjectMeta) => T;
-  /** There is nothing else to know of it. */
+  /** Whether a full read would add nothing useful. */
   isPlain: (object: T) => boolean;
-  /** With the objects' metadata, which are often larger than everything else that is read. */
+  /** Include object metadata, which is often larger than all the other data combined. */
   withMetadata?: true;
 }
 
@@ -56,12 +57,12 @@ interface TablePage<T> extends Page<T> {
   rows?: { cells?: unknown[]; object?: { metadata?: ObjectMeta } }[];
 }
 
-/** The API server's tables, or whole objects where it has none. */
+/** Requests a table, with full objects as the fallback. */
 const asTable = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
-/** When more are not plain, the others are known by their rows alone: no fault may turn a look into megabytes. */
+/** Beyond this many, abnormal objects keep only their row data, so that no fault makes an observation huge. */
 const MOST_WHOLE = 10;
 
-/** Lists objects by the rows of a table. Those that are not plain are then read whole. */
+/** Lists objects as table rows, then reads the abnormal ones in full. */
 export async function listBriefly<T extends { metadata?: ObjectMeta }>(
   api: Kubernetes,
   path: string,
@@ -82,7 +83,7 @@ export async function listBriefly<T extends { metadata?: ObjectMeta }>(
   return all.flatMap((object) => (whole.has(object) ? (whole.get(object) ?? []) : object));
 }
 
-/** One object by its row, or whole if it is not plain. */
+/** Reads one object as a table row, or in full if it is abnormal. */
 export async function readBriefly<T>(api: Kubernetes, path: string, brief: Brief<T>): Promise<T> {
   const answer = await api.get<TablePage<T>>(path, { includeObject: 'None' }, asTable);
   if (answer.columnDefinitions === undefined) return answer as T;
@@ -104,7 +105,7 @@ function textOf(cell: unknown): string | undefined {
   return typeof cell === 'string' || typeof cell === 'number' ? String(cell) : undefined;
 }
 
-/** By a list, since some of our roles may list a kind but not get one of it. Undefined when it is gone. */
+/** Uses a list call, because some of cpr's roles can list a kind but not get it. Undefined if the object is gone. */
 async function readWhole<T extends { metadata?: ObjectMeta }>(
   api: Kubernetes,
   path: string,

@@ -1,4 +1,4 @@
-/** The fields of Kubernetes' objects that we read. All are optional: nothing guarantees what a server sends. */
+/** The Kubernetes object fields that cpr reads. All are optional, because a server's response is not guaranteed. */
 
 export interface ObjectMeta {
   name?: string;

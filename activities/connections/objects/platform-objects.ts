@@ -1,6 +1,6 @@
 import type { Address, Condition, ObjectMeta } from './objects.ts';
 
-/** The fields of OpenShift's objects, and of etcd's pods, that we read. All are optional, as in objects.ts. */
+/** The fields of OpenShift objects and etcd pods that cpr reads. All are optional, as in objects.ts. */
 
 export interface MachineObject {
   metadata?: ObjectMeta;
@@ -64,7 +64,7 @@ export interface PoolObject {
     conditions?: Condition[];
     observedGeneration?: number;
     machineCount?: number;
-    /** Those that have the pool's newest configuration, ready or not. */
+    /** Machines that have the pool's latest configuration, whether ready or not. */
     updatedMachineCount?: number;
     readyMachineCount?: number;
   };
@@ -105,7 +105,7 @@ export interface BareMetalHostObject {
   status?: {
     errorMessage?: string;
     provisioning?: { state?: string };
-    /** When each kind of work on it began and ended: `inspect`, `provision`. */
+    /** Start and end time of each operation, such as `inspect` and `provision`. */
     operationHistory?: Record<string, { start?: string | null; end?: string | null } | undefined>;
   };
 }

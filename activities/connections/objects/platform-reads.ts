@@ -19,12 +19,12 @@ import type {
 } from './platform-objects.ts';
 import { orUndefined, readUnlessGone } from './reads.ts';
 
-/** All reads of what OpenShift adds to the control plane. deploy/rbac/README.md lists them, too. */
+/** All reads of OpenShift-specific objects. They are also listed in deploy/rbac/README.md. */
 
 const config = '/apis/config.openshift.io/v1';
 const pools = '/apis/machineconfiguration.openshift.io/v1/machineconfigpools';
 const machineApi = '/apis/machine.openshift.io/v1beta1/namespaces/openshift-machine-api';
-/** No cluster has more masters, Machines or pools. */
+/** More masters, Machines or pools than any cluster has. */
 const MAX_OBJECTS = 5000;
 
 export function listEtcdPods(api: Kubernetes): Promise<EtcdPodObject[]> {
@@ -52,7 +52,7 @@ export function listPoolsBriefly(api: Kubernetes): Promise<PoolObject[]> {
   return listBriefly(api, pools, {}, poolBrief, MAX_OBJECTS);
 }
 
-/** Undefined when the cluster has no Machine API. An API server that is still starting answers 503, never 404. */
+/** Undefined when the cluster has no Machine API. An API server that is still starting returns 503, never 404. */
 export function listMachines(api: Kubernetes): Promise<MachineObject[] | undefined> {
   return orUndefined(listAll<MachineObject>(api, `${machineApi}/machines`, {}, MAX_OBJECTS));
 }
@@ -62,61 +62,61 @@ export async function listMachineHealthChecks(api: Kubernetes): Promise<MachineH
   return (await orUndefined(listAll<MachineHealthCheckObject>(api, path, {}, MAX_OBJECTS))) ?? [];
 }
 
-/** Most clusters do not have the operator of this kind. */
+/** Most clusters do not have the Node Health Check operator. */
 export async function listNodeHealthChecks(api: Kubernetes): Promise<NodeHealthCheckObject[]> {
   const path = '/apis/remediation.medik8s.io/v1alpha1/nodehealthchecks';
   return (await orUndefined(listAll<NodeHealthCheckObject>(api, path, {}, MAX_OBJECTS))) ?? [];
 }
 
-/** Undefined when there is none. Holds a private key: only facts about the certificate may leave the caller. */
+/** Undefined if not found. The secret contains a private key: callers may pass on only certificate details. */
 export async function readEtcdSecret(api: Kubernetes, name: string): Promise<SecretObject | undefined> {
   const path = `/api/v1/namespaces/${etcdNamespace}/secrets/${encodeURIComponent(name)}`;
   return (await readUnlessGone(api, path)) as SecretObject | undefined;
 }
 
-/** `plural`: `etcds`. */
+/** `plural`: the resource name, such as `etcds`. */
 export function readStaticPodOperator(api: Kubernetes, plural: string): Promise<StaticPodOperatorObject> {
   return api.get(`/apis/operator.openshift.io/v1/${plural}/cluster`);
 }
 
-/** Briefly: only those that are not settled are whole. */
+/** Reads table rows; only unsettled operators are read in full. */
 export function listClusterOperators(api: Kubernetes): Promise<ClusterOperatorObject[]> {
   return listBriefly(api, `${config}/clusteroperators`, {}, clusterOperatorBrief, MAX_OBJECTS);
 }
 
 const metal3Namespace = 'openshift-machine-api';
 
-/** Briefly: only those that hang are whole. */
+/** Reads table rows; only stuck hosts are read in full. */
 export function listHosts(api: Kubernetes): Promise<BareMetalHostObject[]> {
   const path = `/apis/metal3.io/v1alpha1/namespaces/${metal3Namespace}/baremetalhosts`;
   return listBriefly(api, path, {}, hostBrief, MAX_OBJECTS);
 }
 
-/** Undefined when there is none, as on every platform but bare metal. */
+/** Undefined if not found, as on every platform except bare metal. */
 export function readMetal3(api: Kubernetes): Promise<DeploymentObject | undefined> {
   return orUndefined(api.get(`/apis/apps/v1/namespaces/${metal3Namespace}/deployments/metal3`));
 }
 
-/** By the labels in the deployment's own selector. */
+/** Uses the labels in the deployment's selector. */
 export async function listPodsOfDeployment(
   api: Kubernetes,
   { metadata = {}, spec = {} }: DeploymentObject,
 ): Promise<PodObject[]> {
   const labels = Object.entries(spec.selector?.matchLabels ?? {});
   if (labels.length === 0)
-    throw failure('ApiUnreachable', `deployment ${metadata.name}: it selects no pods by label`);
+    throw failure('ApiUnreachable', `deployment ${metadata.name} has no matchLabels selector`);
   const labelSelector = labels.map(([label, value]) => `${label}=${value}`).join(',');
   return listAll(api, `/api/v1/namespaces/${metal3Namespace}/pods`, { labelSelector }, 100);
 }
 
 const operatorPods = '/api/v1/namespaces/openshift-etcd-operator/pods';
 
-/** Its last minutes, 256 KiB at most. Throws when it does not run. */
+/** The last ten minutes of the log, up to 256 KiB. Throws if the operator is not running. */
 export async function readEtcdOperatorLog(api: Kubernetes): Promise<string> {
   const query = { resourceVersion: '0', labelSelector: 'app=etcd-operator' } as const;
   const pods = await listBriefly(api, operatorPods, query, podBrief, MAX_OBJECTS);
   const name = pods.find(({ status }) => status?.phase === 'Running')?.metadata?.name;
-  if (name === undefined) throw failure('ApiUnreachable', "no pod of etcd's operator is running");
+  if (name === undefined) throw failure('ApiUnreachable', 'no etcd operator pod is running');
   return api.log(`${operatorPods}/${encodeURIComponent(name)}/log`, {
     container: 'etcd-operator',
     sinceSeconds: '600',

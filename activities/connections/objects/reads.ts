@@ -10,15 +10,13 @@ import { csrBrief, nodeBrief, podBrief } from './briefs.ts';
 import { listAll, listBriefly, pagesOf } from './lists.ts';
 import type { CsrObject, LeaseObject, NodeObject, PodObject, SecretObject } from './objects.ts';
 
-/** All reads of plain Kubernetes objects. deploy/rbac/README.md lists them, too. */
+/** All reads of core Kubernetes objects. They are also listed in deploy/rbac/README.md. */
 
 export const csrPath = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
-/**
- * A kubelet files about four requests an hour. This is ten times the machine-approver's own limit: more is an attack.
- */
+/** A kubelet creates about four CSRs an hour. This is ten times the machine-approver's limit; more is an attack. */
 const MAX_CSRS = 5000;
 
-/** Good enough to see what is wrong, and no load on etcd. */
+/** Reads from the watch cache: fresh enough for diagnosis, and no load on etcd. */
 const recent = { resourceVersion: '0' } as const;
 
 export function readVersion(api: Kubernetes): Promise<{ gitVersion?: string }> {
@@ -29,15 +27,15 @@ export function readNode(api: Kubernetes, name: string): Promise<NodeObject> {
   return api.get(`/api/v1/nodes/${encodeURIComponent(name)}`);
 }
 
-/** No cluster has more. */
+/** More than any cluster has. */
 const MAX_NODES = 10_000;
 
-/** Masters and workers, briefly: whole they would be megabytes, mostly the names of images. */
+/** All Nodes, as table rows. Full objects would take megabytes, mostly image names. */
 export function listNodes(api: Kubernetes): Promise<NodeObject[]> {
   return listBriefly(api, '/api/v1/nodes', recent, nodeBrief, MAX_NODES);
 }
 
-/** Undefined when there is none. */
+/** Undefined if not found. */
 export async function readLease(
   api: Kubernetes,
   namespace: string,
@@ -47,12 +45,12 @@ export async function readLease(
   return orUndefined(api.get<LeaseObject>(path));
 }
 
-/** Whole, with all their addresses. */
+/** Full Node objects, including all addresses. */
 export function listWholeNodes(api: Kubernetes): Promise<NodeObject[]> {
   return listAll(api, '/api/v1/nodes', recent, MAX_NODES);
 }
 
-/** When every kubelet last renewed its lease. */
+/** The Leases show when each kubelet last sent a heartbeat. */
 export function listNodeLeases(api: Kubernetes): Promise<LeaseObject[]> {
   return listAll(api, '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases', recent, MAX_NODES);
 }
@@ -60,8 +58,8 @@ export function listNodeLeases(api: Kubernetes): Promise<LeaseObject[]> {
 const MAX_PODS = 10_000;
 
 /**
- * Briefly, the pods that mirror a manifest on the disk of this node. The API server accepts none with a service account, and gives one to
- * all others. In every namespace, since a manifest may name any.
+ * Lists a node's mirror pods as table rows. The API server rejects mirror pods that have a service account and assigns
+ * one to all other pods. Searches every namespace, because a manifest can name any.
  */
 export function listMirrorPods(api: Kubernetes, node: string): Promise<PodObject[]> {
   const fieldSelector = `spec.nodeName=${node},spec.serviceAccountName=`;
@@ -82,15 +80,15 @@ export async function listClientCsrs(api: Kubernetes): Promise<CsrObject[]> {
   return listAll(api, csrPath, { fieldSelector: `spec.signerName=${clientSigner}` }, MAX_CSRS);
 }
 
-/** Briefly, of every signer; only kubelets' requests that wait are whole. */
+/** CSRs for all signers, as table rows. Only pending kubelet CSRs are read in full. */
 export function listCsrsBriefly(api: Kubernetes): Promise<CsrObject[]> {
   return listBriefly(api, csrPath, recent, csrBrief, 2 * MAX_CSRS);
 }
 
-/** Two thousand kubelets that wait for a day file more; then a person has to delete some. */
+/** Two thousand kubelets exceed this after waiting for a day; some CSRs must then be deleted manually. */
 const MAX_WAITING = 100_000;
 
-/** Of every signer and in any state, as etcd has them now. */
+/** CSRs for all signers and in any state, read from etcd. */
 export function pagesOfCsrs(api: Kubernetes): AsyncGenerator<CsrObject[]> {
   return pagesOf(api, csrPath, {}, MAX_WAITING);
 }
@@ -99,14 +97,14 @@ export function readCsr(api: Kubernetes, name: string): Promise<CsrObject | unde
   return orUndefined(api.get<CsrObject>(`${csrPath}/${encodeURIComponent(name)}`));
 }
 
-/** Undefined when there is none. Holds a token, which must not leave the activity. */
+/** Undefined if not found. The secret contains a token, which must not leave the activity. */
 export function readBootstrapSecret(api: Kubernetes): Promise<SecretObject | undefined> {
   return orUndefined(
     api.get<SecretObject>(`/api/v1/namespaces/${bootstrapNamespace}/secrets/${bootstrapSecretName}`),
   );
 }
 
-/** An object that a lease may change. Throws `PreconditionFailed` when there is none. */
+/** Reads the target object of a temporary override. Throws `PreconditionFailed` if it does not exist. */
 export async function readLeaseObject(api: Kubernetes, path: string): Promise<unknown> {
   const object = await readUnlessGone(api, path);
   if (object === undefined) throw noSuchObject(path);
@@ -114,8 +112,8 @@ export async function readLeaseObject(api: Kubernetes, path: string): Promise<un
 }
 
 /**
- * The same, but undefined when the object was surely deleted. If the server does not know its kind either, this still
- * throws: it may be the wrong server, or one that is still starting.
+ * Returns undefined only if the object was definitely deleted. Throws if the server does not recognize the kind either,
+ * because it may be the wrong server or still starting.
  */
 export async function readUnlessGone(api: Kubernetes, path: string): Promise<unknown> {
   return api.get<unknown>(path).catch((error: unknown) => {
@@ -125,7 +123,7 @@ export async function readUnlessGone(api: Kubernetes, path: string): Promise<unk
 }
 
 function noSuchObject(path: string): Error {
-  return failure('PreconditionFailed', `GET ${path}: there is no such object`);
+  return failure('PreconditionFailed', `GET ${path}: object not found`);
 }
 
 export async function orUndefined<T>(answer: Promise<T>): Promise<T | undefined> {

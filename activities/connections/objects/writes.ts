@@ -2,13 +2,13 @@ import type { Kubernetes } from '../api/kubernetes.ts';
 import type { Condition, CsrObject } from './objects.ts';
 import { csrPath } from './reads.ts';
 
-/** All changes of objects. deploy/rbac/README.md lists them, too. */
+/** All writes to objects. They are also listed in deploy/rbac/README.md. */
 
 export interface TokenReply {
   status?: { token?: string; expirationTimestamp?: string };
 }
 
-/** Makes a token of a service account. It cannot be read back: if the answer is lost, another one is made. */
+/** Creates a service account token. It cannot be read back, so a lost response means creating another. */
 export function createToken(
   api: Kubernetes,
   { namespace, name }: { namespace: string; name: string },
@@ -21,7 +21,7 @@ export function createToken(
   });
 }
 
-/** Files a request. `isConflict` holds when there is one of that name. */
+/** Throws an error that matches `isConflict` if a CSR with this name exists. */
 export function createCsr(
   api: Kubernetes,
   name: string,
@@ -35,7 +35,7 @@ export function createCsr(
   });
 }
 
-/** Deletes the object only if it is still exactly the one that was read; otherwise `isConflict` holds. */
+/** Deletes the object only if it is unchanged since it was read; otherwise the error matches `isConflict`. */
 export function deleteObject(
   api: Kubernetes,
   path: string,
@@ -44,7 +44,7 @@ export function deleteObject(
   return api.delete(path, { apiVersion: 'v1', kind: 'DeleteOptions', preconditions });
 }
 
-/** Sends the request back as it was read, with one more condition. Its resourceVersion is the precondition. */
+/** Sends the CSR back as it was read, plus the approval condition. Its resourceVersion is the precondition. */
 export function putApproval(api: Kubernetes, csr: CsrObject, approval: Condition): Promise<CsrObject> {
   const conditions = [...(csr.status?.conditions ?? []), approval];
   return api.put(`${csrPath}/${encodeURIComponent(csr.metadata?.name ?? '')}/approval`, {

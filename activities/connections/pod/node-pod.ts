@@ -4,18 +4,18 @@ import { isNotFound } from '../api/kubernetes-errors.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
 import type { ObjectList, PodObject } from '../objects/objects.ts';
 
-/** Holds nothing but these pods: whoever may exec here is root on every master (deploy/rbac/pod-lane/). */
+/** Reserved for these pods: exec permission here is root on every master (see deploy/rbac/pod-lane/). */
 export const nodePodNamespace = 'control-plane-recovery-nodes';
 export const nodePodContainer = 'shell';
 const nodeLabel = 'control-plane-recovery/node';
 const managedBy = 'app.kubernetes.io/managed-by';
 
-/** Then the kubelet ends the pod, even if this worker is gone. */
+/** The kubelet stops the pod after this time, even if this worker is gone. */
 const POD_LIFE_S = 900;
 export const POD_LIFE_MS = POD_LIFE_S * 1000;
 const START_MS = 20_000;
 const LOOK_EVERY_MS = 300;
-/** A pod this old is removed even if its kubelet has not ended it. */
+/** A pod this old is removed even if its kubelet has not stopped it. */
 const FORGOTTEN_AFTER_MS = POD_LIFE_MS + 60_000;
 
 const podsPath = `/api/v1/namespaces/${nodePodNamespace}/pods`;
@@ -26,9 +26,9 @@ interface NodePod extends PodObject {
 }
 
 /**
- * Creates a pod with access to the whole machine, and waits until it runs. Its object holds no secret and no script:
- * those are sent to its standard input. Throws `NodeUnreachable` when the kubelet does not start it. After any error
- * the caller removes the pod: it may exist, since the answer may have been lost.
+ * Creates a privileged pod and waits until it is running. The pod spec contains no secrets or scripts; those are sent
+ * on stdin. Throws `NodeUnreachable` if the kubelet does not start the pod. After any error the caller must remove the
+ * pod, because it may exist even if the response was lost.
  */
 export async function startNodePod(
   api: Kubernetes,
@@ -60,7 +60,7 @@ export async function removeNodePod(api: Kubernetes, name: string): Promise<void
   });
 }
 
-/** Removes what killed workers have left on this master. A pod that still runs may belong to another worker. */
+/** Removes pods that killed workers left on this master. A pod that is still running may belong to another worker. */
 export async function removeForgottenPods(api: Kubernetes, node: string, now: number): Promise<void> {
   const query = { labelSelector: `${managedBy}=control-plane-recovery,${nodeLabel}=${node}`, limit: '100' };
   const { items = [] } = await api.get<ObjectList<NodePod>>(podsPath, query);
@@ -75,8 +75,8 @@ export async function removeForgottenPods(api: Kubernetes, node: string, now: nu
 const pinned = /@sha256:[0-9a-f]{64}$/;
 
 /**
- * The image of the etcd pod on that master, or else on another: it belongs to the cluster's release, is pinned by its
- * digest and need not be pulled. Throws `PreconditionFailed` when there is none.
+ * The etcd pod's image, preferably from this master. It is part of the cluster's release, is pinned by digest and needs
+ * no pull. Throws `PreconditionFailed` if there is none.
  */
 export async function readPinnedImage(api: Kubernetes, node: string): Promise<string> {
   const path = '/api/v1/namespaces/openshift-etcd/pods';
@@ -92,7 +92,7 @@ export async function readPinnedImage(api: Kubernetes, node: string): Promise<st
   if (image !== undefined) return image;
   throw failure(
     'PreconditionFailed',
-    'no etcd pod has an image with a digest: set nodePod.image in the inventory',
+    'no etcd pod has an image pinned by digest: set nodePod.image in the inventory',
   );
 }
 
@@ -110,7 +110,7 @@ function podFor({ name, node, image }: { name: string; node: string; image: stri
       labels: { [managedBy]: 'control-plane-recovery', [nodeLabel]: node },
     },
     spec: {
-      // The scheduler and the pod network may be what is broken, so this pod needs neither.
+      // The scheduler or the pod network may be broken, so this pod depends on neither.
       nodeName: node,
       hostNetwork: true,
       hostPID: true,

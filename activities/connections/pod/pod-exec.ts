@@ -16,10 +16,10 @@ export interface ExecPlace {
 }
 
 const STDERR_BYTES = 8 * 1024;
-/** The same exit code as ssh's: the command did not begin, or the connection was lost. */
+/** The exit code that ssh uses when the command did not start or the connection was lost. */
 const NO_CONNECTION = 255;
 
-/** The part of a WebSocket of `ws` that is used here. */
+/** The subset of the `ws` WebSocket interface that is used here. */
 interface Socket {
   pause(): void;
   resume(): void;
@@ -27,7 +27,7 @@ interface Socket {
   addEventListener(type: 'close' | 'error', listener: () => void): void;
 }
 
-/** Runs a command in a pod, with the limits and the result of `runBounded`. */
+/** Runs a command in a pod, with the same limits and result as `runBounded`. */
 export async function execBounded(
   place: ExecPlace,
   input: string,
@@ -36,7 +36,7 @@ export async function execBounded(
   limits.signal?.throwIfAborted();
   const session = createSession(limits);
   const { namespace, pod, container, command } = place;
-  // Only the newest protocol can close standard input; the script does not need that to end.
+  // Only the newest exec protocol can close stdin, but the script exits without that.
   const stdin = new PassThrough();
   stdin.write(input);
   const exec = new Exec(configOf(place));
@@ -69,7 +69,7 @@ interface ExecSession {
   begin(socket: Socket): void;
   takeOutput(chunk: Buffer): void;
   takeError(chunk: Buffer): void;
-  /** With the status that the API server sends last. */
+  /** Called with the API server's final status. */
   end(status: V1Status): void;
   lose(why: string): void;
 }
@@ -100,12 +100,12 @@ function createSession(limits: CommandLimits): ExecSession {
   const fail = (error: unknown) =>
     finish(() => reject(error instanceof Error ? error : new Error(String(error))));
   const onAbort = () => fail(limits.signal?.reason);
-  const timer = setTimeout(cut, limits.timeoutMs, `no end within ${limits.timeoutMs / 1000} s`);
+  const timer = setTimeout(cut, limits.timeoutMs, `timed out after ${limits.timeoutMs / 1000} s`);
   const silence = limits.silentMs ?? limits.timeoutMs;
-  const silent = setTimeout(cut, silence, `no sign of life within ${silence / 1000} s`);
+  const silent = setTimeout(cut, silence, `no output within ${silence / 1000} s`);
   limits.signal?.addEventListener('abort', onAbort, { once: true });
 
-  /** Passes on one piece after the other, and reads no more meanwhile. */
+  /** Delivers chunks in order, and pauses the socket while the consumer runs. */
   function take(data: Buffer): void {
     const { take: taker } = limits;
     if (!taker) return void output.push(data);
@@ -126,7 +126,7 @@ function createSession(limits: CommandLimits): ExecSession {
             fail,
           ),
       );
-      // It closes after an error.
+      // An error is always followed by a close event.
       opened.addEventListener('error', () => {});
       if (isOver) opened.close();
     },
@@ -167,7 +167,7 @@ function configOf({ kubeconfig, context, through }: ExecPlace): KubeConfig {
   return config;
 }
 
-/** Also takes the error event of a WebSocket. */
+/** Also accepts the error event of a WebSocket. */
 function reasonOf(error: unknown): string {
   const { message } = error as { message?: unknown };
   return typeof message === 'string' && message !== '' ? messageOf(new Error(message)) : 'no connection';

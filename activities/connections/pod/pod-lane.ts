@@ -17,7 +17,7 @@ import { execBounded } from './pod-exec.ts';
 
 /** An activity runs several scripts, so the pod is kept for the next one. */
 const IDLE_MS = 10_000;
-/** What must be left of a pod's life after the longest time that a script may take. */
+/** Pod lifetime that must remain after a script's timeout. */
 const SPARE_MS = 60_000;
 
 interface RunningPod {
@@ -31,11 +31,11 @@ interface RunningPod {
 const pods = new Map<string, Promise<RunningPod>>();
 
 /**
- * Runs scripts from a short-lived privileged pod on the master, for clusters where ssh is not allowed. It needs the API
- * and the master's own kubelet, so it cannot reach a master whose kubelet is broken.
+ * Runs scripts from a short-lived privileged pod on the master, for clusters that do not allow SSH. It needs the API
+ * and the master's kubelet, so it cannot reach a master whose kubelet is broken.
  */
 export function createPodLane(cluster: ClusterConnection, idleMs = IDLE_MS): NodeLane {
-  // Without ssh, a master's API server is dialled directly.
+  // Without SSH, a master's API server is dialed directly.
   const dial = (node: string, port: number) => connect(port, masterOf(cluster, node).address);
   const reach = (signal: AbortSignal) => ({ cluster, lane: { dial }, signal });
 
@@ -52,9 +52,9 @@ export function createPodLane(cluster: ClusterConnection, idleMs = IDLE_MS): Nod
     return { name, startedAt: performance.now(), users: 0 };
   }
 
-  /** Has a signal of its own, since that of the activity may have been aborted. */
+  /** Uses its own signal, because the activity's may already be aborted. */
   async function removePod(name: string): Promise<void> {
-    // A pod that cannot be removed now ends by itself, and the next call removes what is left of it.
+    // A pod that cannot be removed now stops at its deadline, and the next call cleans it up.
     await withApi(reach(AbortSignal.timeout(30_000)), (api) => removeNodePod(api, name)).catch(() => {});
   }
 
@@ -108,7 +108,7 @@ export function createPodLane(cluster: ClusterConnection, idleMs = IDLE_MS): Nod
     }
   });
 
-  /** An exec cannot be repeated when its connection fails, so a call just before it finds the route that works. */
+  /** An exec cannot be retried if its connection fails, so a preceding call finds a working route. */
   async function findDetour(signal: AbortSignal) {
     const detour = await withApi(reach(signal), async (api) => {
       await api.get('/version');
