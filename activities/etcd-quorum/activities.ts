@@ -10,7 +10,7 @@ import { bringApiBack, fenceMasters, prepareRestore, startQuorum, unfenceMasters
 import { surveyEtcd } from './survey.ts';
 
 export function createQuorumActivities(access: ClusterAccess): Pick<CloserLooks, 'surveyEtcd'> & QuorumActs {
-  /** Only by the scripts that were approved. */
+  /** Runs only the approved scripts. */
   function onMasters<T>({ cluster, pins }: QuorumActInput, work: (hands: Hands) => Promise<T>): Promise<T> {
     return reachCluster(access, { cluster, scripts: pins.scripts }, (reach) => work({ ...reach, pins }));
   }

@@ -11,7 +11,7 @@ import { parseEtcdOperator } from '../platform/parse-platform.ts';
 import { type Hands, memberOn, runOn } from './hands.ts';
 import { wakeControlPlane } from './restore.ts';
 
-/** A round is a minute. The kubelet's back-off is ended before each poll. */
+/** One round takes a minute. The kubelet's back-off is cleared before each poll. */
 const POLLS = 6;
 const POLL_SECONDS = 10;
 
@@ -20,11 +20,11 @@ type MemberOf = (node: string) => EtcdMember | undefined;
 interface Membership {
   memberOf: MemberOf;
   operatorInactive: boolean;
-  /** The node's current and target pod revision in the restored data. Empty for a restore by released scripts. */
+  /** The node's current and target pod revisions in the restored data. Empty if released scripts did the restore. */
   podRevisions: (node: string) => string[];
 }
 
-/** Whose turn it is follows from what is seen, so a second caller, or a second attempt, lets no second master begin. */
+/** The next master is derived from observed state, so a retry or a second caller never starts a second join. */
 export async function admitNext(hands: Hands, nodes: string[]): Promise<Admission> {
   const waitingIn = (memberOf: MemberOf) => nodes.filter((node) => memberOf(node)?.learner !== false);
   let seen = await promoteLearners(hands);
@@ -37,7 +37,7 @@ export async function admitNext(hands: Hands, nodes: string[]): Promise<Admissio
     const { lastError } = await runOn(hands, node, ['release-etcd.sh', ...seen.podRevisions(node)]);
     reportWaiting([
       seen.operatorInactive
-        ? 'the etcd operator has not taken its leader lease yet, which takes about three minutes after a restore'
+        ? 'the etcd operator has not acquired its leader lease yet, which takes about three minutes after a restore'
         : `${stuck[seen.memberOf(node) ? 'learner' : absent]} ${node} yet`,
       ...(lastError ? [`etcd on ${node} exited and is being restarted: ${lastError}`] : []),
     ]);
@@ -57,7 +57,7 @@ function admissionOf(
   return { waiting, turn: unlisted, ...(operatorInactive && { operatorInactive }) };
 }
 
-/** With `awaited`, goes on for one poll or until that master is a voter. */
+/** With `awaited`, keeps promoting for one poll interval or until that master is a voting member. */
 async function promoteLearners(hands: Hands, awaited?: string): Promise<Membership> {
   const { pins } = hands;
   const urls = Object.keys(pins.hosts).map((node) => peerUrlOf(pins, node));
@@ -74,7 +74,7 @@ async function promoteLearners(hands: Hands, awaited?: string): Promise<Membersh
   };
 }
 
-/** The operator may have begun with a master by itself: that one comes first. */
+/** A master that the operator has already started to add takes precedence. */
 async function whoseTurn(hands: Hands, waiting: string[], memberOf: MemberOf) {
   const masters = await Promise.all(
     waiting.map(async (node) => ({ node, manifest: (await memberOn(hands, node)).manifest })),

@@ -5,7 +5,7 @@ import type { Values } from '../connections/node/script-values.ts';
 import type { NodeScriptName } from '../node-scripts/scripts.ts';
 import { surveyMaster } from './survey.ts';
 
-/** What every act of a restore works with. */
+/** Shared by all activities of a quorum restore. */
 export interface Hands extends Reach {
   pins: QuorumPins;
 }
@@ -30,7 +30,7 @@ export function memberOn(hands: Hands, node: string): Promise<Remains> {
   return surveyMaster(hands, node, { scope: 'member', runId: hands.pins.runId });
 }
 
-/** The masters that answered when the plan was made. */
+/** The masters that were reachable when the plan was created. */
 export function answering({ hosts, silent }: QuorumPins): string[] {
   return Object.keys(hosts).filter((node) => !silent.includes(node));
 }

@@ -23,16 +23,17 @@ export async function noteLoss(hands: Hands): ReturnType<QuorumActs['noteLoss']>
     return from > Date.parse(since) ? [`on ${node} at ${timeText(new Date(from).toISOString())}`] : [];
   });
   const sentences = [
-    `Objects changed since ${timeText(since)}, by audit logs and kubelets: ${changes.length || 'none'}.`,
-    rotated.length > 0 && `The list is incomplete: the audit logs begin ${listOf(rotated)}.`,
-    changes.length > 0 && 'Changes of the first ten seconds may be kept.',
-    changes.length > SHOWN && `All are in ${snapshotDirectory(pins.runId)}/changes.txt on the masters.`,
-    untold.length > 0 && `${listOf(untold)} could not tell everything.`,
+    `Objects changed since ${timeText(since)}, according to audit logs and kubelets: ${changes.length || 'none'}.`,
+    rotated.length > 0 && `The list is incomplete: the audit logs start ${listOf(rotated)}.`,
+    changes.length > 0 && 'Changes from the first ten seconds may be preserved.',
+    changes.length > SHOWN &&
+      `The full list is in ${snapshotDirectory(pins.runId)}/changes.txt on the masters.`,
+    untold.length > 0 && `${listOf(untold)} could not report all changes.`,
   ];
   return { changed: true, sentence: sentences.filter(Boolean).join(' '), changes: changes.slice(0, SHOWN) };
 }
 
-/** One for each object, the newest first. Those of people come before those of controllers, which make theirs again. */
+/** The last change to each object, newest first. Users' changes come first, because controllers redo their own. */
 function lastChanges(lines: string[]): string[] {
   const all = lines.toSorted().map((line) => {
     const [at = '', verb = '', object = '', by = ''] = line.split('\t');

@@ -16,7 +16,7 @@ export async function awaitOldMembers(
 ): ReturnType<QuorumActs['awaitOldMembers']> {
   const { cluster, pins, signal } = hands;
   const listed = nodes.filter((node) => Object.hasOwn(cluster.masters, node));
-  if (listed.length === 0) return { back: [], over: `The inventory no longer has ${listOf(nodes)}.` };
+  if (listed.length === 0) return { back: [], over: `The inventory no longer lists ${listOf(nodes)}.` };
   const deadline = Date.now() + forMs;
   let run = 'open';
   do {
@@ -31,13 +31,16 @@ export async function awaitOldMembers(
   return { back: [] };
 }
 
-/** Whoever reaches Temporal can start a guard. So it acts only on what the restored master itself says of an approved run. */
+/**
+ * Anyone with access to Temporal can start OldMemberGuard, so this acts only if the restored master itself confirms an
+ * approved run.
+ */
 export async function fenceOldMember(hands: Hands, node: string): Promise<ActResult> {
   const { first, runId } = hands.pins;
   const restored = await memberOn(hands, first);
   const clusterId = restored.answer?.hasLeader && ownDirectory(restored)?.log?.clusterId;
   if (restored.run !== 'started' || !clusterId)
-    throw failure('OutcomeUnknown', `no cluster that run ${runId} has restored serves on ${first}`);
+    throw failure('OutcomeUnknown', `no cluster restored by run ${runId} is serving on ${first}`);
   const {
     changed,
     data,

@@ -5,7 +5,7 @@ import { count, linesOf, need, type Values } from '../connections/node/script-va
 import { parseStatus } from '../etcd/parse/etcdctl.ts';
 import { verbatim } from '../redact.ts';
 
-/** Reads what `survey-etcd.sh` says. Throws an Error that names what is missing or invalid: then none of it is used. */
+/** Parses the output of `survey-etcd.sh`. Throws on a missing or invalid value, so partial output is never used. */
 export function parseRemains(values: Values, masters: string[], nowMs: number): Remains {
   const is = (key: string) => oneOf(need(values, key), ['yes', 'no']) === 'yes';
   const numbered = (kind: string) =>
@@ -33,7 +33,7 @@ export function parseRemains(values: Values, masters: string[], nowMs: number): 
   };
 }
 
-/** Only the survey before a plan has these. */
+/** Only the inspection before planning reports these values. */
 function preflightIn({
   arbiter,
   stalled,
@@ -73,7 +73,7 @@ function secondOf(seconds: number): string | undefined {
 
 function answerIn(text: string): NonNullable<Remains['answer']> {
   const { self, status } = parseStatus(`[{"Status":${text}}]`);
-  // A learner remembers its last leader for ever.
+  // A learner keeps reporting its last leader indefinitely.
   const hasLeader = status.leader !== '0' && !status.learner;
   return {
     clusterId: self.clusterId,
@@ -96,14 +96,14 @@ function peersIn(text: string, masters: string[]): Remains['peers'] {
 
 type Facts = ReturnType<typeof factsIn>;
 
-/** Lines of a name and its value. Half of them would make good data look unreadable. */
+/** Parses `name value` lines. Truncated output is rejected, because it would make valid data look unreadable. */
 function factsIn(text: string) {
   const all = (name: string) =>
     linesOf(text)
       .filter((line) => line.startsWith(`${name} `))
       .map((line) => line.slice(name.length + 1));
   const first = (name: string) => verbatim(all(name)[0] ?? '');
-  if (first('end') !== 'yes') throw new Error(`${first('path')} was not read to its end`);
+  if (first('end') !== 'yes') throw new Error(`${first('path')} was not read completely`);
   return { all, first, number: (name: string) => count(first(name) || '0', name) };
 }
 
@@ -158,7 +158,7 @@ function snapshotOf(facts: Facts): SnapshotFile {
   };
 }
 
-/** An id and etcd's JSON, which may be anything in a damaged database. */
+/** Each line has a member ID and etcd's JSON, which may be malformed in a damaged database. */
 function membersIn({ all }: Facts): { id: string; host: string }[] {
   return all('listed').flatMap((line) => {
     const [, id, url = ''] = /^([0-9a-f]{1,16}) .*"peerURLs":\["([^"]{1,300})"/.exec(line) ?? [];

@@ -21,7 +21,7 @@ import { redact } from '../redact.ts';
 import { untilHeld } from '../until-held.ts';
 import { answering, type Hands, memberOn, runOn } from './hands.ts';
 
-/** As often as a kubelet renews its lease. */
+/** Matches the kubelet's lease renewal interval. */
 const POLL_MS = 10_000;
 
 interface Waiting {
@@ -35,13 +35,13 @@ export async function proveQuorumServes(
 ): Promise<{ proofs: string[] }> {
   const { pins, signal } = hands;
   const leases = new Map<string, number>();
-  let collected: Reading<boolean> = unknown('not tried', 'probe-controller.sh');
+  let collected: Reading<boolean> = unknown('not checked yet', 'probe-controller.sh');
   let isFirst = true;
   const lookOnce = async (): Promise<Proved> => {
     if (!collected.known || !collected.value)
       collected = await readingOf(isCollected(hands), collected.source);
     const apiServers: Serving['apiServers'] = [];
-    // One at a time: each comparison makes the same member read every object.
+    // Sequential, because each comparison makes the same member read every object.
     for (const node of withApiServer(pins)) {
       // Later rounds show the unmet conditions of the previous one.
       if (isFirst) reportWaiting([`the API server on ${node} is being compared with etcd`]);
@@ -97,7 +97,7 @@ async function hashMembers(hands: Hands) {
   );
 }
 
-/** The proof of EtcdRecovery, with the master that was started as its target. */
+/** Applies EtcdRecovery's success criteria, with the master that was started first as the target. */
 export async function proveEtcdWhole(
   hands: Hands,
   { soakMs, timeoutMs }: Waiting,
@@ -105,14 +105,14 @@ export async function proveEtcdWhole(
   const { cluster, lane, signal } = hands;
   const { first, hosts } = hands.pins;
   const clusterId = ownDirectory(await memberOn(hands, first))?.log?.clusterId;
-  if (clusterId === undefined) throw failure('OutcomeUnknown', `the log of etcd on ${first} cannot be read`);
+  if (clusterId === undefined) throw failure('OutcomeUnknown', `the etcd WAL on ${first} cannot be read`);
   const pins = {
     clusterId,
     target: { node: first, addresses: [canonicalHost(hosts[first] ?? '')] },
     survivors: [],
     strategy: 'replace' as const,
     certificates: { cure: 'none' as const },
-    // Nobody could read them before the vote. The lease puts back what it has found.
+    // The overrides were unreadable before approval. Reverting a temporary override restores the previous value.
     overrides: 'other keys' as const,
   };
   return await awaitEtcd(

@@ -12,7 +12,7 @@ import { readFromEtcd, surveyEtcd } from './survey.ts';
 
 export async function prepareRestore(hands: Hands): Promise<ActResult> {
   const { restore, first } = hands.pins;
-  if (!restore) throw failure('PreconditionFailed', 'the plan restores nothing');
+  if (!restore) throw failure('PreconditionFailed', 'the plan has no data to restore');
   const { way, path, identity, revision } = restore.source;
   const args = [way, path, identity, revision, restore.raisedTo, peerUrlOf(hands.pins, first)];
   const accepted = hands.pins.alarms?.filter((alarm) => alarm === 'CORRUPT') ?? [];
@@ -20,17 +20,17 @@ export async function prepareRestore(hands: Hands): Promise<ActResult> {
     `${first} is copying, verifying and restoring the data, which takes a minute or two per GiB`,
   ]);
   const said = await runOn(hands, first, ['prepare-restore.sh', ...args, ...accepted], 55);
-  const disarmed = said['disarmed'] ? ` Disarmed: ${said['disarmed']}.` : '';
+  const disarmed = said['disarmed'] ? ` Alarms disarmed: ${said['disarmed']}.` : '';
   return {
     changed: said['changed'] === 'yes',
-    sentence: `A verified snapshot of revision ${said['revision']} is ready on ${first} as cluster ${said['cluster']}, raised to ${restore.raisedTo}.${disarmed}`,
+    sentence: `A verified snapshot at revision ${said['revision']} is ready on ${first} as cluster ${said['cluster']}, with the revision bumped to ${restore.raisedTo}.${disarmed}`,
   };
 }
 
 export async function fenceMasters(hands: Hands): Promise<ActResult> {
   const { fenced, restore } = hands.pins;
   if ((await lookAgain(hands, objectionToFence)) === 'started')
-    return { changed: false, sentence: 'This run has started etcd already.' };
+    return { changed: false, sentence: 'This run has already started etcd.' };
   const moved: string[] = [];
   for (const node of fenced) {
     reportWaiting([`the etcd pod on ${node} is stopping`]);
@@ -43,15 +43,18 @@ export async function fenceMasters(hands: Hands): Promise<ActResult> {
           .map(([directory, nodes]) => `the data of ${nodes} is in ${directory}`)
           .join('; ')
       : 'there was no data to move';
-  return { changed: true, sentence: `No etcd runs on ${listOf(fenced)}; ${where}.` };
+  return { changed: true, sentence: `etcd is stopped on ${listOf(fenced)}; ${where}.` };
 }
 
-/** Begins where etcd was to be started: that master refuses if it was, and otherwise never starts it afterwards. */
+/**
+ * Starts with the master on which etcd was to be started. That master refuses if etcd was already started there, and
+ * otherwise never starts it afterward.
+ */
 export async function unfenceMasters(hands: Hands, nodes: string[]): Promise<ActResult> {
   let changed = false;
   for (const node of new Set([...startsOf(hands.pins).map((start) => start.node), ...nodes]))
     if ((await runOn(hands, node, ['unfence-etcd.sh']))['changed'] === 'yes') changed = true;
-  return { changed, sentence: `Data and manifest of etcd are as they were on ${listOf(nodes)}.` };
+  return { changed, sentence: `The original etcd data and manifest are in place on ${listOf(nodes)}.` };
 }
 
 export async function startQuorum(hands: Hands): Promise<ActResult> {
@@ -59,12 +62,12 @@ export async function startQuorum(hands: Hands): Promise<ActResult> {
   const starts = startsOf(hands.pins);
   await lookAgain(hands, objectionToStart);
   for (const { node, path } of starts) await runOn(hands, node, ['start-etcd.sh', path], 15);
-  // Without its data it harms nobody, and EtcdRecovery finds it as it expects.
+  // A member without data is harmless, and this is the state that EtcdRecovery expects.
   if (!restore) for (const node of fenced) await runOn(hands, node, ['release-etcd.sh']);
   const nodes = listOf(starts.map(({ node }) => node));
   return {
     changed: true,
-    sentence: `The kubelet starts etcd on ${nodes}, with ${restore ? 'the restored' : 'the old'} data.`,
+    sentence: `The kubelet is starting etcd on ${nodes} with ${restore ? 'the restored' : 'the old'} data.`,
   };
 }
 
@@ -72,7 +75,10 @@ function startsOf({ restore, first, asTheyAre }: QuorumPins): QuorumPins['asThey
   return restore ? [{ node: first, path: 'restored' }] : asTheyAre;
 }
 
-/** Within the act's own attempt, so that no wait in a queue lies between the two. Once etcd was started there is only the way on. */
+/**
+ * Runs in the same activity attempt as the change, so no task queue delay separates the two. Once etcd has been
+ * started, the run can only continue.
+ */
 async function lookAgain(
   hands: Hands,
   objectionTo: (survey: Survey, pins: QuorumPins) => string | undefined,
@@ -110,24 +116,24 @@ export async function bringApiBack(hands: Hands, timeoutMs: number): Promise<Act
   if (alarms.length > 0)
     return {
       changed: true,
-      sentence: `etcd on ${pins.first} has a leader, and refuses writes under the ${listOf(alarms)} alarm.`,
+      sentence: `etcd on ${pins.first} has a leader but rejects writes because of the ${listOf(alarms)} alarm.`,
     };
   await until(() => readFromEtcd(hands));
   let firstRevision: number | undefined;
   // API servers renew their own leases every ten seconds.
   await until(async () => {
     const { answer } = await memberOn(hands, pins.first);
-    if (answer?.alarms) throw new Error(`etcd refuses writes under the ${listOf(answer.alarms)} alarm`);
+    if (answer?.alarms) throw new Error(`etcd rejects writes because of the ${listOf(answer.alarms)} alarm`);
     firstRevision ??= answer?.revision;
     if (!answer || answer.revision === firstRevision) throw new Error('etcd has not committed a write yet');
   });
   return {
     changed: true,
-    sentence: `etcd on ${pins.first} has a leader and commits writes, and the API answers.`,
+    sentence: `etcd on ${pins.first} has a leader and commits writes, and the API responds.`,
   };
 }
 
-/** This only saves time, so failures are ignored. */
+/** Only an optimization, so failures are ignored. */
 export async function wakeControlPlane(hands: Hands): Promise<void> {
   await Promise.allSettled(
     answering(hands.pins).map((node) => runOn(hands, node, ['wake-control-plane.sh'], 1)),

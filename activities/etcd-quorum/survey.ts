@@ -7,17 +7,17 @@ import { readNode } from '../connections/objects/reads.ts';
 import { lookAtMember } from '../etcd/observe/look-at-member.ts';
 import { parseRemains } from './parse-survey.ts';
 
-/** A look has a minute for everything. */
+/** An observation must complete within one minute. */
 const SURVEY_MS = 50_000;
 
 interface Asked {
-  /** As `survey-etcd.sh` has it. */
+  /** See `survey-etcd.sh`. */
   scope: 'member' | 'data' | 'all';
   runId: string;
   snapshot?: string | undefined;
 }
 
-/** What cannot be read is unknown, with the reason; only an abort by `signal` throws. */
+/** Unreadable values are returned as unknown, with the reason. Throws only if `signal` aborts. */
 export async function surveyEtcd(reach: Reach, asked: Asked): Promise<Survey> {
   const { name: cluster, masters: all, snapshots } = reach.cluster;
   const at = new Date().toISOString();
@@ -25,7 +25,7 @@ export async function surveyEtcd(reach: Reach, asked: Asked): Promise<Survey> {
     Promise.all(
       Object.keys(all).map(async (name) => ({ name, seen: await lookAtMaster(reach, name, asked) })),
     ),
-    // At its endpoint alone: the masters that answer are asked for their leader.
+    // Uses only the API endpoint. Reachable masters report their leader directly.
     readingOf(readFromEtcd({ ...reach, lane: {} }), 'the API'),
     snapshots ? listCopies(snapshots.directory, cluster).catch(() => []) : [],
   ]);
@@ -34,7 +34,7 @@ export async function surveyEtcd(reach: Reach, asked: Asked): Promise<Survey> {
   return { cluster, at, masters, apiReads: read.known, ...(encryptedCopy && { encryptedCopy }) };
 }
 
-/** One object without a version is never read from an API server's memory. */
+/** A GET without a resourceVersion is never served from the API server's cache. */
 export function readFromEtcd(reach: Parameters<typeof withApi>[0]): Promise<unknown> {
   return withApi(reach, (api) => readNode(api, Object.keys(reach.cluster.masters)[0] ?? ''));
 }
@@ -46,14 +46,14 @@ async function lookAtMaster(reach: Reach, node: string, asked: Asked): Promise<R
   ]);
   if (!member) return seen;
   const { host } = member;
-  // If it has answered one of the two, it is not silent.
+  // A master that responded to either script does not count as unreachable.
   if (!seen.known) return host.known ? { ...seen, cause: 'OutcomeUnknown' } : seen;
   return host.known
     ? known({ ...seen.value, host: host.value }, seen.source)
     : { ...host, cause: 'OutcomeUnknown' };
 }
 
-/** Throws what the lane throws. */
+/** Transport errors propagate. */
 export async function surveyMaster(
   { cluster, lane, signal }: Reach,
   node: string,

@@ -12,7 +12,7 @@ export function createEtcdSpaceActivities(
   access: ClusterAccess,
 ): Pick<CloserLooks, 'measureEtcdSpace'> & EtcdSpaceActs {
   const weighed: WeighedBefore = new Map();
-  /** On the masters of the plan, only by the scripts that were approved. */
+  /** Runs only the approved scripts, on the masters in the plan. */
   function onMasters<T>({ cluster, pins }: SpaceActInput, work: (reach: Reach) => Promise<T>): Promise<T> {
     const nodes = [pins.executor, ...pins.members].map(({ node }) => node);
     return reachCluster(access, { cluster, nodes, scripts: pins.scripts }, work);

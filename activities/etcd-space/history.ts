@@ -13,19 +13,19 @@ import { isFragmented, isOverQuota } from './space.ts';
 
 /** Longer than the script waits for two compactions. */
 const COMPACT_MS = 840_000;
-/** Every write frees some pages. */
+/** Any write frees a few pages, so smaller changes are ignored. */
 const NOTHING_BYTES = 1024 ** 2;
-/** Others remove their history by themselves, a thousand revisions at a time. Whoever pauses for longer is done. */
+/** The other members compact in the background, 1,000 revisions at a time. A longer pause means they are done. */
 const settled = { soakMs: 5000, timeoutMs: 300_000, pollMs: 1500 };
 
-/** Removes the history of all objects. Returns once every member has done so. */
+/** Compacts the history of all objects. Returns once every member has finished. */
 export async function compactEtcd(reach: Reach, pins: EtcdSpacePins): Promise<ActResult> {
   const { lane, signal } = reach;
   const { executor, clusterId, runId } = pins;
   const before = await membersAtRest(reach, pins);
-  // A person may have done all of it by hand since the plan was made.
+  // The problem may have been fixed manually since the plan was created.
   if (before.every(hasRoom)) {
-    const sentence = 'etcd takes writes again, and every member has room: its history stays';
+    const sentence = 'etcd accepts writes again and every member has enough space: compaction was skipped';
     return { changed: false, sentence };
   }
   const { node } = executor;
@@ -42,12 +42,12 @@ export async function compactEtcd(reach: Reach, pins: EtcdSpacePins): Promise<Ac
   const after = await untilNoneShrinks(reach, pins, before);
   const changed = said['changed'] === 'yes';
   const revision = said['revision'] ?? '';
-  const done = changed ? 'was removed' : 'had been removed already';
-  const left = `${sizeOf(mostInUse(before))} were in use, ${sizeOf(mostInUse(after))} are`;
+  const done = changed ? 'was compacted' : 'was already compacted';
+  const left = `${sizeOf(mostInUse(before))} in use before, ${sizeOf(mostInUse(after))} now`;
   return { changed, sentence: `the history up to revision ${revision} ${done}: ${left}` };
 }
 
-/** Then also the next steps find nothing to do. */
+/** If true for all members, the following steps also have nothing to do. */
 function hasRoom(member: MemberMeasured): boolean {
   return member.noSpaceAlarms === 0 && !isOverQuota(member) && !isFilledBy(member.inUseBytes, member);
 }
@@ -65,7 +65,7 @@ async function untilNoneShrinks(
         ({ inUseBytes }, index) => inUseBytes + NOTHING_BYTES < (last[index]?.inUseBytes ?? 0),
       );
       last = now;
-      return { members: now, missing: shrinking.map(({ node }) => `${node} still removes its history`) };
+      return { members: now, missing: shrinking.map(({ node }) => `${node} is still compacting`) };
     },
     (missing) => failure('OutcomeUnknown', missing),
     { ...settled, signal: reach.signal },
@@ -77,7 +77,7 @@ function mostInUse(members: MemberMeasured[]): number {
   return Math.max(...members.map(({ inUseBytes }) => inUseBytes));
 }
 
-/** Throws while the objects alone would fill a quota again, and names the largest kinds of them. */
+/** Throws if live objects alone would fill a quota again. The error lists the largest resource types. */
 export async function proveObjectsFit(reach: Reach, pins: EtcdSpacePins): Promise<ActResult> {
   const members = await membersAtRest(reach, pins);
   const full = members.find((member) => isFilledBy(member.inUseBytes, member));
@@ -87,22 +87,22 @@ export async function proveObjectsFit(reach: Reach, pins: EtcdSpacePins): Promis
   if (!full && short)
     throw failure(
       'PreconditionFailed',
-      `${short.node} has ${sizeOf(short.freeBytes)} free in /var/lib/etcd, and its defragmentation needs ${sizeOf(roomForCopy(short))}`,
+      `${short.node} has ${sizeOf(short.freeBytes)} free in /var/lib/etcd, but defragmentation needs ${sizeOf(roomForCopy(short))}`,
     );
   if (!full)
-    return { changed: false, sentence: `without history ${inUse} are in use, and the quota is ${quota}` };
+    return { changed: false, sentence: `after compaction, ${inUse} of the ${quota} quota is in use` };
   const most = await mostOf(reach, (whomToWeigh(members) ?? full).node);
-  throw failure('LiveObjectsFill', `objects alone take ${inUse} of ${quota} on ${full.node}. ${most}`);
+  throw failure('LiveObjectsFill', `live objects alone use ${inUse} of ${quota} on ${full.node}. ${most}`);
 }
 
-/** People must delete objects, whether or not anybody can tell them which. */
+/** Never hides the original error: objects must be deleted even if their sizes cannot be measured. */
 async function mostOf(reach: Reach, node: string): Promise<string> {
   try {
     const { kinds, unweighed } = await weigh(reach, node);
-    const but = unweighed === 0 ? '' : ` (there was no time for ${unweighed} more objects)`;
-    return `Most is in ${largestOf(kinds)}${but}`;
+    const but = unweighed === 0 ? '' : ` (timed out before measuring ${unweighed} more objects)`;
+    return `Largest resource types: ${largestOf(kinds)}${but}`;
   } catch (error) {
     reach.signal.throwIfAborted();
-    return `What takes the most could not be learnt: ${messageOf(error)}`;
+    return `Could not determine the largest resource types: ${messageOf(error)}`;
   }
 }

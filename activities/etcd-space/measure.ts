@@ -6,34 +6,34 @@ import { linesOf, type Values } from '../connections/node/script-values.ts';
 import { parseAlarms, parseRead, type Self } from '../etcd/parse/etcdctl.ts';
 import { failure, messageOf } from '../failure.ts';
 
-/** Longer than all limits in the script together. */
+/** Longer than the sum of the script's timeouts. */
 const MEASURE_MS = 30_000;
-/** For how long objects are weighed, and when a page that takes too long is given up. What there was no time for is counted. */
+/** The time spent measuring objects, and the timeout for a slow page. Objects not reached in time are counted. */
 const inAct = { seconds: 90, timeoutMs: 150_000 };
-/** A look has a minute for everything. */
+/** An observation must complete within one minute. */
 const inLook = { seconds: 15, timeoutMs: 25_000 };
 const READ_ONLY = 'observe';
 
-/** What a member says of itself, on its own master. */
+/** The state that a member reports on its own master. */
 export interface MemberMeasured extends MemberSpace {
   node: string;
-  /** From a linearizable read; absent: it did not answer one. */
+  /** From a linearizable read. Absent if the read failed. */
   answer?: Self & { revision: number };
-  /** Undefined: it did not list them. */
+  /** Undefined if the member did not list its alarms. */
   noSpaceAlarms: number | undefined;
   isLeader: boolean;
   isLearner: boolean;
   release: string;
-  /** A defragmentation has failed here, and the member was not restarted since. */
+  /** A defragmentation failed, and the member has not been restarted since. */
   mustRestart: boolean;
 }
 
-/** What was weighed last, by cluster. */
+/** The latest object sizes, by cluster. */
 export type WeighedBefore = Map<string, { revision: number; found: Reading<Weighed> }>;
 
 /**
- * The objects are weighed once for each revision: under the alarm that changes only when somebody deletes, and a run that waits for
- * approval looks again every minute.
+ * Object sizes are cached by revision. A run that is waiting for approval rechecks every minute, and under NOSPACE the
+ * revision changes only when objects are deleted.
  */
 export async function measureEtcdSpace(
   { cluster, lane, signal }: Reach,
@@ -75,7 +75,7 @@ function onlySpace(seen: Reading<MemberMeasured>): Reading<MemberSpace> {
   };
 }
 
-/** Throws what the lane throws, and `OutcomeUnknown` when the member does not say all of it. */
+/** Transport errors propagate. Throws `OutcomeUnknown` if the member's metrics are incomplete. */
 export async function measureMember(
   { lane, signal }: Pick<Reach, 'lane' | 'signal'>,
   node: string,
@@ -110,7 +110,7 @@ function parseMember(said: Values): Omit<MemberMeasured, 'node'> {
 
 function answerIn(text: string): Self & { revision: number } {
   const [, revision = ''] = /"revision":\s*"?(\d{1,16})"?/.exec(text) ?? [];
-  if (revision === '') throw new Error('its answer has no revision');
+  if (revision === '') throw new Error('the response has no revision');
   return { ...parseRead(text), revision: Number(revision) };
 }
 
@@ -120,19 +120,19 @@ function numberIn(said: Values, key: string): number {
   return Number(text);
 }
 
-/** What the objects of each kind take, the largest first, and how many objects there was no time for. */
+/** Size by resource type, largest first, and the number of objects not measured in time. */
 export interface Weighed {
   kinds: KindSize[];
   unweighed: number;
 }
 
-/** Asks one member, a follower if there is one that answers: reading every object is a load. Objects are the same on all. */
+/** Queries one member, preferably a follower, because reading every object is expensive. All have the same objects. */
 async function weighObjects(
   reach: Pick<Reach, 'lane' | 'signal'>,
   one: MemberMeasured | undefined,
 ): Promise<Reading<Weighed>> {
   const script = 'measure-etcd.sh objects';
-  if (!one) return unknown('no member answers a linearizable read', script);
+  if (!one) return unknown('no member responds to a linearizable read', script);
   return await readingOf(weigh(reach, one.node, inLook), `${one.node}: ${script}`);
 }
 

@@ -5,13 +5,14 @@ import { failure } from '../failure.ts';
 import { pause, reportWaiting } from '../heartbeat.ts';
 import { measureMember, type MemberMeasured } from './measure.ts';
 
-/** For eight gigabytes on a slow disk. */
+/** Enough for 8 GB on a slow disk. */
 const DEFRAGMENTED_MS = 15 * 60_000;
 const POLL_MS = 2000;
 
 /**
- * Measures every member of the plan once nobody defragments any of them: a run whose worker died may have begun with one, or etcd's
- * operator. Throws while one of them does not answer a linearizable read on its own master, or is not the member that was approved.
+ * Measures every member in the plan once no defragmentation is in progress (the etcd operator, or a run whose worker
+ * died, may have started one). Throws if a member fails a linearizable read on its own master or is not the approved
+ * member.
  */
 export async function membersAtRest(reach: Reach, pins: EtcdSpacePins): Promise<MemberMeasured[]> {
   const deadline = Date.now() + DEFRAGMENTED_MS;
@@ -33,12 +34,12 @@ export async function membersAtRest(reach: Reach, pins: EtcdSpacePins): Promise<
 function refuseUnrestarted(members: MemberMeasured[]): void {
   const one = members.find(({ mustRestart }) => mustRestart);
   if (!one) return;
-  const because = `a defragmentation of etcd ${one.release} on ${one.node} has failed, and 3.5 can end at its next write after that`;
+  const because = `defragmentation of etcd ${one.release} on ${one.node} failed, after which etcd 3.5 can crash on its next write`;
   throw failure('PreconditionFailed', `${because}: restart that member before anything else is written`);
 }
 
 function requireAnswer({ node, answer }: MemberMeasured, { clusterId, members }: EtcdSpacePins): void {
-  if (!answer) throw failure('OutcomeUnknown', `etcd on ${node} answers no linearizable read`);
+  if (!answer) throw failure('OutcomeUnknown', `etcd on ${node} does not respond to a linearizable read`);
   const approved = members.find((member) => member.node === node)?.memberId;
   if (answer.clusterId === clusterId && answer.memberId === approved) return;
   const is = `member ${answer.memberId} of cluster ${answer.clusterId}`;

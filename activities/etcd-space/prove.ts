@@ -16,7 +16,7 @@ import { membersAtRest } from './members.ts';
 import { isOverQuota } from './space.ts';
 
 const POLL_MS = 3000;
-/** The API server compacts every five minutes, which may fall between two hashes. */
+/** The API server compacts every five minutes, which can happen between two hashes. */
 const HASH_TRIES = 3;
 
 interface Look {
@@ -26,8 +26,8 @@ interface Look {
 }
 
 /**
- * Waits until etcd has committed writes without the alarm for `soakMs`, and compares the data of all members. API servers renew
- * their own leases every ten seconds, so this does not depend on any kubelet, which may have a fault of its own.
+ * Waits until etcd has committed writes without the alarm for `soakMs`, then compares the data of all members. API
+ * servers renew their own leases every ten seconds, so this works even if the kubelets are broken.
  */
 export async function proveSpace(
   reach: Reach,
@@ -42,7 +42,7 @@ export async function proveSpace(
         const members = await membersAtRest(reach, pins);
         const missing = [
           ...faultsOf(members),
-          ...(revisionOf(members) > began ? [] : [`etcd has committed no write since revision ${began}`]),
+          ...(revisionOf(members) > began ? [] : [`etcd has not committed a write since revision ${began}`]),
         ];
         const look = { missing, members, at: Date.now() };
         first = missing.length === 0 ? (first ?? look) : undefined;
@@ -53,21 +53,23 @@ export async function proveSpace(
     );
     const { hash, revision } = await sameHash(reach, last.members);
     const proofs = [
-      `no alarm NOSPACE is raised, and none was for ${soakMs / 1000} s`,
-      `the file of every member is below its quota: ${last.members.map(filled).join(', ')}`,
+      `the NOSPACE alarm has been clear for ${soakMs / 1000} s`,
+      `every member's database is below its quota: ${last.members.map(filled).join(', ')}`,
       `etcd commits writes: its revision went from ${began} to ${revisionOf(last.members)}`,
       `all members hold the same data: hash ${hash} at revision ${revision}`,
     ];
     const said = [growth(first ?? last, last), await outlookNow(reach, api, last.members)];
     const outlook = said.filter(Boolean).join(' ');
-    return { changed: false, sentence: 'etcd takes writes, and has room', proofs, outlook };
+    return { changed: false, sentence: 'etcd accepts writes and has free space', proofs, outlook };
   });
 }
 
 function faultsOf(members: MemberMeasured[]): string[] {
   return members.flatMap((member) => [
-    ...(member.noSpaceAlarms === 0 ? [] : [`${member.node} lists the alarm NOSPACE, or no alarms at all`]),
-    ...(isOverQuota(member) ? [`the file on ${member.node} is over its quota`] : []),
+    ...(member.noSpaceAlarms === 0
+      ? []
+      : [`${member.node} reports the NOSPACE alarm or could not list its alarms`]),
+    ...(isOverQuota(member) ? [`the database on ${member.node} is over its quota`] : []),
   ]);
 }
 
@@ -79,7 +81,7 @@ function revisionOf(members: MemberMeasured[]): number {
   return Math.max(...members.map(({ answer }) => answer?.revision ?? 0));
 }
 
-/** One member after another, since a member takes no writes while it reads all of its data for this. */
+/** Sequential, because a member accepts no writes while it hashes its data. */
 async function sameHash({ lane, signal }: Reach, members: MemberMeasured[]): Promise<DataHash> {
   const revision = Math.min(...members.map(({ answer }) => answer?.revision ?? 0));
   for (let tries = 1; ; tries++) {
@@ -99,14 +101,17 @@ async function sameHash({ lane, signal }: Reach, members: MemberMeasured[]): Pro
   }
 }
 
-/** Undefined unless it would soon be full again. History alone comes and goes: the API server removes it every five minutes. */
+/**
+ * Undefined unless the database would soon be full again. Growth from history is temporary, because the API server
+ * compacts every five minutes.
+ */
 function growth(first: Look, last: Look): string | undefined {
   const minutes = (last.at - first.at) / 60_000;
   const grown = mostIn(last.members) - mostIn(first.members);
   const free = Math.min(...last.members.map(({ quotaBytes, inUseBytes }) => quotaBytes - inUseBytes));
   const left = (free / grown) * minutes;
   if (grown <= 0 || !(left < 60)) return undefined;
-  return `It grows by ${sizeOf(grown / minutes)} a minute, and at this rate is full in ${Math.ceil(left)} minutes: find out who writes.`;
+  return `The database is growing by ${sizeOf(grown / minutes)} per minute and at this rate will be full in ${Math.ceil(left)} minutes: find the client that is writing.`;
 }
 
 function fillOf({ fileBytes, quotaBytes }: MemberMeasured): number {
@@ -122,7 +127,7 @@ async function outlookNow(reach: Reach, api: Kubernetes, members: MemberMeasured
   const node = whomToWeigh(members)?.node;
   if (!space || node === undefined) return '';
   reportWaiting([`etcd on ${node} is measuring the size of each resource type`]);
-  // What fills it is worth knowing, and nothing that the proof waits for.
+  // Sizes are informational, so a failure here does not fail the verification.
   const kinds = await weigh(reach, node).then(
     (weighed) => weighed.kinds,
     () => [],

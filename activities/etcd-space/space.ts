@@ -13,26 +13,26 @@ import { membersAtRest } from './members.ts';
 const DEFRAGMENT_MS = 1_180_000;
 const DISARM_MS = 60_000;
 
-/** Defragments one member whose file is too large, the leader last. */
+/** Defragments the next fragmented member. The leader goes last. */
 export async function defragmentNext(
   reach: Reach,
   pins: EtcdSpacePins,
 ): Promise<ActResult & { done: boolean }> {
   const members = await membersAtRest(reach, pins);
   const next = nextOf(members);
-  if (!next) return { changed: false, done: true, sentence: 'no file is larger than what it holds' };
+  if (!next) return { changed: false, done: true, sentence: 'no member needs defragmentation' };
   const { node, inUseBytes } = next;
   const sizes = [smallEnough(next), roomForCopy(next)].map(String);
   reportWaiting([`etcd on ${node} is defragmenting ${sizeOf(inUseBytes)}`]);
   const said = await callMember(reach, pins, node, 'defragment-etcd.sh', DEFRAGMENT_MS, sizes);
   const [before, after] = [Number(said['before']), Number(said['file'])].map(sizeOf);
   const changed = said['changed'] === 'yes';
-  const sentence = `etcd on ${node} has a file of ${after}${changed ? `, not ${before}` : ''}, with ${sizeOf(inUseBytes)} in use`;
+  const sentence = `the etcd database on ${node} is ${after}${changed ? ` (was ${before})` : ''}, with ${sizeOf(inUseBytes)} in use`;
   return { changed, done: false, sentence };
 }
 
 function nextOf(members: MemberMeasured[]): MemberMeasured | undefined {
-  // A learner refuses to be defragmented.
+  // A learner rejects defragmentation requests.
   const large = members.filter((one) => !one.isLearner && isFragmented(one));
   return large.find(({ isLeader }) => !isLeader) ?? large[0];
 }
@@ -41,7 +41,7 @@ export function isFragmented(member: MemberMeasured): boolean {
   return member.fileBytes > smallEnough(member);
 }
 
-/** A file that was just written is hardly larger than this. */
+/** The approximate upper limit for the size of a freshly defragmented database. */
 function smallEnough({ inUseBytes }: MemberMeasured): number {
   return Math.ceil(1.05 * inUseBytes) + 16 * 1024 ** 2;
 }
@@ -53,15 +53,15 @@ export async function disarmNoSpace(reach: Reach, pins: EtcdSpacePins): Promise<
   if (full)
     throw failure(
       'PreconditionFailed',
-      `the file of etcd on ${full.node} has ${sizeOf(full.fileBytes)}, and its quota is ${sizeOf(full.quotaBytes)}: the alarm would soon be back`,
+      `the etcd database on ${full.node} is ${sizeOf(full.fileBytes)}, and its quota is ${sizeOf(full.quotaBytes)}: the alarm would soon be raised again`,
     );
   const { node } = pins.executor;
   const { changed } = await callMember(reach, pins, node, 'disarm-etcd.sh', DISARM_MS);
-  const sentence = changed === 'yes' ? 'the alarm NOSPACE was disarmed' : 'no alarm NOSPACE is raised';
+  const sentence = changed === 'yes' ? 'the NOSPACE alarm was disarmed' : 'no NOSPACE alarm is active';
   return { changed: changed === 'yes', sentence };
 }
 
-/** Or so nearly that the next large object would raise the alarm again. */
+/** Also true so close to the quota that the next large object would raise the alarm again. */
 export function isOverQuota({ fileBytes, quotaBytes }: MemberMeasured): boolean {
   return fileBytes >= 0.95 * quotaBytes;
 }

@@ -15,13 +15,13 @@ import { readEtcdGate } from './observe/gate.ts';
 import { observeEtcd } from './observe/observe-etcd.ts';
 
 export function createEtcdActivities(access: ClusterAccess): EtcdObserveActivities & EtcdActs {
-  /** For acts on masters: only by the scripts that were approved. */
+  /** For actions on masters. Runs only the approved scripts. */
   function onMasters<T>({ cluster, pins }: EtcdActInput, work: (reach: Reach) => Promise<T>): Promise<T> {
     const { target, executor, survivors, scripts } = pins;
     const nodes = [target, executor, ...survivors].map(({ node }) => node);
     return reachCluster(access, { cluster, nodes, scripts }, work);
   }
-  /** For acts through the API alone. */
+  /** For actions that only use the API. */
   function onObjects<T>({ cluster }: { cluster: string }, work: (reach: Reach) => Promise<T>): Promise<T> {
     return reachCluster(access, { cluster }, work);
   }

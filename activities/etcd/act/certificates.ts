@@ -20,37 +20,36 @@ import { onObject, patchOnce, sendOnce } from '../../platform/on-object.ts';
 import { factsInAllCerts, factsOfSecret } from '../parse/certificates.ts';
 
 /**
- * Makes the operator renew the target's certificates, in the way that was approved. They are checked again directly
- * before: if they have become valid since the plan was made, they are left alone. Their private keys stay in this
- * activity.
+ * Makes the operator renew the target's certificates by the approved method. Certificates that have become valid since
+ * planning are left unchanged. Private keys never leave this activity.
  */
 export async function renewCertificates(reach: Reach, pins: EtcdPins): Promise<ActResult> {
   const { cure } = pins.certificates;
   if (cure === 'drop-from-all-certs') return await dropFromAllCerts(reach, pins);
   if (cure === 'delete-secrets') return await deleteSecrets(reach, pins);
-  return { changed: false, sentence: 'the plan renews no certificates' };
+  return { changed: false, sentence: 'the plan does not renew certificates' };
 }
 
 async function dropFromAllCerts(reach: Reach, { target, certificates }: EtcdPins): Promise<ActResult> {
   const key = signerTrigger(target.node);
   return await onObject(reach, async (api) => {
     const all = await readEtcdSecret(api, allCertsSecret);
-    if (!all) throw failure('PreconditionFailed', `there is no secret ${etcdNamespace}/${allCertsSecret}`);
+    if (!all) throw failure('PreconditionFailed', `secret ${etcdNamespace}/${allCertsSecret} does not exist`);
     if (all.data?.[key] === undefined)
       return {
         changed: false,
-        sentence: `${key} was removed from ${allCertsSecret} already: the operator renews it`,
+        sentence: `${key} was already removed from ${allCertsSecret}: the operator will renew it`,
       };
     const faults = await faultsNow(api, target, all, new Date(Date.now() + api.clockOffsetMs()));
     if (!faults.some(({ name }) => certificates.secrets.includes(name)))
-      return { changed: false, sentence: `the certificates of ${target.node} are valid already` };
+      return { changed: false, sentence: `the certificates of ${target.node} are already valid` };
     const patch = [
       { op: 'test' as const, path: '/metadata/resourceVersion', value: versionOf(all) },
       { op: 'remove' as const, path: pointer(['data', key]) },
     ];
     const hasHappened = async () => (await readEtcdSecret(api, allCertsSecret))?.data?.[key] === undefined;
     await patchOnce(api, secretPath(allCertsSecret), patch, hasHappened);
-    return { changed: true, sentence: `removed ${key} from ${allCertsSecret}: the operator renews it` };
+    return { changed: true, sentence: `removed ${key} from ${allCertsSecret}: the operator will renew it` };
   });
 }
 
@@ -65,12 +64,12 @@ async function deleteSecrets(reach: Reach, { target, certificates }: EtcdPins): 
   }
   const sentence =
     gone.length === 0
-      ? `the certificates of ${target.node} are valid or deleted already`
-      : `deleted ${gone.join(', ')}: the operator creates them again`;
+      ? `the certificates of ${target.node} are already valid or deleted`
+      : `deleted ${gone.join(', ')}: the operator will recreate them`;
   return { changed: gone.length > 0, sentence };
 }
 
-/** Deletes exactly the object that was checked: another one of this name is already the operator's new one. */
+/** Deletes only the object that was checked. A secret with the same name and another UID is the operator's new one. */
 async function deleteIfStale(reach: Reach, target: EtcdPins['target'], name: string): Promise<boolean> {
   return await onObject(reach, async (api) => {
     const secret = await readEtcdSecret(api, name);
@@ -78,7 +77,7 @@ async function deleteIfStale(reach: Reach, target: EtcdPins['target'], name: str
     const faults = await faultsNow(api, target, undefined, new Date(Date.now() + api.clockOffsetMs()));
     if (!faults.some((fault) => fault.where === 'secret' && fault.name === name)) return false;
     const uid = secret.metadata?.uid;
-    if (uid === undefined) throw failure('PreconditionFailed', `secret ${name} has no uid`);
+    if (uid === undefined) throw failure('PreconditionFailed', `secret ${name} has no UID`);
     const preconditions = { uid, resourceVersion: versionOf(secret) };
     const hasHappened = async () => (await readEtcdSecret(api, name))?.metadata?.uid !== uid;
     await sendOnce(async () => {
@@ -90,7 +89,7 @@ async function deleteIfStale(reach: Reach, target: EtcdPins['target'], name: str
   });
 }
 
-/** `all`: the secret `etcd-all-certs`, if it was read already. `now`: the API server's time. */
+/** `all`: the `etcd-all-certs` secret, if already read. `now`: the API server's time. */
 async function faultsNow(
   api: Kubernetes,
   { node, nodeUid, addresses }: EtcdPins['target'],

@@ -11,25 +11,25 @@ import { failure, isFailure, messageOf } from '../../failure.ts';
 import { pause, reportWaiting } from '../../heartbeat.ts';
 import { readAllMembers } from '../observe/read-members.ts';
 
-/** A follower may be a moment behind. */
+/** A follower may lag briefly. */
 const MAX_READS = 5;
 const PAUSE_MS = 1000;
 const CHANGE_MS = 60_000;
 
-/** Removes exactly the approved member, and returns once no survivor lists it any more. */
+/** Removes only the approved member, and returns once no surviving member lists it. */
 export async function removeMember(lane: NodeLane, pins: EtcdPins, signal: AbortSignal): Promise<ActResult> {
   const { member, node } = pins.target;
-  if (!member) return { changed: false, sentence: `${node} had no member, so none is removed` };
+  if (!member) return { changed: false, sentence: `${node} had no member, so there is nothing to remove` };
   const from = member.peerUrls;
   const changed = await change(lane, pins, { how: 'remove', from, to: [], wanted: 'removed' }, signal);
   const listed = `${namesOf(pins)} no longer list it`;
   const sentence = changed
     ? `removed member ${member.id} of ${node} through ${pins.executor.node}: ${listed}`
-    : `member ${member.id} of ${node} was removed already: ${listed}`;
+    : `member ${member.id} of ${node} was already removed: ${listed}`;
   return { changed, sentence };
 }
 
-/** Gives exactly the approved member the peer URLs `to`: the new one of the plan, or again its old ones. */
+/** Sets the approved member's peer URLs to `to`: either the planned URL or, for a rollback, the original URLs. */
 export async function updateMember(
   lane: NodeLane,
   pins: EtcdPins,
@@ -40,12 +40,12 @@ export async function updateMember(
   const planned = newPeerUrl === undefined ? [] : [newPeerUrl];
   const forward = sameUrls(to, planned);
   if (!member || planned.length === 0 || !(forward || sameUrls(to, member.peerUrls)))
-    throw failure('PreconditionFailed', `${to.join(', ')} is not a peer URL of the plan`);
+    throw failure('PreconditionFailed', `${to.join(', ')} is not a peer URL in the plan`);
   const from = forward ? member.peerUrls : planned;
   const wanted = forward ? 'updated' : 'listed';
   const how = forward ? 'update' : 'restore';
   const changed = await change(lane, pins, { how, from, to, wanted }, signal);
-  const sentence = `member ${member.id} of ${pins.target.node} has the peer URL ${to.join(', ')}${changed ? '' : ' already'}: ${namesOf(pins)} list it like that`;
+  const sentence = `member ${member.id} of ${pins.target.node} ${changed ? 'now' : 'already'} has the peer URL ${to.join(', ')}: confirmed by ${namesOf(pins)}`;
   return { changed, sentence };
 }
 
@@ -57,8 +57,8 @@ interface Change {
 }
 
 /**
- * The script checks id and peer URL again directly before it acts. Afterwards all survivors are asked, whatever the
- * script answered: a removal whose answer was lost must be neither repeated nor assumed.
+ * The script rechecks the ID and peer URL immediately before the change. All surviving members are then queried
+ * regardless of the script's result: a removal whose response was lost must be neither repeated nor assumed.
  */
 async function change(
   lane: NodeLane,
@@ -83,7 +83,7 @@ async function change(
   const { membership, seen } = await readBack(lane, pins, wanted, signal);
   if (membership === wanted) return 'error' in outcome || outcome.changed;
   if (membership === 'unclear') throw unclear(id, seen);
-  // All survivors list it as before: nothing was done, and the next attempt may do it.
+  // All surviving members list the member unchanged, so the next attempt can safely retry.
   if ('error' in outcome) throw outcome.error;
   throw unclear(id, seen);
 }
@@ -105,13 +105,13 @@ async function readBack(
 
 function unclear(id: string, seen: MembersSeen[]): Error {
   const answers = seen.map(({ name, view: { members } }) => {
-    if (!members.known) return `${name} does not answer (${messageOf(new Error(members.why))})`;
+    if (!members.known) return `${name} does not respond (${messageOf(new Error(members.why))})`;
     const member = members.value.find((one) => one.id === id);
     return `${name} ${member ? `lists it at ${member.peerUrls.join(', ')}` : 'no longer lists it'}`;
   });
   return failure(
     'MembershipUnclear',
-    `it is unclear whether member ${id} was changed: ${answers.join('; ')}`,
+    `could not determine whether member ${id} was changed: ${answers.join('; ')}`,
   );
 }
 

@@ -12,12 +12,12 @@ import type { ClusterConnection, SnapshotPlace } from '../../connections/cluster
 import { type CopyFile, digestOf, listCopies, newCopy, removeCopy } from '../../connections/copy-store.ts';
 import { failure, messageOf } from '../../failure.ts';
 
-/** Enough for eight gigabytes over a slow line. A connection without progress ends long before. */
+/** Enough for 8 GB over a slow link. A stalled connection times out much earlier. */
 const STREAM_MS = 7_200_000;
 
 /**
- * Copies the verified snapshot from the executor to this host. It is encrypted on the way, so that it is never on this
- * host's disk in clear text.
+ * Copies the verified snapshot from the executor to this host. It is encrypted as it streams, so it never reaches this
+ * host's disk in plaintext.
  */
 export async function copySnapshot(
   reach: Reach,
@@ -32,8 +32,9 @@ export async function copySnapshot(
   const retention =
     removed === 0
       ? ''
-      : `; ${removed} older ${removed === 1 ? 'copy was' : 'copies were'} deleted, as the inventory says`;
-  const done = present === undefined ? 'the snapshot was copied to' : 'the copy of this run is already in';
+      : `; ${removed} older ${removed === 1 ? 'copy was' : 'copies were'} deleted, per the inventory's retention setting`;
+  const done =
+    present === undefined ? 'the snapshot was copied to' : 'the copy for this run already exists at';
   const sentence = `${done} ${path}, encrypted for ${shownRecipient(pins.recipient)}${retention}`;
   return { changed: present === undefined, sentence, path };
 }
@@ -44,7 +45,7 @@ function placeOf({ name, snapshots }: ClusterConnection, { recipient }: EtcdPins
   if (snapshots.recipient !== recipient)
     throw failure(
       'PreconditionFailed',
-      `this worker's inventory has another key for snapshots than the approved one`,
+      `this worker's inventory has a snapshot encryption key that differs from the approved key`,
     );
   return snapshots;
 }
@@ -56,7 +57,7 @@ async function presentCopy(
   { sha256 }: SnapshotTaken,
 ): Promise<string | undefined> {
   const copies = await listCopies(directory, cluster);
-  // A run that waited for a long time has taken more than one snapshot.
+  // A run that waited a long time may have taken several snapshots.
   const own = copies.find(
     ({ record }) => record.run === runId && record.recipient === recipient && record.sha256 === sha256,
   );
@@ -103,7 +104,7 @@ async function encryptInto(
   encrypter.addRecipient(recipient);
   const writer = writable.getWriter();
   const stored = encrypter.encrypt(readable).then((encrypted) => store(encrypted, file, place));
-  // Whichever fails first ends the other, and its error is the one that is thrown.
+  // The first side to fail aborts the other, and its error is thrown.
   stored.catch((error: unknown) => void writer.abort(error).catch(() => {}));
   const sending = lane
     .stream({
@@ -124,7 +125,7 @@ async function encryptInto(
       if (received !== bytes || plain.digest('hex') !== sha256)
         throw failure(
           'SnapshotNotVerified',
-          `the file that ${node} sent is not the snapshot that was verified there`,
+          `the file received from ${node} does not match the snapshot that was verified there`,
         );
       return writer.close();
     });
@@ -148,7 +149,7 @@ async function store(
   return { fileSha256: hash.digest('hex'), fileBytes };
 }
 
-/** Deletes old copies of this cluster, but never that of this run. Returns how many. */
+/** Deletes the cluster's old copies, except those of this run. Returns the number deleted. */
 async function applyRetention(
   { directory, keep }: SnapshotPlace,
   cluster: string,
@@ -169,6 +170,6 @@ async function onDisk<T>(
   try {
     return await work();
   } catch (error) {
-    throw failure('PreconditionFailed', `copies cannot be written to ${directory}: ${messageOf(error)}`);
+    throw failure('PreconditionFailed', `cannot write snapshot copies to ${directory}: ${messageOf(error)}`);
   }
 }

@@ -7,10 +7,10 @@ import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { readAllMembers } from '../observe/read-members.ts';
 
-/** The kubelet may take half a minute to notice and etcd half a minute to end; a busy node takes longer. */
+/** The kubelet can take 30 s to notice and etcd another 30 s to stop, or longer on a busy node. */
 const QUARANTINE_MS = 330_000;
 
-/** Moves the data of the target's member aside. It stays there after the run, and the report names the place. */
+/** Moves the target member's data to quarantine. The data stays there after the run, and the report gives the path. */
 export async function quarantineEtcd(
   lane: NodeLane,
   { target: { node }, runId }: EtcdPins,
@@ -22,16 +22,16 @@ export async function quarantineEtcd(
   const directory = said['directory'] ?? '';
   const changed = said['changed'] === 'yes';
   if (said['data'] !== 'moved') {
-    return { changed, directory, sentence: `etcd on ${node} had no data to move aside` };
+    return { changed, directory, sentence: `etcd on ${node} had no data to quarantine` };
   }
-  const sentence = `the data of etcd on ${node} ${changed ? 'was moved' : 'had been moved already'} to ${directory}, and stays there until somebody removes it`;
+  const sentence = `the etcd data on ${node} ${changed ? 'was moved' : 'was already moved'} to ${directory} and stays there until it is deleted manually`;
   return { changed, directory, sentence };
 }
 
 /**
- * Puts the data back if every survivor still lists the member as it was. Data of a removed member must never come back:
- * then only the manifest is restored, without which the operator's next member could not start, and this throws
- * `MemberRemoved`. Throws `MembershipUnclear` when a survivor does not answer.
+ * Restores the data if every surviving member still lists the member unchanged. A removed member's data must never be
+ * restored: in that case this restores only the manifest, which the operator's replacement member needs, and throws
+ * `MemberRemoved`. Throws `MembershipUnclear` if a surviving member does not respond.
  */
 export async function restoreEtcd(lane: NodeLane, pins: EtcdPins, signal: AbortSignal): Promise<ActResult> {
   const { target, runId } = pins;
@@ -40,7 +40,7 @@ export async function restoreEtcd(lane: NodeLane, pins: EtcdPins, signal: AbortS
   if (membership !== 'listed' && membership !== 'removed') {
     throw failure(
       'MembershipUnclear',
-      `member ${target.member?.id ?? ''} of ${node} is ${membership}: nothing is put back`,
+      `member ${target.member?.id ?? ''} of ${node} is ${membership}: nothing was restored`,
     );
   }
   const script = 'restore-etcd.sh';
@@ -55,6 +55,6 @@ export async function restoreEtcd(lane: NodeLane, pins: EtcdPins, signal: AbortS
     signal,
   });
   if (membership === 'removed')
-    throw failure('MemberRemoved', `the member of ${node} was removed, so its data is not put back; ${why}`);
+    throw failure('MemberRemoved', `the member of ${node} was removed, so its data was not restored; ${why}`);
   return { changed: changed === 'yes', sentence: `${node}: ${why}` };
 }

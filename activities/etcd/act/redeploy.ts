@@ -13,7 +13,7 @@ interface EtcdObject {
   spec?: { forceRedeploymentReason?: string };
 }
 
-/** Any new value makes the operator create a new revision. Ours names the run. */
+/** Any new value makes the operator create a revision. The value identifies the run. */
 export async function forceRedeployment(
   reach: Reach,
   { runId }: Pick<EtcdPins, 'runId'>,
@@ -23,7 +23,7 @@ export async function forceRedeployment(
     const read = async () => (await readLeaseObject(api, path)) as EtcdObject;
     const { metadata, spec } = await read();
     if (spec?.forceRedeploymentReason === reason)
-      return { changed: false, sentence: `forceRedeploymentReason is "${reason}" already` };
+      return { changed: false, sentence: `forceRedeploymentReason is already "${reason}"` };
     const version = metadata?.resourceVersion;
     if (version === undefined || spec === undefined)
       throw failure('PreconditionFailed', 'etcds/cluster has no resourceVersion or no spec');
@@ -34,7 +34,7 @@ export async function forceRedeployment(
     await patchOnce(api, path, patch, async () => (await read()).spec?.forceRedeploymentReason === reason);
     return {
       changed: true,
-      sentence: `forceRedeploymentReason is "${reason}": the operator creates a new revision`,
+      sentence: `forceRedeploymentReason is "${reason}": the operator will create a new revision`,
     };
   });
 }

@@ -7,18 +7,18 @@ import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { highestRevision, readAllMembers } from '../observe/read-members.ts';
 
-/** Enough for eight gigabytes, etcd's recommended maximum, on a slow disk. */
+/** Enough for 8 GB, etcd's recommended maximum, on a slow disk. */
 const SNAPSHOT_MS = 900_000;
 
-/** The members that must have come as far as the snapshot are the survivors. */
+/** `survivors`: the members whose revision the snapshot must have reached. */
 export type SnapshotPins = Pick<EtcdPins, 'clusterId' | 'runId'> & {
   executor: Pick<EtcdPins['executor'], 'node' | 'memberId'>;
   survivors: Pick<EtcdPins['executor'], 'node'>[];
 };
 
 /**
- * Takes a snapshot through the executor's approved member. It is verified on that master before it gets its final name;
- * throws `SnapshotNotVerified` when it is not valid.
+ * Takes a snapshot through the executor's approved member, and verifies it on that master before giving it its final
+ * name. Throws `SnapshotNotVerified` if it is invalid.
  */
 export async function takeSnapshot(
   lane: NodeLane,
@@ -43,16 +43,16 @@ export async function takeSnapshot(
     revision,
     totalKeys: numberOf(said['keys']),
   };
-  // `floor` is the cluster's revision when the attempt that took the snapshot began.
+  // `floor` is the cluster's revision at the start of the attempt that took the snapshot.
   const fault = snapshotFault(facts, numberOf(said['floor']));
   if (fault !== undefined || said['placed'] !== 'yes') {
-    const because = [fault ?? 'the script did not put it in place', said['pagesError']]
+    const because = [fault ?? 'the script did not move it to its final path', said['pagesError']]
       .filter(Boolean)
       .join(': ');
-    throw failure('SnapshotNotVerified', `the snapshot on ${node} cannot be relied on: ${because}`);
+    throw failure('SnapshotNotVerified', `snapshot verification failed on ${node}: ${because}`);
   }
   const changed = said['changed'] === 'yes';
-  const sentence = `${changed ? 'a verified snapshot' : 'the verified snapshot of this run'} of revision ${revision} is in ${path} on ${node} (${bytes} bytes, SHA-256 ${sha256})`;
+  const sentence = `${changed ? 'a verified snapshot' : "this run's verified snapshot"} at revision ${revision} is in ${path} on ${node} (${bytes} bytes, SHA-256 ${sha256})`;
   return { changed, sentence, path, sha256, bytes, revision };
 }
 
