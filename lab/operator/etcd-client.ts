@@ -4,30 +4,30 @@ import { answerMessage } from '../cluster/api/client.ts';
 import { messageOf } from '../host/message.ts';
 import { hasStarted, type Member, type MemberHealth } from './rules/types.ts';
 
-/** PEM: etcd's certificate authority and a client certificate. */
+/** etcd's CA and a client certificate, in PEM. */
 export interface EtcdCredential {
   ca: string;
   cert: string;
   key: string;
 }
 
-/** What the operator uses of etcd's API, through the JSON gateway. Errors have etcd's messages. */
+/** The etcd API calls that the operator uses, through the JSON gateway. Errors carry etcd's messages. */
 export interface EtcdClient {
   /** Linearizable: fails without a quorum. */
   members(): Promise<Member[]>;
-  /** Asks one member after the other, and waits up to 30 s for each. */
+  /** Checks the members sequentially, waiting up to 30 s for each. */
   health(members: readonly Member[]): Promise<MemberHealth[]>;
   addLearner(peerUrl: string): Promise<void>;
   promote(id: string): Promise<void>;
   remove(id: string): Promise<void>;
 }
 
-/** After this long the real operator's client gives up a read. */
+/** The real operator's read timeout. */
 const READ_TIMEOUT_MS = 30_000;
 const CALL_TIMEOUT_MS = 5_000;
 
 interface RawMember {
-  /** Decimal: the gateway writes 64-bit numbers as text. */
+  /** Decimal string, because the gateway encodes 64-bit numbers as text. */
   ID: string;
   name?: string;
   peerURLs?: string[];
@@ -35,7 +35,7 @@ interface RawMember {
   isLearner?: boolean;
 }
 
-/** Asks `endpoints`, client URLs, in turn until one answers; repeats a read for up to `readTimeoutMs`. */
+/** Tries the client URLs in `endpoints` in order until one responds. Retries reads for up to `readTimeoutMs`. */
 export function openEtcd(
   credential: EtcdCredential,
   endpoints: () => readonly string[],
@@ -77,7 +77,7 @@ export function openEtcd(
   };
 }
 
-/** etcd has refused: another endpoint would give the same answer. */
+/** etcd rejected the request, and another endpoint would too. */
 export class EtcdError extends Error {}
 
 function readMember(raw: RawMember): Member {
@@ -90,7 +90,7 @@ function readMember(raw: RawMember): Member {
   };
 }
 
-/** Like a gRPC client, tries again until the time is over, also after a refused connection. */
+/** Like a gRPC client, retries until the timeout, even after a refused connection. */
 async function healthOf(credential: EtcdCredential, member: Member): Promise<MemberHealth> {
   const [endpoint] = member.clientUrls;
   if (!hasStarted(member) || endpoint === undefined) return { member, healthy: false };
@@ -127,7 +127,7 @@ function call(
         else reject(problemOf(response.statusCode ?? 0, text));
       });
     });
-    // For the whole request: the socket's own timeout starts again with every byte.
+    // Times out the whole request. The socket timeout resets with every byte.
     const timer = setTimeout(() => out.destroy(new Error('context deadline exceeded')), timeout);
     out.on('close', () => clearTimeout(timer));
     out.on('error', reject);
@@ -135,7 +135,7 @@ function call(
   });
 }
 
-/** When a member cannot serve (no leader, shutting down) another one may; a refusal is final. */
+/** If a member is unavailable (no leader, shutting down), another member may respond. Other errors are final. */
 function problemOf(status: number, text: string): Error {
   const message = answerMessage(text);
   return status === 503 || status === 504 ? new Error(message) : new EtcdError(message);

@@ -2,12 +2,12 @@ import type { Api } from '../cluster/api/client.ts';
 import { messageOf } from '../host/message.ts';
 import { type Bucket, takeToken } from './rules/burst.ts';
 
-/** Sends an event of one of the operator's controllers, unless it has sent too many. */
+/** Records an event for one of the operator's controllers, subject to rate limiting. */
 export type Recorder = (controller: string, reason: string, message: string) => void;
 
 const NAMESPACE = 'openshift-etcd-operator';
 
-/** Like a real one, an event that cannot be sent is lost: nothing may depend on it. */
+/** As in a real cluster, an event that cannot be sent is dropped, so nothing may depend on events. */
 export function eventRecorder(api: Api, log: (line: string) => void): Recorder {
   const buckets = new Map<string, Bucket>();
   return (controller, reason, message) => {

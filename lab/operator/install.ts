@@ -12,8 +12,8 @@ const TOKEN_SECONDS = 30 * 24 * 3600;
 const RBAC = 'rbac.authorization.k8s.io';
 
 /**
- * Makes the operator's account (cluster-admin, like the real one's), its deployment, the accounts of its pods, and the guards'
- * disruption budget, and returns the account's token. Waits for an API that is down; undefined when the signal aborts first.
+ * Creates the operator's service account (cluster-admin, as in OpenShift), its deployment, its pods' service accounts
+ * and the guard PodDisruptionBudget, and returns the token. Waits if the API is down; undefined if the signal aborts.
  */
 export async function makeOperatorObjects(
   api: Api,

@@ -17,7 +17,7 @@ interface Lease {
   metadata: { resourceVersion: string };
 }
 
-/** Holds the leader lease. Returns when the API has been down past the renew deadline, or a restore has set the lease back. */
+/** Holds the leader lease. Returns if the API is down past the renew deadline, or a restore rolls the lease back. */
 export async function holdLease(api: Api, signal: AbortSignal): Promise<void> {
   const holder = { holderIdentity: `etcd-operator_${randomUUID()}`, leaseDurationSeconds: LEASE_SECONDS };
   let renewedAt = Date.now();

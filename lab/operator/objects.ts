@@ -32,7 +32,7 @@ export function pathOf(kind: DataKind, name = ''): string {
   return `/api/v1/namespaces/${NAMESPACE}/${kind}s${name && `/${name}`}`;
 }
 
-/** Creates the object or replaces its content; true when it was written. `before`: as it was last read. */
+/** Creates the object or replaces its content, and returns true if it wrote. `before` is the last version read. */
 export async function apply(api: Api, before: DataObject | undefined, wanted: Wanted): Promise<boolean> {
   const { kind, name, data, annotations, labels, type } = wanted;
   if (before && isCurrent(before, wanted)) return false;
@@ -44,7 +44,7 @@ export async function apply(api: Api, before: DataObject | undefined, wanted: Wa
     labels: { ...before?.metadata.labels, ...labels },
   };
   const body = { apiVersion: 'v1', kind: KINDS[kind], metadata, data, ...(type ? { type } : {}) };
-  // With the resourceVersion of `before`, so that nobody's newer change is overwritten.
+  // Sends the resourceVersion of `before`, so that a newer change is not overwritten.
   if (before) await api.send('PUT', pathOf(kind, name), body);
   else await create(api, pathOf(kind), body);
   return true;
@@ -59,7 +59,7 @@ function isCurrent(before: DataObject, { data, annotations = {} }: Wanted): bool
   return same && isDeepStrictEqual(before.data ?? {}, data);
 }
 
-/** Undefined where the cluster has no such object, or does not know its kind. */
+/** Returns undefined if the object or its kind does not exist. */
 export async function getIfAny<T>(api: Api, path: string): Promise<T | undefined> {
   try {
     return await api.get<T>(path);

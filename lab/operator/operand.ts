@@ -33,7 +33,7 @@ interface ContainerStatus {
   };
 }
 
-/** While init containers run, whatever they do, the operator reports nothing. */
+/** The operator reports nothing during the init container phase, even if an init container fails. */
 const STARTING = ['PodInitializing', 'ContainerCreating'];
 
 /** The etcd static pod behind a mirror pod; undefined for other pods. On a dead node it stays Running and Ready. */
@@ -55,7 +55,7 @@ export function operandOf({ metadata, spec, status = {} }: PodObject): Operand |
   };
 }
 
-/** A container that runs and is not ready is said, and is no fault. */
+/** A running container that is not ready is reported, but does not count as a failure. */
 function startingOf(pod: string, { name, ready, state }: ContainerStatus): string[] {
   if (ready || !state?.running) return [];
   const since = goTime(state.running.startedAt ?? '');
@@ -68,7 +68,7 @@ function troublesOf(pod: string, { name, ready, state }: ContainerStatus): strin
   if (waiting && !STARTING.includes(waiting.reason ?? '')) {
     return [`pod/${pod} container "${name}" is waiting: ${waiting.reason ?? ''}: ${waiting.message ?? ''}`];
   }
-  // A container ends with 0 to be restarted with new certificates.
+  // A container exits with code 0 to restart with new certificates.
   if (!terminated || terminated.exitCode === 0) return [];
   return [
     `pod/${pod} container "${name}" is terminated: ${terminated.reason ?? ''}: ${terminated.message ?? ''}`,

@@ -25,7 +25,7 @@ import { readView, type View } from './view.ts';
 export interface OperatorOptions {
   api: Api;
   profile: Profile;
-  /** `etcds/cluster` at the start. */
+  /** `etcds/cluster` at startup. */
   resource: EtcdResource;
   images: ControlPlaneImages;
   pki: ClusterPki;
@@ -37,7 +37,7 @@ export interface OperatorOptions {
 const CYCLE_MS = 1500;
 const MEMBERS_MS = 2000;
 
-/** Run in this order with the same view: what one writes, the others see in the next cycle. */
+/** These run in order with the same view, so each controller sees the others' writes in the next cycle. */
 const CYCLE: Record<string, Sync> = {
   EtcdEndpointsController: syncEndpoints,
   TargetConfigController: syncTargetConfig,
@@ -50,13 +50,13 @@ const CYCLE: Record<string, Sync> = {
   ClusterOperatorStatusController: syncClusterOperator,
 };
 
-/** Runs until the signal aborts; whatever fails is logged and tried again. */
+/** Runs until the signal aborts. Failures are logged and retried. */
 export async function runOperator(options: OperatorOptions): Promise<void> {
   const { signal, log } = options;
   const state: State = { view: undefined, members: undefined };
   const operator = open(options, state);
   const view = () => state.view;
-  log(`operator ${operator.profile.name} runs, revision ${operator.ownStatus.latest()}`);
+  log(`operator ${operator.profile.name} started, revision ${operator.ownStatus.latest()}`);
   const run = (name: string, everyMs: number, work: () => Promise<void>) =>
     repeat(work, { everyMs, signal, log: (text) => log(`${name}: ${text}`) });
   await Promise.all([
@@ -114,7 +114,7 @@ async function cycle(operator: Operator, state: State): Promise<void> {
   await operator.ownStatus.flush(operator.api);
 }
 
-/** From the last view, so that the operator can ask etcd while the API is down. */
+/** Uses the last view, so that the operator can query etcd while the API is down. */
 function clientUrls(view: View | undefined): string[] {
   const endpoints = Object.values(view?.object('configmap', 'etcd-endpoints')?.data ?? {});
   const addresses = new Set([...endpoints, ...(view?.masters ?? []).map(({ address }) => address)]);

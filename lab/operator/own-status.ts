@@ -19,7 +19,7 @@ export interface EtcdResource {
   };
 }
 
-/** The operator's own status: its controllers change it here, and `flush` writes it to the API. */
+/** The operator's status. Controllers update it in memory, and `flush` writes it to the API. */
 export interface OperatorStatus {
   conditions(): readonly Condition[];
   latest(): number;
@@ -30,7 +30,7 @@ export interface OperatorStatus {
   flush(api: Api): Promise<void>;
 }
 
-/** Continues from what an earlier operator has written: a restart loses only caches. */
+/** Resumes from the previous operator's status, so a restart loses only caches. */
 export function openStatus({ status }: EtcdResource, { zeroFields }: Profile): OperatorStatus {
   let conditions: readonly Condition[] = status?.conditions ?? [];
   let latest = status?.latestAvailableRevision ?? 0;
@@ -77,8 +77,8 @@ export function readNode(node: Partial<NodeStatus> & { nodeName: string }): Node
 }
 
 /**
- * Newer releases sometimes write fields that are zero and sometimes omit them. Here they are written at even revisions, so
- * that every reader meets both.
+ * Newer releases sometimes write zero-valued fields and sometimes omit them. The lab writes them at even revisions,
+ * so that readers are tested with both forms.
  */
 function writeNode(node: NodeStatus, withZeros: boolean): object {
   if (withZeros) return node;

@@ -6,7 +6,7 @@ import type { Content } from '../rules/revisions.ts';
 
 const TYPE = 'EtcdEndpointsDegraded';
 
-/** EtcdEndpointsController: the ConfigMap from which the removal controller and new pods know the members. */
+/** EtcdEndpointsController: maintains the ConfigMap that lists the members for the removal controller and new pods. */
 export const syncEndpoints: Sync = async (view, operator) => {
   const { ownStatus, profile, due, api } = operator;
   const members = operator.liveMembers();
@@ -29,7 +29,7 @@ export const syncEndpoints: Sync = async (view, operator) => {
   operator.log(`etcd-endpoints: ${need}`);
 };
 
-/** A removal is followed later than an addition, in `main` after 15 to 50 s; here by the member's id. */
+/** Removals propagate more slowly than additions: 15 to 50 s on `main`, derived here from the member ID. */
 function lagOf(before: Content = {}, after: Content, { lag, waitsForStableRevision }: Profile): number {
   const removed = Object.keys(before).find((id) => after[id] === undefined && /^[\da-f]+$/.test(id));
   if (removed === undefined || !waitsForStableRevision) return lag.endpoints;

@@ -7,7 +7,7 @@ import { guardCondition } from '../rules/conditions.ts';
 
 const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;
 
-/** GuardController: a guard for every etcd pod, replaced when the pod's address changes. */
+/** GuardController: one guard pod per etcd pod, replaced when the etcd pod's address changes. */
 export const syncGuards: Sync = async (view, { api, ownStatus, images }) => {
   ownStatus.report(guardCondition(view.masters, view.operands));
   for (const operand of view.operands) {

@@ -21,7 +21,7 @@ const SOURCE = 'installer-controller';
 const FIRST_WAIT = 2;
 const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;
 
-/** InstallerController: installs the latest revision on one node after the other, whatever the quorum. */
+/** InstallerController: installs the latest revision one node at a time, regardless of quorum. */
 export const syncInstaller: Sync = async (view, operator) => {
   const { ownStatus } = operator;
   const latest = ownStatus.latest();
@@ -80,7 +80,7 @@ async function install(view: View, operator: Operator, status: NodeStatus): Prom
   log(`installer pod ${installerName(status)}`);
 }
 
-/** The node still has the pod of the lab's installation: nobody works on such a cluster yet. */
+/** True if the node still runs the pod from the lab's installation, so the cluster is not in use yet. */
 export function isFromInstallation(view: View, { currentRevision }: NodeStatus): boolean {
   return !view.object('configmap', `revision-status-${currentRevision}`);
 }

@@ -10,10 +10,10 @@ import type { View } from '../view.ts';
 const RESYNC_MS = 33 * 60_000;
 const LONGEST_BACKOFF_MS = 60_000;
 
-/** After a refused promotion its controller is degraded for about that long, though the next try may go well. */
+/** After a rejected promotion, the controller stays degraded for about this long, even if the next attempt succeeds. */
 const DEGRADED_MS = 30_000;
 
-/** ClusterMemberController: adds missing members as learners and promotes them; does nothing while a member is unhealthy. */
+/** ClusterMemberController: adds missing members as learners and promotes them, unless a member is unhealthy. */
 export function memberController(operator: Operator): (view: View) => Promise<void> {
   const { etcd, record, log, ownStatus } = operator;
   let said = '';
@@ -43,7 +43,7 @@ export function memberController(operator: Operator): (view: View) => Promise<vo
   };
 }
 
-/** Resolves to the reason why etcd's leader has refused: it does for a learner that is still behind. */
+/** Resolves to the error if the etcd leader rejects the promotion, as it does for a learner that is not in sync. */
 async function promote({ etcd, record, log }: Operator, member: Member): Promise<string | undefined> {
   try {
     await etcd.promote(member.id);
@@ -61,8 +61,8 @@ async function promote({ etcd, record, log }: Operator, member: Member): Promise
 }
 
 /**
- * ClusterMemberRemovalController: runs when a Node, a Machine or a ConfigMap changes, or after 33 minutes: within seconds,
- * or long after a runbook has begun.
+ * ClusterMemberRemovalController: runs when a Node, Machine or ConfigMap changes, or after 33 minutes. It may therefore
+ * run within seconds, or long after a runbook has started.
  */
 export function removalController(operator: Operator): (view: View) => Promise<void> {
   let seen = '';

@@ -7,7 +7,7 @@ import type { View } from '../view.ts';
 
 const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;
 
-/** PruneController: deletes old revisions from the API, and from the nodes once all of them have the latest one. */
+/** PruneController: deletes old revisions from the API, and from the nodes once all are at the latest revision. */
 export const syncPruner: Sync = async (view, operator) => {
   const { ownStatus } = operator;
   const kept = keptRevisions(ownStatus.nodes(), ownStatus.latest());

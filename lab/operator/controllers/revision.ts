@@ -6,12 +6,12 @@ import type { View } from '../view.ts';
 
 const SOURCE = 'revisioncontroller';
 const READY = 'operator.openshift.io/revision-ready';
-/** It takes seconds until an override has an effect. */
+/** An override takes a few seconds to take effect. */
 const GUARD = 'revision-guard';
 
 /**
- * RevisionController: makes a numbered revision of what has changed. Newer releases ask the quorum guard first: a closed one
- * degrades the controller even when nothing has changed.
+ * RevisionController: creates a numbered revision when its inputs change. Newer releases check the quorum guard first;
+ * a blocking guard degrades the controller even if nothing changed.
  */
 export const syncRevision: Sync = async (view, operator) => {
   const { ownStatus, log, record } = operator;
@@ -32,7 +32,7 @@ export const syncRevision: Sync = async (view, operator) => {
   ownStatus.setLatest(revision);
 };
 
-/** Marked `revision-ready` last, so that an interrupted revision is made again. */
+/** Sets `revision-ready` last, so that an interrupted revision is recreated. */
 async function createRevision(
   view: View,
   { api }: Operator,

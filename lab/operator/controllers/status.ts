@@ -16,7 +16,7 @@ import type { Condition, Verdict } from '../rules/types.ts';
 
 const CLUSTER_OPERATORS = '/apis/config.openshift.io/v1/clusteroperators';
 
-/** What several small controllers report: nodes, static pods, overrides, disks, and members from the cache. */
+/** Reports the conditions of several small controllers: nodes, static pods, overrides, disks and cached members. */
 export const syncStatus: Sync = (view, { ownStatus, cache, delays, due }) => {
   ownStatus.report(
     diskCondition(delays().fsyncSeconds),
@@ -32,7 +32,7 @@ export const syncStatus: Sync = (view, { ownStatus, cache, delays, due }) => {
   if (isDue || !recovers) ownStatus.report(...said);
 };
 
-/** With the member cache, EtcdMembersDegraded is False about as late after a removal as was measured: 109 s. */
+/** Together with the member cache, this clears EtcdMembersDegraded about 109 s after a removal, as measured. */
 const RECOVERED_MS = 45_000;
 
 function isDegraded(conditions: readonly Verdict[]): boolean {
@@ -43,7 +43,7 @@ interface ClusterOperator {
   status?: { conditions?: Condition[] };
 }
 
-/** `ClusterOperator/etcd`, from the operator's own conditions and later than those. */
+/** Updates `ClusterOperator/etcd`, which is derived from the operator's conditions and lags behind them. */
 export const syncClusterOperator: Sync = async (_view, { api, ownStatus, profile, delays }) => {
   const path = `${CLUSTER_OPERATORS}/etcd`;
   const current = await getIfAny<ClusterOperator>(api, path);

@@ -11,8 +11,8 @@ const TYPE = 'TargetConfigControllerDegraded';
 const PODS = join(import.meta.dirname, '../pods');
 
 /**
- * TargetConfigController: the static pod, from the nodes' addresses and `etcd-endpoints`. A changed InternalIP is enough to
- * rewrite it (on 4.16 only with the quorum guard open); the nodes get it with the next revision.
+ * TargetConfigController: renders the static pod from the nodes' addresses and `etcd-endpoints`. A changed InternalIP
+ * triggers a rewrite (on 4.16, only if the quorum guard allows it). The nodes receive it with the next revision.
  */
 export const syncTargetConfig: Sync = async (view, operator) => {
   const { api, ownStatus, profile, images, due } = operator;
@@ -32,7 +32,7 @@ export const syncTargetConfig: Sync = async (view, operator) => {
   });
   const data = {
     'pod.yaml': JSON.stringify(template, null, 2),
-    // Part of the content, so that a new reason makes a new revision.
+    // Part of the content, so that a new reason triggers a new revision.
     forceRedeploymentReason: view.etcd.spec?.forceRedeploymentReason ?? '',
     version: profile.version,
   };
@@ -49,7 +49,7 @@ export const syncTargetConfig: Sync = async (view, operator) => {
   operator.log('etcd-pod written');
 };
 
-/** Not for the first revision, with which nobody works yet: it would take two minutes more. */
+/** Skipped for the first revision, when the cluster is not in use yet, because it would add two minutes. */
 function waitsForClosedConnections(view: View, { delays, ownStatus }: Operator): boolean {
   const isFirst = ownStatus.nodes().some((node) => isFromInstallation(view, node));
   return delays().etcdWaitsForClosedConnections && !isFirst;

@@ -22,7 +22,7 @@ const MOUNTS = {
   data: { mountPath: '/var/lib/etcd', name: 'data-dir' },
 };
 
-/** Of etcd-readyz, which answers the kubelet and the guard for the member beside it. */
+/** Port of etcd-readyz, which serves the kubelet's and the guard pod's probes for the member. */
 const READYZ_PORT = 9980;
 
 export interface EtcdPodInput {
@@ -34,8 +34,8 @@ export interface EtcdPodInput {
 }
 
 /**
- * The template of the etcd static pod in the ConfigMap `etcd-pod`: the installer replaces NODE_NAME, NODE_ENVVAR_NAME and
- * REVISION. Names of containers, variables and paths are the platform's; the lab's etcd runs in them.
+ * The etcd static pod template in the ConfigMap `etcd-pod`. The installer replaces NODE_NAME, NODE_ENVVAR_NAME and
+ * REVISION. Container names, variables and paths match OpenShift, but the pod runs the lab's etcd.
  */
 export function etcdPodTemplate({ masters, endpoints, images, profile }: EtcdPodInput): object {
   const env = environment(masters, endpoints, images);
@@ -103,7 +103,7 @@ function etcd(): object {
       { containerPort: 2379, name: 'etcd' },
       { containerPort: 2380, name: 'etcd-peer' },
     ],
-    // Local reads, as in the real pod: a ready pod does not prove a quorum.
+    // Local reads, as in the real pod: a ready pod does not imply quorum.
     startupProbe: { ...serves('readyz'), periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 180 },
     livenessProbe: { ...serves('healthz'), periodSeconds: 5, timeoutSeconds: 30, failureThreshold: 20 },
     readinessProbe: { ...serves('readyz'), periodSeconds: 1, timeoutSeconds: 30, failureThreshold: 3 },
@@ -184,7 +184,7 @@ function environment(
   return Object.entries(values).map(([name, value]) => ({ name, value }));
 }
 
-/** Fails when the node no longer has the pod's address. No condition of the operator ever shows that. */
+/** Fails if the node's address differs from the pod's. No operator condition reports this. */
 function ensureEnvironment(env: object[], { ensureEnv }: Profile): object {
   const check = (what: string, words: string) => {
     const refusal =

@@ -1,8 +1,8 @@
 #!/bin/sh
-# etcd-rev - notes now and then which cluster this data belongs to and how far it has come, as OpenShift's does.
+# etcd-rev - periodically records the data's cluster ID and raft index, like OpenShift's sidecar.
 trap 'exit 0' TERM INT
 while :; do
-    # Like the real sidecar, it waits one interval first, and takes the cluster ID of any member that answers.
+    # Like the real sidecar, waits one interval first, and uses the cluster ID of any member that responds.
     sleep 10 & wait $!
     status=$(etcdctl -w json --command-timeout=3s endpoint status 2>/dev/null)
     cluster=$(echo "$status" | grep -o '"cluster_id":[0-9]*' | cut -d: -f2 | tail -n1)

@@ -1,8 +1,8 @@
 #!/bin/sh
-# etcd-start NODE_NAME ADDRESS [ETCD FLAGS] - finds out whether this member may start, by the same table as OpenShift's
-# discover-etcd-initial-cluster, then becomes etcd (busybox sh; environment: see the pod's manifest).
+# etcd-start NODE_NAME ADDRESS [ETCD FLAGS] - determines whether this member may start, with the same decision table as
+# OpenShift's discover-etcd-initial-cluster, then execs etcd (busybox sh; environment: see the pod manifest).
 set -u
-# SOCKETS: those that have to be gone before etcd starts, as an option of netstat. NEEDS_CLUSTER_ID: true from 4.18 on.
+# SOCKETS: netstat option for the sockets that must be gone before etcd starts. NEEDS_CLUSTER_ID: true from 4.18 on.
 . "${0%/*}/etcd.env"
 name=$1 address=$2; shift 2
 peer=https://$address:2380
@@ -20,7 +20,7 @@ start() {   # $1: ETCD_INITIAL_CLUSTER; empty for a member that has data
 members() {   # columns: id, started|unstarted, name, peer urls, client urls, learner
     for ep in $(echo "$ALL_ETCD_ENDPOINTS" | tr , ' '); do
         [ "$ep" = "https://$address:2379" ] && continue
-        # etcdctl refuses an endpoint that is given as flag and as variable.
+        # etcdctl rejects an endpoint that is set both as a flag and as a variable.
         ETCDCTL_ENDPOINTS=$ep etcdctl --command-timeout=3s --dial-timeout=2s "$@" 2>/dev/null && return 0
     done
     return 1
@@ -32,7 +32,7 @@ archive() {
     mv "$ETCD_DATA_DIR/member" "$to"
 }
 
-# The data's own cluster id, as etcd-rev has written it; another one means that the cluster was restored meanwhile.
+# Compares the live cluster ID with the ID that etcd-rev recorded. A mismatch means that the cluster was restored.
 other_cluster() {
     own=$(sed -n 's/.*"clusterId":\([0-9]*\).*/\1/p' "$ETCD_DATA_DIR/revision.json" 2>/dev/null)
     live=$(members -w fields member list | sed -n 's/^"ClusterID" : //p')
@@ -50,7 +50,7 @@ while [ $attempt -lt 135 ]; do
     if ! list=$(members member list); then
         echo "member list request failed"
         [ $data = yes ] || exit 1
-        # All masters start together after a power cut: somebody must be first.
+        # After a power failure all masters start together, so one member must start without peers.
         echo "failed to create etcd client, but the server is already initialized as member \"$name\" before, starting as etcd member"
         start "" "$@"
     fi

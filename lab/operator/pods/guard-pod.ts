@@ -1,7 +1,7 @@
 import { IDLE } from '../../cluster/static-pods/pod.ts';
 import type { Operand } from '../rules/types.ts';
 
-/** Ready exactly while the node's etcd answers, so that the disruption budget below limits drains. */
+/** Ready only while the node's etcd responds, so that the disruption budget below limits drains. */
 export function guardPod({ node, podIp }: Operand, image: string): object {
   return {
     apiVersion: 'v1',

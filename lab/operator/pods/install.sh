@@ -1,14 +1,14 @@
-# The installer pod's work on its node (busybox sh): what the pod has mounted below /installer goes to where the
-# static pod expects it, and last of all its manifest. Environment: REVISION NODE_NAME NODE_ENVVAR_NAME WAIT.
+# Installer pod script (busybox sh): copies the files mounted under /installer to where the static pod expects them,
+# and writes the manifest last. Environment: REVISION NODE_NAME NODE_ENVVAR_NAME WAIT.
 set -eu
 echo "installing revision $REVISION of etcd on $NODE_NAME in $WAIT s"
-# A newer revision deletes this pod while it waits; it must then write nothing.
+# A newer revision deletes this pod during the wait, and the pod must then write nothing.
 trap 'exit 1' TERM
 sleep "$WAIT" & wait $!
 static=/etc/kubernetes/static-pod-resources
 pod=$static/etcd-pod-$REVISION
 
-copy() {   # each file complete or not at all: etcd reads its certificates whenever a connection comes in
+copy() {   # atomic per file, because etcd reads its certificates on every new connection
     mkdir -p "$2"
     for file in "$1"/*; do
         cp -L "$file" "$2/.new"; chmod 600 "$2/.new"; mv "$2/.new" "$2/${file##*/}"

@@ -7,7 +7,7 @@ import { variableOf } from './etcd-pod.ts';
 
 const SCRIPT = join(import.meta.dirname, 'install.sh');
 
-/** Installed in their present version, not that of the revision, so that rotated certificates reach the node. */
+/** Installed in their current version rather than the revision's, so that rotated certificates reach the node. */
 const CURRENT = [
   { kind: 'configmap', name: 'etcd-scripts' },
   { kind: 'configmap', name: 'etcd-all-bundles' },
@@ -19,13 +19,13 @@ export interface InstallerInput {
   image: string;
   /** UID of `revision-status-N`, which owns the pod. */
   owner: string;
-  /** Seconds that it sleeps first. */
+  /** Seconds to sleep before installing. */
   wait: number;
 }
 
 /**
- * Writes the node's static pod. Bound to its node without the scheduler, it stays Pending while the kubelet is dead. The
- * real one reads its objects from the API; here they are mounted.
+ * Writes the node's static pod. The pod bypasses the scheduler, so it stays Pending while the kubelet is down. The real
+ * installer reads its objects from the API; here they are mounted.
  */
 export function installerPod({ status, image, owner, wait }: InstallerInput): object {
   const { nodeName, targetRevision } = status;

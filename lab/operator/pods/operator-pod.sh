@@ -1,5 +1,5 @@
-# The log of the etcd operator's pod, as far as people read it: which members it does not reach (busybox sh). Tries those that
-# the master's etcd pod knows, as the real one's clients do all the time, and says why in Go's words.
+# Imitates the etcd operator's log lines about unreachable members (busybox sh). Continuously probes the members listed
+# in the master's etcd pod, as the real operator's clients do, and logs failures with Go's error messages.
 trap 'exit 0' TERM INT
 while :; do
     for address in $(grep -oE 'https://[0-9.]+:2379' /manifests/etcd-pod.yaml | sed 's|.*//||; s|:.*||' | sort -u); do

@@ -5,8 +5,8 @@ const SCRIPT = join(import.meta.dirname, 'operator-pod.sh');
 const LABELS = { app: 'etcd-operator' };
 
 /**
- * The operator's own deployment, for its log: the stand-in works outside the cluster. The pod runs on any master that the
- * scheduler finds, like the real one.
+ * The operator's deployment, which exists only to produce its log, because the stand-in runs outside the cluster.
+ * As in OpenShift, the pod can be scheduled on any master.
  */
 export function operatorDeployment(namespace: string, image: string): object {
   return {

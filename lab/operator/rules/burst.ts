@@ -1,7 +1,7 @@
-/** Tokens of one event source. */
+/** Token bucket for one event source. */
 export interface Bucket {
   tokens: number;
-  /** Milliseconds since the epoch at which `tokens` was right. */
+  /** When `tokens` was computed, in milliseconds since the epoch. */
   at: number;
 }
 
@@ -9,8 +9,8 @@ const BURST = 5;
 const REFILL_MS = 300_000;
 
 /**
- * Whether a source may send an event now, and its bucket afterwards. Five may be sent at once, then one every five minutes;
- * the others are lost: in a measured run, seven of 22 StartingNewRevision arrived.
+ * Whether a source may send an event now, and its updated bucket. Allows a burst of five, then one every five minutes.
+ * Other events are dropped: in a measured run, 7 of 22 StartingNewRevision events arrived.
  */
 export function takeToken(bucket: Bucket | undefined, now: number): { allowed: boolean; bucket: Bucket } {
   const before = bucket ?? { tokens: BURST, at: now };

@@ -18,8 +18,8 @@ export function hostnamesOf(address: string): string[] {
 }
 
 /**
- * Why a node's certificate must be renewed, in the words of the event TargetUpdateRequired; undefined when it is current.
- * The operator reads only its own annotations: a certificate that was replaced or damaged stays while they look right.
+ * Why a node's certificate must be renewed, worded as in the TargetUpdateRequired event; undefined if it is current.
+ * The operator reads only its own annotations, so it does not detect a replaced or corrupted certificate.
  */
 export function staleBecause(
   annotations: Readonly<Record<string, string>> | undefined,
@@ -39,7 +39,7 @@ export function staleBecause(
 
 interface SignerState {
   waitsForStableRevision: boolean;
-  /** The revision that all nodes share; undefined during a roll-out. */
+  /** The revision that all nodes share; undefined during a rollout. */
   sharedRevision: number | undefined;
   /** Keys of the secret `etcd-all-certs`; undefined when there is none. */
   allCertsKeys: readonly string[] | undefined;
@@ -48,9 +48,9 @@ interface SignerState {
 }
 
 /**
- * True when the certificate signer may renew; otherwise what it logs. During a roll-out it renews nothing, however stale,
- * unless the bundle is missing or `etcd-all-certs` lacks a certificate or key of a node. So removing one key from it makes it
- * renew.
+ * True if the certificate signer may renew; otherwise its log message. During a rollout it renews nothing, however
+ * stale, unless the bundle is missing or `etcd-all-certs` lacks a node's certificate or key. Removing one key from that
+ * secret therefore forces a renewal.
  */
 export function mayRenew(state: SignerState): true | string {
   const { allCertsKeys, masters, sharedRevision, hasBundles, waitsForStableRevision } = state;

@@ -1,8 +1,8 @@
 import type { Condition, Verdict } from './types.ts';
 
 /**
- * Conditions of `ClusterOperator/etcd` from those of `etcds/cluster`. Degraded turns True late and False at once, so False
- * proves nothing.
+ * Derives the conditions of `ClusterOperator/etcd` from `etcds/cluster`. Degraded becomes True after a delay and False
+ * immediately, so False does not imply health.
  * `inertiaMs`: how long a `*Degraded` condition must last before it counts.
  */
 export function clusterOperatorConditions(
