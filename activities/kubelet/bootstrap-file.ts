@@ -3,12 +3,12 @@ import { stringify } from 'yaml';
 export interface BootstrapParts {
   server: string;
   tlsServerName: string;
-  /** Base64 of PEM. */
+  /** Base64-encoded PEM. */
   ca: string;
   token: string;
 }
 
-/** The text of `/etc/kubernetes/kubeconfig`, as OpenShift writes it. It holds a secret, and goes to the node only. */
+/** Renders `/etc/kubernetes/kubeconfig` as OpenShift writes it. It contains a secret, so send it only to the node. */
 export function bootstrapKubeconfig({ server, tlsServerName, ca, token }: BootstrapParts): string {
   const cluster = {
     server,
@@ -30,11 +30,11 @@ export function bootstrapKubeconfig({ server, tlsServerName, ca, token }: Bootst
 
 export interface TokenClaims {
   subject?: string;
-  /** Seconds since 1970. Absent: the token does not expire. */
+  /** Unix time in seconds. Absent if the token does not expire. */
   expires?: number;
 }
 
-/** Undefined when this is no JSON Web Token. The signature is not checked: the API server does that. */
+/** Undefined if the token is not a JWT. The signature is left for the API server to verify. */
 export function claimsOf(token: string): TokenClaims | undefined {
   const [, payload, signature, ...more] = token.split('.');
   if (payload === undefined || !signature || more.length > 0) return undefined;
@@ -45,7 +45,7 @@ export function claimsOf(token: string): TokenClaims | undefined {
     };
     return {
       ...(typeof sub === 'string' ? { subject: sub } : {}),
-      // A token whose expiry cannot be read still expires.
+      // An unreadable expiry still counts as an expiry.
       ...(exp === undefined ? {} : { expires: typeof exp === 'number' ? exp : 0 }),
     };
   } catch {

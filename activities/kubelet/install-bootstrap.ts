@@ -10,13 +10,13 @@ import { runScript } from './run-script.ts';
 
 const bootstrapAccount = { namespace: bootstrapNamespace, name: 'node-bootstrapper' };
 const TOKEN_SECONDS = 3600;
-/** A token with less time left is replaced: the kubelet must still be able to use it after the next steps. */
+/** A token that expires sooner is replaced, because the kubelet still needs it after the next steps. */
 const MIN_VALID_MS = 20 * 60_000;
 
 /**
- * A token cannot be read back. If a worker dies between making and writing one, the next attempt makes another; nobody
- * holds the first, and it expires within the hour. A token of this run on the node stays while it is valid for long
- * enough.
+ * A token cannot be read back. If a worker dies between creating and writing one, the next attempt creates another; the
+ * first is stored nowhere and expires within an hour. A token that this run already installed is kept if it is valid
+ * for long enough.
  */
 export async function installBootstrapCredential(
   reach: Reach,
@@ -32,19 +32,16 @@ export async function installBootstrapCredential(
   if (!mayReplace(present, expectedBootstrapSha256)) {
     throw failure(
       'PreconditionFailed',
-      `${node}: the bootstrap file changed since the approval (${present.sha256})`,
+      `${node}: the bootstrap kubeconfig changed after approval (${present.sha256})`,
     );
   }
   const { token, expiresAt } = await mintToken(reach);
   const written = await write(reach, input, expectedBootstrapSha256, { ...present, token });
-  const sentence = `${node} has a new bootstrap credential of node-bootstrapper, valid until ${expiresAt}`;
+  const sentence = `${node} has a new bootstrap credential for node-bootstrapper, valid until ${expiresAt}`;
   return { ...written, sentence, expiresAt };
 }
 
-/**
- * Installs the token of the secret node-bootstrapper-token, which does not expire: with it the kubelet can recover by
- * itself.
- */
+/** Installs the non-expiring token from the node-bootstrapper-token secret, so the kubelet can recover on its own. */
 export async function installDurableBootstrap(
   reach: Reach,
   input: BootstrapPins & { expectedBootstrapSha256?: string },
@@ -52,18 +49,18 @@ export async function installDurableBootstrap(
   const { node } = input;
   const present = await readNodeBootstrap(reach, input);
   if (present.durable && present.accepted && present.sameCluster && present.subject === bootstrapRequester) {
-    const sentence = `${node} already has a bootstrap file that does not expire, and it is accepted`;
+    const sentence = `${node} already has a non-expiring bootstrap kubeconfig that the API server accepts`;
     return { changed: false, sentence, sha256: present.sha256 };
   }
   if (!mayReplace(present, input.expectedBootstrapSha256)) {
     throw failure(
       'PreconditionFailed',
-      `${node}: the bootstrap file is neither from this run nor the one whose replacement was approved`,
+      `${node}: the bootstrap kubeconfig is neither from this run nor the one approved for replacement`,
     );
   }
   const token = await readDurableToken(reach);
   const written = await write(reach, input, present.sha256, { ...present, token });
-  const sentence = `${node} has a bootstrap file from node-bootstrapper-token, which does not expire and is accepted`;
+  const sentence = `${node} has a non-expiring bootstrap kubeconfig from node-bootstrapper-token that the API server accepts`;
   return { ...written, sentence };
 }
 
@@ -75,7 +72,7 @@ function isStillGood(present: NodeBootstrap): boolean {
   return present.ours && present.accepted && present.sameCluster && (present.validForMs ?? 0) > MIN_VALID_MS;
 }
 
-/** The script tries the new file against the API before it puts it in place. */
+/** The script tests the new file against the API before installing it. */
 async function write(
   reach: Reach,
   run: BootstrapPins,
@@ -94,7 +91,7 @@ async function mintToken(reach: Reach): Promise<{ token: string; expiresAt: stri
   if (claims?.subject !== bootstrapRequester || claims.expires === undefined) {
     throw failure(
       'PreconditionFailed',
-      `the API server returned no short-lived token of ${bootstrapRequester}`,
+      `the API server did not return a short-lived token for ${bootstrapRequester}`,
     );
   }
   return { token, expiresAt: new Date(claims.expires * 1000).toISOString() };
@@ -105,12 +102,12 @@ async function readDurableToken(reach: Reach): Promise<string> {
   const token = Buffer.from(secret?.data?.['token'] ?? '', 'base64').toString('utf8');
   const fault = durableTokenFault(claimsOf(token));
   if (fault !== undefined)
-    throw failure('PreconditionFailed', `secret node-bootstrapper-token holds ${fault}`);
+    throw failure('PreconditionFailed', `secret node-bootstrapper-token contains ${fault}`);
   return token;
 }
 
 function durableTokenFault(claims: ReturnType<typeof claimsOf>): string | undefined {
   if (!claims) return 'no token';
-  if (claims.subject !== bootstrapRequester) return `a token of ${claims.subject}`;
+  if (claims.subject !== bootstrapRequester) return `a token for ${claims.subject}`;
   return claims.expires === undefined ? undefined : 'a token that expires';
 }

@@ -9,10 +9,10 @@ export async function lendAdmin(
   const { node, admin, place, expectedBootstrapSha256 } = input;
   const args = [admin.path, admin.sha256, place, expectedBootstrapSha256];
   const { changed } = await runScript(reach, input, 'install-admin.sh', args);
-  const what = place === 'bootstrap' ? 'bootstrap file' : 'kubeconfig';
+  const what = place === 'bootstrap' ? 'bootstrap kubeconfig' : 'kubeconfig';
   const sentence = changed
     ? `BREAK-GLASS: the kubelet's ${what} on ${node} is now a copy of ${admin.path}`
-    : `the kubelet's ${what} on ${node} was a copy of ${admin.path} already`;
+    : `the kubelet's ${what} on ${node} was already a copy of ${admin.path}`;
   return { changed, sentence };
 }
 
@@ -24,6 +24,6 @@ export async function withdrawAdmin(
   const removed = (values['removed'] ?? '').split(' ').join(', ');
   const sentence = changed
     ? `cluster-admin was removed from ${removed} on ${input.node}`
-    : `cluster-admin was removed already on ${input.node}`;
+    : `cluster-admin was already removed on ${input.node}`;
   return { changed, sentence };
 }

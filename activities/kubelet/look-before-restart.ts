@@ -12,14 +12,15 @@ import { lookAtHealth, lookAtNode } from './observe-kubelet.ts';
 import type { NodeHealth, NodeLook } from './parse/kubelet.ts';
 
 const limits = { apiCalls: 20, bytes: 8 * 1024 * 1024 };
-/** A whole look has more time. */
+/** Shorter than in a full observation. */
 const NODE_TIMEOUT_MS = 10_000;
 
-const notAsked = unknown('it is not asked directly before a restart', 'a short look');
+const notAsked = unknown('not checked immediately before a restart', 'pre-restart check');
 
 /**
- * Only what speaks against restarting the kubelet on `target`: how the others are, who signs, and the target's own files. Undefined when
- * anything speaks against it, or could not be read: only a whole look can tell what that means. Throws only when `signal` aborts.
+ * Reads only what could block a kubelet restart on `target`: the other masters' health, the CSR signer and the target's
+ * files. Returns undefined if anything blocks the restart or is unreadable, because that needs a full observation.
+ * Throws only if `signal` aborts.
  */
 export async function lookBeforeRestart(
   cluster: ClusterConnection,

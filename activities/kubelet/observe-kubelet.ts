@@ -3,7 +3,7 @@ import type { Values } from '../connections/node/script-values.ts';
 import { failure, messageOf } from '../failure.ts';
 import { type NodeHealth, type NodeLook, parseNodeHealth, parseNodeLook } from './parse/kubelet.ts';
 
-/** Long enough for several starts of a kubelet, which ends after five minutes when its credential is rejected. */
+/** Covers several kubelet starts: a kubelet exits after five minutes if its credential is rejected. */
 const JOURNAL_MINUTES = 15;
 
 interface LookOptions {
@@ -13,8 +13,8 @@ interface LookOptions {
 }
 
 /**
- * Looks at a master from its own side. With `runId` the backup of that run does not count as left behind. Throws what
- * the lane throws, and `OutcomeUnknown` when the answer cannot be understood.
+ * Observes a master's local state. With `runId`, that run's backup does not count as a leftover. Throws the transport's
+ * errors, and `OutcomeUnknown` if the output cannot be parsed.
  */
 export function lookAtNode(lane: NodeLane, node: string, options: LookOptions): Promise<NodeLook> {
   const { runId } = options;
@@ -22,7 +22,7 @@ export function lookAtNode(lane: NodeLane, node: string, options: LookOptions): 
   return look(lane, node, args, options, parseNodeLook);
 }
 
-/** Asks only how etcd and the API server on this master are. Throws the same. */
+/** Checks only the health of etcd and the API server on this master. Throws like `observeNode`. */
 export function lookAtHealth(lane: NodeLane, node: string, options: LookOptions): Promise<NodeHealth> {
   return look(lane, node, ['health'], options, parseNodeHealth);
 }

@@ -3,39 +3,39 @@ import type { Reach } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
 import { runScript } from './run-script.ts';
 
-/** What `read-bootstrap.sh` found: the parts of a new bootstrap file, and the file that is there now. */
+/** Output of `read-bootstrap.sh`: the inputs for a new bootstrap kubeconfig, and the state of the current one. */
 export interface NodeBootstrap {
   server: string;
   tlsServerName: string;
-  /** Base64 of PEM. */
+  /** Base64-encoded PEM. */
   ca: string;
-  /** Hash of the present file, or `missing`. */
+  /** Hash of the current file, or `missing`. */
   sha256: string;
-  /** Hash of the file in the run's backup, if the present one differs from it by its authorities alone. */
+  /** Hash of the file in the run's backup, if the current file differs from it only in its CAs. */
   foundSha256?: string;
-  /** Whether this run has written the present file. Its authorities may be newer. */
+  /** Whether this run wrote the current file. Its CAs may have been updated since. */
   ours: boolean;
   accepted: boolean;
   durable: boolean;
   subject: string;
-  /** Whether it names the same server and certificate authority as the kubeconfig. */
+  /** Whether the file has the same server and CA as the kubelet's kubeconfig. */
   sameCluster: boolean;
-  /** By the node's clock. Undefined when the token does not expire. */
+  /** Measured by the node's clock. Undefined if the token does not expire. */
   validForMs?: number;
   expiresAt?: string;
 }
 
-/** The server and certificate authority that were approved. */
+/** The approved server and CA. */
 export interface BootstrapPins extends RunRef {
   server: string;
   caSha256: string;
-  /** The kubeconfig on the node that names them. Absent: the kubelet's own. */
+  /** The kubeconfig on the node that contains them. Defaults to the kubelet's own. */
   source?: string;
 }
 
 /**
- * Throws `PreconditionFailed` when server and certificate authority on the node are not the approved ones, or do not
- * belong together, and `OutcomeUnknown` when the server did not answer.
+ * Throws `PreconditionFailed` if the server and CA on the node are not the approved ones or do not match each other,
+ * and `OutcomeUnknown` if the server did not respond.
  */
 export async function readNodeBootstrap(reach: Reach, pins: BootstrapPins): Promise<NodeBootstrap> {
   const { node, server, caSha256, source } = pins;
@@ -43,11 +43,14 @@ export async function readNodeBootstrap(reach: Reach, pins: BootstrapPins): Prom
   const { values } = await runScript(reach, pins, 'read-bootstrap.sh', args);
   const value = (key: string) => values[key] ?? '';
   if (value('server') !== server) {
-    throw failure('PreconditionFailed', `${node}: its kubeconfig names ${value('server')}, not ${server}`);
+    throw failure(
+      'PreconditionFailed',
+      `${node}: the kubeconfig points to ${value('server')}, not ${server}`,
+    );
   }
-  // The machine-config operator adds the API's new authorities to the kubeconfig, also in the middle of a run.
+  // The machine-config operator adds new API CAs to the kubeconfig, even during a run.
   if (value('caSha256') !== caSha256 && value('caBefore') !== caSha256) {
-    throw failure('PreconditionFailed', `${node}: the CA in its kubeconfig is not the one that was approved`);
+    throw failure('PreconditionFailed', `${node}: the CA in the kubeconfig is not the approved CA`);
   }
   if (value('proved') !== 'yes') {
     const detail = value('proofDetail');

@@ -19,9 +19,9 @@ export async function restartKubelet(
   if (startedAt === undefined) {
     throw failure(
       'OutcomeUnknown',
-      `${run.node}: the kubelet was restarted, but systemd names no start time`,
+      `${run.node}: the kubelet was restarted, but systemd reports no start time`,
     );
   }
-  const sentence = `the kubelet on ${run.node} was restarted ${changed ? 'at' : 'already, at'} ${startedAt}`;
+  const sentence = `the kubelet on ${run.node} was ${changed ? 'restarted' : 'already restarted'} at ${startedAt}`;
   return { changed, sentence, startedAt };
 }

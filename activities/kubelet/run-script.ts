@@ -2,7 +2,7 @@ import type { RunRef } from '../../domain/run/acts.ts';
 import type { Reach } from '../connections/api/cluster-api.ts';
 import type { NodeScriptCall } from '../connections/node/lane.ts';
 
-/** Runs the script of an act. `changed`: it was not done already. */
+/** Runs a mutating node script. `changed` is false if the change was already in place. */
 export async function runScript(
   { lane, signal }: Pick<Reach, 'lane' | 'signal'>,
   { node, runId }: RunRef,

@@ -21,8 +21,8 @@ import type { NodeLook } from './parse/kubelet.ts';
 const POLL_MS = 700;
 
 /**
- * Waits until every proof has held for `soakMs` without a break. Throws `NotYetHealthy` or `IdentityMissing` with what
- * is missing.
+ * Waits until all success criteria have held continuously for `soakMs`. Throws `NotYetHealthy` or `IdentityMissing`
+ * with the unmet criteria.
  */
 export async function verifyKubeletRecovery(
   cluster: ClusterConnection,
@@ -43,11 +43,11 @@ export async function verifyKubeletRecovery(
 }
 
 interface Look extends Proved {
-  /** Absent when the look failed; then something is missing. */
+  /** Absent if the check failed, in which case `missing` is not empty. */
   seen?: NodeLook;
 }
 
-/** A look that fails proves nothing, but the next one may. */
+/** A failed check counts as unmet; the next one may succeed. */
 async function look(api: Kubernetes, lane: NodeLane, input: VerifyInput, signal: AbortSignal): Promise<Look> {
   try {
     const asked = Date.now();
@@ -59,7 +59,7 @@ async function look(api: Kubernetes, lane: NodeLane, input: VerifyInput, signal:
     const prove = { graduated: proveGraduated, recovered: proveRecovered, serving: proveServing }[
       input.stage
     ];
-    // The node's time was read later than ours, so its kubelet's start may seem earlier than it was, but never later.
+    // The node's clock was read after ours, so the kubelet's start time may be underestimated, never overestimated.
     const apiAheadMs = asked + api.clockOffsetMs() - Date.parse(seen.kubelet.nodeTime);
     const mirrorPods = parseMirrorPods(pods);
     return { ...prove({ ...seen, node, mirrorPods }, { ...input, apiAheadMs }), seen };
@@ -77,6 +77,6 @@ function notYet({ node, timeoutMs, stage }: VerifyInput, missing: string, { seen
     certificateFault(clientCertificate, node, nodeTime ?? '') !== undefined;
   return failure(
     hasNoIdentity ? 'IdentityMissing' : 'NotYetHealthy',
-    `${node} is not proved healthy after ${timeoutMs / 1000} s: ${missing}`,
+    `could not verify that ${node} is healthy within ${timeoutMs / 1000} s: ${missing}`,
   );
 }

@@ -8,10 +8,10 @@ import type { LeaseActivities } from './contract.ts';
 import { readLease } from './read-lease.ts';
 
 export function createLeaseActivities(access: ClusterAccess): LeaseActivities {
-  /** The target comes from a history or a terminal: an unknown one must never become a path. */
+  /** The target comes from a workflow history or user input, so an unknown value must never become a path. */
   function on<T>(cluster: string, target: unknown, work: (reach: Reach) => Promise<T>): Promise<T> {
     if (!isLeaseTarget(target))
-      throw failure('PreconditionFailed', `there is no lease target ${String(target)}`);
+      throw failure('PreconditionFailed', `unknown override target ${String(target)}`);
     return reachCluster(access, { cluster }, work);
   }
   return {

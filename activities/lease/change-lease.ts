@@ -8,8 +8,8 @@ import { failure } from '../failure.ts';
 import { onObject, patchOnce } from '../platform/on-object.ts';
 
 /**
- * Sets the key. `requireWatched` throws when nothing would put it back. It is called after each read and before each write,
- * so that a delayed attempt writes nothing: putting the lease back has changed the version for which its patch was made.
+ * Sets the override's key. `requireWatched` throws if no watchdog would revert it. It is called between each read and
+ * write, so a delayed attempt writes nothing: a revert changes the version that its patch was built for.
  */
 export async function setLease(
   reach: Reach,
@@ -21,22 +21,22 @@ export async function setLease(
     const object = await readLeaseObject(api, path);
     await requireWatched(lease);
     const judged = judgeSet(object, lease);
-    if (judged.may === 'held') return { changed: false, sentence: `${key} is set already, by this lease` };
+    if (judged.may === 'held') return { changed: false, sentence: `${key} is already set by this override` };
     if (judged.may === 'foreign')
-      throw failure('LeaseForeign', `${key} is not set by us: ${judged.evidence.join('; ')}`);
+      throw failure('LeaseForeign', `${key} was not set by this override: ${judged.evidence.join('; ')}`);
     const hasHappened = async () => judgeSet(await readLeaseObject(api, path), lease).may === 'held';
     await patchOnce(api, path, judged.patch, hasHappened);
     return { changed: true, sentence: `${key} is set until ${lease.deadline} at the latest` };
   });
 }
 
-/** Needs no watchdog and no approval, and ignores the brake: it only restores what was there. */
+/** Needs no watchdog or approval and runs even while recoveries are paused: it only restores the previous value. */
 export async function restoreLease(reach: Reach, lease: Lease): Promise<LeaseEnd> {
   const { object: path, key } = leaseTargets[lease.target];
   return await onObject(reach, async (api) => {
     const object = await readUnlessGone(api, path);
-    // The setting is gone with its object. A watchdog that stayed open would block every later lease of the cluster.
-    if (object === undefined) return end('already-gone', false, `${path} was deleted, and ${key} with it`);
+    // The setting was deleted with its object. An open watchdog would block every later override on the cluster.
+    if (object === undefined) return end('already-gone', false, `${path} was deleted, including ${key}`);
     const judged = judgeRestore(object, lease);
     if (judged.is === 'gone') return end('already-gone', false, judged.sentence);
     const hasHappened = async () => judgeRestore(await readLeaseObject(api, path), lease).is === 'gone';
@@ -44,8 +44,8 @@ export async function restoreLease(reach: Reach, lease: Lease): Promise<LeaseEnd
     if (judged.is === 'ours') return end('restored', true, judged.sentence);
     const { keyRemains, evidence } = judged;
     const sentence = keyRemains
-      ? `${key} is set, but not as this lease left it, so it is not touched`
-      : `${key} was removed by somebody else`;
+      ? `${key} is set but differs from this override, so it was left unchanged`
+      : `${key} was removed by someone else`;
     return { ...end('foreign', judged.patch !== undefined, sentence), keyRemains, evidence };
   });
 }

@@ -3,16 +3,16 @@ import type { LeaseReading } from '../../domain/lease/rules.ts';
 import type { LeaseEnd } from '../../domain/lease/state.ts';
 import type { ActResult } from '../../domain/run/acts.ts';
 
-/** Activities on `cluster/<name>`. They are no acts, since putting back ignores the brake. */
+/** Activities on `cluster/<name>`. They are not regular actions, because a revert must run even while paused. */
 export interface LeaseActivities {
   /**
-   * Sets the lease's key; may be repeated. Throws `LeaseForeign` when somebody else has set it, and `LeaseOver` after the
-   * deadline or without the lease's own watchdog, since nothing would put it back.
+   * Sets the override's key. Idempotent. Throws `LeaseForeign` if someone else set the key, and `LeaseOver` after the
+   * deadline or if the override's watchdog is not running, because nothing would revert it.
    */
   setLease(input: LeaseRef): Promise<ActResult>;
-  /** Puts back what was there before the lease. What somebody else has changed is no error, but `foreign`. */
+  /** Restores the value from before the override. A change by someone else returns `foreign`, not an error. */
   restoreLease(input: LeaseRef): Promise<LeaseEnd>;
-  /** For finding leases that were left behind. */
+  /** Used to find leftover overrides. */
   readLease(input: { cluster: string; target: LeaseTargetName }): Promise<LeaseReading>;
 }
 

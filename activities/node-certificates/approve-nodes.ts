@@ -15,8 +15,8 @@ import { giveServingCertificate } from './serving-certificate.ts';
 type Approving = NodeCertificateActs['approveNodes'];
 
 /**
- * Masters one after another, then the others, `atOnce` of them side by side. What one node lacks keeps no other waiting; only an API that
- * does not answer, or refuses us, ends all of it.
+ * Handles masters one at a time, then other nodes `atOnce` at a time. A problem on one node does not block the others;
+ * only an unreachable API or an authorization error fails the whole activity.
  */
 export async function approveNodes(
   access: ClusterAccess,
@@ -71,9 +71,9 @@ function sentenceOf(nodes: string[], changed: ReadonlySet<string>, left: LeftNod
   const missed = new Set(left.map(({ node }) => node));
   const had = nodes.filter((node) => !missed.has(node) && !changed.has(node));
   const parts = [
-    changed.size > 0 ? `approved requests of ${named([...changed])}` : 'approved nothing',
-    ...(had.length > 0 ? [`nothing was missing on ${named(had)}`] : []),
-    ...(missed.size > 0 ? [`left to a person: ${named([...missed])}`] : []),
+    changed.size > 0 ? `approved CSRs for ${named([...changed])}` : 'approved no CSRs',
+    ...(had.length > 0 ? [`no certificates were missing on ${named(had)}`] : []),
+    ...(missed.size > 0 ? [`manual action required: ${named([...missed])}`] : []),
   ];
   return parts.join('; ');
 }

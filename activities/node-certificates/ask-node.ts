@@ -7,17 +7,17 @@ import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { parseUnit } from '../kubelet/parse/kubelet.ts';
 
-/** What a node's kubelet has by now. */
+/** The current state of a kubelet's certificates. */
 export interface KubeletLook {
-  /** When the running kubelet started, in ms by the API server's clock, at the earliest; NaN if it does not run. */
+  /** Earliest possible start time of the kubelet, in ms by the API server's clock. NaN if it is not running. */
   since: number;
   invocationId: string;
-  /** It has a certificate with which it can speak for its node. */
+  /** The kubelet has a client certificate that authenticates it as its node. */
   hasClient: boolean;
   clientSerial: string;
-  /** Why a kubelet without one cannot ask for it. Only learnt by a question that waits for nothing. */
+  /** Why a kubelet without a client certificate cannot request one. Checked only by a query without `until`. */
   cannotAsk?: string;
-  /** It answers over TLS, as it must for `oc logs` and `oc exec`. */
+  /** The kubelet serves TLS, which `oc logs` and `oc exec` require. */
   serves: boolean;
   servingSerial: string;
 }
@@ -25,14 +25,14 @@ export interface KubeletLook {
 export interface NodeQuestion {
   node: string;
   runId: string;
-  /** What to wait for: another certificate than `known`, which is its serial number. Absent: nothing. */
+  /** Wait for a certificate whose serial number differs from `known`. If absent, do not wait. */
   until?: { kind: 'client' | 'serving'; known: string; seconds: number };
 }
 
-/** Longer than connecting and starting the script take. */
+/** Enough to connect and start the script. */
 const SCRIPT_MS = 20_000;
 
-/** `apiNow`: the API server's clock, in ms. Throws what the lane throws, and `OutcomeUnknown` when the answer cannot be understood. */
+/** `apiNow`: the API server's clock, in ms. Throws transport errors, and `OutcomeUnknown` for unparsable output. */
 export async function askNode(
   { lane, signal, apiNow }: { lane: NodeLane; signal: AbortSignal; apiNow: () => number },
   { node, runId, until = { kind: 'client', known: 'none', seconds: 0 } }: NodeQuestion,
@@ -71,7 +71,7 @@ function parseLook(values: Values, node: string, asked: number): KubeletLook {
     hasClient,
     ...(hasClient || values['bootstrap'] === 'yes'
       ? {}
-      : { cannotAsk: values['bootstrap.detail'] ?? 'it was not asked' }),
+      : { cannotAsk: values['bootstrap.detail'] ?? 'not checked' }),
     clientSerial: need(values, 'clientSerial'),
     serves: need(values, 'serves') === 'yes',
     servingSerial: need(values, 'servingSerial'),

@@ -7,7 +7,7 @@ import { parseKubeletRequest } from './requests.ts';
 import { apiNow, approve, ask, checkQuorum, fittingRequests, isYounger, type Round } from './round.ts';
 
 const WAIT_FOR_REQUEST_MS = 30_000;
-/** Whoever holds the bootstrap credential may file one beside the kubelet's own, which then is not the only one. */
+/** Anyone with the bootstrap credential can create a competing CSR, so wait to see whether one appears. */
 const SETTLE_MS = 2000;
 const TAKES_SECONDS = 20;
 /** The script waits up to a minute for the unit. */
@@ -18,7 +18,7 @@ export interface Given {
   changed: boolean;
 }
 
-/** Gives the node a client certificate, unless it has one and asks for no other. Throws what is in the way. */
+/** Gets the node a client certificate, unless it has one and is not requesting another. Throws if that is blocked. */
 export async function giveClientCertificate(round: Round, node: string): Promise<Given> {
   let look = await askRunning(round, node);
   let changed = false;
@@ -46,16 +46,19 @@ export async function giveClientCertificate(round: Round, node: string): Promise
 async function askRunning(round: Round, node: string): Promise<KubeletLook> {
   const look = await ask(round, node);
   if (Number.isNaN(look.since))
-    throw failure('PreconditionFailed', `${node}: its kubelet does not run, so it asks for nothing`);
+    throw failure(
+      'PreconditionFailed',
+      `${node}: the kubelet is not running, so it cannot request a certificate`,
+    );
   if (look.cannotAsk === undefined) return look;
-  // Then even a single request in its name is somebody else's.
-  const because = `the API does not take its bootstrap credential: ${look.cannotAsk}`;
-  throw failure('PreconditionFailed', `${node}: its kubelet cannot ask for a certificate, since ${because}`);
+  // In that case, any CSR in the node's name was created by someone else.
+  const because = `the API server does not accept its bootstrap credential: ${look.cannotAsk}`;
+  throw failure('PreconditionFailed', `${node}: the kubelet cannot request a certificate because ${because}`);
 }
 
 /**
- * The one that the kubelet waits for, once it is there and has stayed the only one. A kubelet that has a certificate renews it with that
- * one: whoever asks for another with the bootstrap credential, while the node is cut off, is somebody else.
+ * Finds the CSR that the kubelet is waiting for, once it has remained the only match. A kubelet with a certificate uses
+ * it to renew, so a CSR created with the bootstrap credential while the node is cut off comes from someone else.
  */
 async function findRequest(
   round: Round,
@@ -74,16 +77,13 @@ async function findRequest(
     if (found.choice === 'several') return found;
     if (found.choice === 'one') {
       const age = apiNow(round) - Date.parse(found.request.createdAt);
-      // The clock of the API server that has dated it may be ahead by any time.
+      // The clock of the API server that set the timestamp may be ahead by any amount.
       if (age >= SETTLE_MS || Date.now() >= deadline + SETTLE_MS) return found;
       continue;
     }
     const closed = young.find((request) => !isLive(request));
     if (closed && !look.hasClient)
-      throw failure(
-        'CsrDenied',
-        `${node}: somebody has closed its request ${closed.name}: it is ${closed.state}`,
-      );
+      throw failure('CsrDenied', `${node}: CSR ${closed.name} is ${closed.state}`);
     if (look.hasClient || Date.now() >= deadline) return found;
   }
 }
@@ -93,11 +93,11 @@ async function refuseUnsigned({ api }: Round, { name }: KubeletRequest): Promise
   if (!csr) return;
   const { state, issued } = parseKubeletRequest(csr);
   if (state !== 'Approved' || issued) return;
-  const sentence = `request ${name} is approved but not signed: check that the controller manager is running`;
+  const sentence = `CSR ${name} is approved but not signed: check that the controller manager is running`;
   throw failure('CsrNotIssued', sentence);
 }
 
-/** A kubelet that has just been started has one request, which can be told from all that were there before. */
+/** A restarted kubelet creates one new CSR, which can be distinguished from all earlier ones. */
 async function restart(round: Round, node: string, { invocationId }: KubeletLook): Promise<void> {
   const { reach, runId, attempt } = round;
   await checkQuorum(round, node);
@@ -112,12 +112,12 @@ async function restart(round: Round, node: string, { invocationId }: KubeletLook
 }
 
 function whyNone(node: string, found: Choice<KubeletRequest>): string {
-  if (found.choice === 'none') return `${node}: its kubelet was restarted, and has made no request since`;
+  if (found.choice === 'none') return `${node}: the kubelet has not created a CSR since it was restarted`;
   if (found.choice === 'one')
-    return `${node}: its request ${found.request.name} is approved, but the kubelet has not taken the certificate`;
+    return `${node}: CSR ${found.request.name} is approved, but the kubelet has not picked up the certificate`;
   const names = found.requests.map(({ name }) => name).slice(0, 5);
   return (
-    `${node}: ${found.requests.length} requests came after its kubelet was restarted, and only one can be its own: ` +
+    `${node}: ${found.requests.length} CSRs were created after the kubelet restarted, but only one can be the kubelet's: ` +
     names.join(', ')
   );
 }

@@ -14,7 +14,7 @@ export async function readKnownNodes(api: Kubernetes, cluster: ClusterConnection
   return knownNodesIn(await listWholeNodes(api), cluster);
 }
 
-/** A master whose Node was registered again has no role label, so the inventory counts too. */
+/** A master whose Node was re-registered has no role label, so the inventory is checked too. */
 function knownNodesIn(objects: NodeObject[], { masters }: ClusterConnection): KnownNode[] {
   const nodes = objects.map(parseKnownNode);
   for (const node of nodes) node.isMaster ||= Object.hasOwn(masters, node.name);
@@ -34,7 +34,7 @@ function parseKnownNode(object: NodeObject): KnownNode {
   };
 }
 
-/** Judges requests by what the Node of `name` says at this moment; the others are as they were `listed`. */
+/** Returns a CSR validator that uses the current Node object for `name`, and `listed` for all other nodes. */
 export async function judgeNow(
   api: Kubernetes,
   name: string,
@@ -44,7 +44,7 @@ export async function judgeNow(
   return judgeFor([...listed.filter((other) => other.name !== name), node]);
 }
 
-/** The cluster with a lane to these nodes, workers too; and why some of them cannot be reached. */
+/** Returns cluster access that covers these nodes, including worker nodes, and why any of them are unreachable. */
 export async function reachNodes(
   access: ClusterAccess,
   reach: Reach,

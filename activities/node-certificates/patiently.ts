@@ -5,8 +5,8 @@ const FIRST_PAUSE_MS = 1000;
 const MAX_TRIES = 6;
 
 /**
- * Asks a busy API server again, each time after twice as long: the first pause is what it asks for with 429. Only for what may be
- * repeated. In the end it throws `ApiUnreachable`. `until`, in ms: nobody may wait for longer than that.
+ * Retries a call to a busy API server with exponential backoff, starting at the delay it requests with a 429. Use only
+ * for idempotent calls. Throws `ApiUnreachable` after the last try. `until`: the deadline for waiting, in ms.
  */
 export async function patiently<T>(signal: AbortSignal, ask: () => Promise<T>, until = Infinity): Promise<T> {
   for (let tries = 1; ; tries++) {

@@ -19,17 +19,16 @@ const LOOK_MS = 15_000;
 const WAIT_FOR_REQUEST_MS = 30_000;
 const WAIT_FOR_CERTIFICATE_MS = 20_000;
 /**
- * The first match may not be the last. The kubelet that our restart ended, or anybody with the token that every node
- * holds, may have filed one a moment earlier, and a kubelet waits only for the certificate of its newest request.
+ * The first match may not be the last. The previous kubelet process, or anyone with the token that every node holds,
+ * may have created a CSR just before, and a kubelet waits only for the certificate of its newest CSR.
  */
 const SETTLE_MS = 2000;
 const MAX_TRIES = 5;
 const APPROVAL_REASON = 'ApprovedByControlPlaneRecovery';
 
 /**
- * Waits for the one new request since the restart that matches the approval, approves exactly that one, and waits for
- * its certificate. A node that has a valid certificate needs none of this. `by` goes into the approval's message, for
- * the audit.
+ * Waits for the single CSR created since the restart that matches the approved plan, approves it, and waits for its
+ * certificate. Does nothing if the node has a valid certificate. `by` is recorded in the approval message for auditing.
  */
 export async function approveKubeletCsr(
   reach: Reach,
@@ -39,13 +38,13 @@ export async function approveKubeletCsr(
   const { signal } = reach;
   const over = new AbortController();
   return await withApi(reach, async (api) => {
-    // The node is asked while the request settles, since a kubelet that waits longer for its certificate is back much
-    // later. Nothing is approved before both are known.
+    // Check the node during the settle time, because a delayed certificate slows the kubelet's recovery considerably.
+    // Nothing is approved until both results are in.
     const found = findRequest(api, input, AbortSignal.any([signal, over.signal]), settleMs);
     found.catch(() => {});
     if (await hasOwnCertificate(reach, input)) {
       over.abort();
-      const sentence = `${input.node} already has a valid client certificate: there is nothing to approve`;
+      const sentence = `${input.node} already has a valid client certificate: no CSR to approve`;
       return { changed: false, sentence, name: '', uid: '' };
     }
     const { name, uid } = await found;
@@ -53,15 +52,15 @@ export async function approveKubeletCsr(
     const changed = await approveNamed(api, { name, uid }, isApproved, by);
     await waitUntilIssued(api, { name, uid }, signal);
     const sentence = changed
-      ? `approved request ${name} of ${input.commonName}; its certificate is issued`
-      : `request ${name} of ${input.commonName} was approved already; its certificate is issued`;
+      ? `approved CSR ${name} for ${input.commonName}; its certificate is issued`
+      : `CSR ${name} for ${input.commonName} was already approved; its certificate is issued`;
     return { changed, sentence, name, uid };
   });
 }
 
 /**
- * Somebody may have approved the request by hand while the step was blocked. The kubelet then files no other, and
- * waiting for one would never end. If the node cannot be asked, we go on: the request is in the API.
+ * The CSR may have been approved manually while the step was blocked. The kubelet then creates no new CSR, so waiting
+ * for one would never finish. If the node cannot be checked, continue: the CSR is in the API.
  */
 async function hasOwnCertificate({ lane, signal }: Reach, { node }: ApproveCsrInput): Promise<boolean> {
   try {
@@ -73,7 +72,7 @@ async function hasOwnCertificate({ lane, signal }: Reach, { node }: ApproveCsrIn
   }
 }
 
-/** The only match. A pending one must still be the only one after `settleMs`. */
+/** Returns the only matching CSR. If it is pending, it must still be the only match after `settleMs`. */
 async function findRequest(
   api: Kubernetes,
   input: ApproveCsrInput,
@@ -92,10 +91,9 @@ async function findRequest(
       continue;
     }
     const [closed] = found.closed;
-    if (closed)
-      throw failure('CsrDenied', `request ${closed.name} of ${input.commonName} is ${closed.state}`);
+    if (closed) throw failure('CsrDenied', `CSR ${closed.name} for ${input.commonName} is ${closed.state}`);
     if (Date.now() >= deadline) {
-      throw failure('CsrNotYetThere', `no new request of ${input.commonName} since the restart`);
+      throw failure('CsrNotYetThere', `no new CSR for ${input.commonName} since the restart`);
     }
     reportWaiting([`${input.commonName} has not created a CSR since the restart`]);
     await pause(POLL_MS, signal);
@@ -104,15 +102,15 @@ async function findRequest(
 
 function severalMatch(csrs: ClientCsr[]): Error {
   const names = csrs.map(({ name, uid }) => `${name} (${uid})`).join(', ');
-  return failure('TwoMatchingCsrs', `${csrs.length} new requests match, so none is approved: ${names}`);
+  return failure('TwoMatchingCsrs', `${csrs.length} new CSRs match, so none was approved: ${names}`);
 }
 
-/** A name can be used again for another request; a UID cannot. */
+/** A name can be reused by another CSR; a UID cannot. */
 type Named = Pick<ClientCsr, 'name' | 'uid'>;
 
 /**
- * False when it was approved already. `isApproved` judges the very object that is sent back: whether it is still what a
- * person has approved.
+ * Returns false if the CSR was already approved. `isApproved` checks that the exact object to be sent back still
+ * matches the approved plan.
  */
 export async function approveNamed(
   api: Kubernetes,
@@ -130,25 +128,27 @@ export async function approveNamed(
   for (let tries = 1; ; tries++) {
     const csr = await readNamed(api, named);
     if (!isApproved(csr))
-      throw failure('PreconditionFailed', `request ${name} is no longer what was approved`);
+      throw failure('PreconditionFailed', `CSR ${name} no longer matches the approved plan`);
     if (conditionOf(csr.status?.conditions, 'Approved')) return false;
     try {
       await putApproval(api, csr, approval);
       return true;
     } catch (error) {
       if (isConflict(error) && tries < MAX_TRIES) continue;
-      // The answer was lost, but perhaps not the approval.
+      // The response was lost, but the approval may have been applied.
       if (isFailure(error, 'ApiUnreachable') && (await isApprovedByUs(api, named, approval))) return true;
-      throw isConflict(error) ? failure('ApiUnreachable', `request ${name} changes too fast`) : error;
+      throw isConflict(error)
+        ? failure('ApiUnreachable', `CSR ${name} keeps changing: too many conflicts`)
+        : error;
     }
   }
 }
 
 async function readNamed(api: Kubernetes, { name, uid }: Named): Promise<CsrObject> {
   const csr = await readCsr(api, name);
-  if (!csr) throw failure('CsrNotYetThere', `request ${name} is gone`);
+  if (!csr) throw failure('CsrNotYetThere', `CSR ${name} no longer exists`);
   if (csr.metadata?.uid === uid) return csr;
-  throw failure('PreconditionFailed', `request ${name} was replaced by another`);
+  throw failure('PreconditionFailed', `CSR ${name} was replaced by another with the same name`);
 }
 
 async function isApprovedByUs(api: Kubernetes, { name, uid }: Named, approval: Condition): Promise<boolean> {
@@ -158,7 +158,7 @@ async function isApprovedByUs(api: Kubernetes, { name, uid }: Named, approval: C
   return found !== undefined && found.reason === approval.reason && found.message === approval.message;
 }
 
-/** Throws `CsrNotIssued` when nobody signs it in time, and `CsrDenied` when it was denied or has failed. */
+/** Throws `CsrNotIssued` if the CSR is not signed in time, and `CsrDenied` if it was denied or failed. */
 export async function waitUntilIssued(
   api: Kubernetes,
   { name, uid }: Named,
@@ -168,16 +168,16 @@ export async function waitUntilIssued(
   for (;;) {
     const csr = await readCsr(api, name);
     if (csr?.metadata?.uid !== uid)
-      throw failure('PreconditionFailed', `request ${name} is gone, or was replaced by another`);
+      throw failure('PreconditionFailed', `CSR ${name} was deleted or replaced`);
     const { state, issued } = parseCsr(csr);
     if (issued) return;
     if (state === 'Denied' || state === 'Failed') {
-      throw failure('CsrDenied', `request ${name} was approved, but is now ${state}`);
+      throw failure('CsrDenied', `CSR ${name} was approved, but is now ${state}`);
     }
     if (Date.now() >= deadline) {
       throw failure(
         'CsrNotIssued',
-        `request ${name} is approved but not signed: check that the controller manager is running`,
+        `CSR ${name} is approved but not signed: check that the controller manager is running`,
       );
     }
     reportWaiting([`CSR ${name} is approved, but the controller manager has not signed it`]);

@@ -7,7 +7,7 @@ import { readCsr } from '../../connections/objects/reads.ts';
 import { failure } from '../../failure.ts';
 import { runScript } from '../run-script.ts';
 
-/** Gives the kubelet a client certificate: one that was kept on the node, or the one of our own request. */
+/** Installs a kubelet client certificate: either an existing one on the node, or the one issued for a manual CSR. */
 
 export async function relinkCertificate(
   reach: Reach,
@@ -16,7 +16,7 @@ export async function relinkCertificate(
   const { changed } = await runScript(reach, run, 'relink-certificate.sh', [kept.path, kept.sha256]);
   const sentence = changed
     ? `the kubelet's client certificate on ${run.node} is now a link to ${kept.path}`
-    : `the kubelet's client certificate on ${run.node} was linked already`;
+    : `the kubelet's client certificate on ${run.node} was already linked`;
   return { changed, sentence };
 }
 
@@ -27,14 +27,14 @@ export async function installKubeletCertificate(
   const { node, runId, publicKeySha256, uid } = input;
   const name = ownRequestName(runId, node);
   const csr = await withApi(reach, (api) => readCsr(api, name));
-  if (!csr) throw failure('PreconditionFailed', `request ${name} is gone`);
+  if (!csr) throw failure('PreconditionFailed', `CSR ${name} no longer exists`);
   if (csr.metadata?.uid !== uid)
-    throw failure('PreconditionFailed', `request ${name} was replaced by another`);
+    throw failure('PreconditionFailed', `CSR ${name} was replaced by another with the same name`);
   const certificate = Buffer.from(csr.status?.certificate ?? '', 'base64').toString('utf8');
-  if (certificate === '') throw failure('CsrNotIssued', `request ${name} carries no certificate`);
+  if (certificate === '') throw failure('CsrNotIssued', `CSR ${name} has no certificate`);
   const { changed } = await runScript(reach, input, 'install-certificate.sh', [publicKeySha256], {
     input: certificate,
   });
-  const sentence = `the certificate of request ${name} ${changed ? 'is now' : 'was already'} in the kubelet's place on ${node}`;
+  const sentence = `the certificate from CSR ${name} ${changed ? 'is now' : 'was already'} installed for the kubelet on ${node}`;
   return { changed, sentence };
 }

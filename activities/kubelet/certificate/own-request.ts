@@ -16,19 +16,19 @@ import { runScript } from '../run-script.ts';
 import { approveNamed, waitUntilIssued } from './approve-csr.ts';
 
 /**
- * A certificate request that we file for the node (R3). The key is made on the node and stays there. Request and
- * certificate are not secret, but they are read again where they are needed, so that they do not enter a history.
+ * The "manual CSR" strategy: cpr creates the CSR for the node. The key is generated on the node and never leaves it.
+ * The CSR and certificate are not secret, but are reread when needed to keep them out of the workflow history.
  */
 
 export async function makeKubeletKey(reach: Reach, run: RunRef): ReturnType<KubeletActs['makeKubeletKey']> {
   const { changed, values } = await runScript(reach, run, 'make-kubelet-key.sh');
   const { publicKeySha256 = '' } = values;
   if (!/^[0-9a-f]{64}$/.test(publicKeySha256))
-    throw failure('OutcomeUnknown', `${run.node}: the script sent no hash of the public key`);
-  const made = changed ? `a key was made on ${run.node}` : `the key on ${run.node} existed already`;
+    throw failure('OutcomeUnknown', `${run.node}: the script returned no public key hash`);
+  const made = changed ? `generated a key on ${run.node}` : `the key on ${run.node} already exists`;
   return {
     changed,
-    sentence: `${made}; the SHA-256 of its public half is ${publicKeySha256}`,
+    sentence: `${made}; the SHA-256 of its public key is ${publicKeySha256}`,
     publicKeySha256,
   };
 }
@@ -41,12 +41,12 @@ export async function fileKubeletRequest(
   const name = ownRequestName(runId, node);
   const { values } = await runScript(reach, input, 'make-kubelet-key.sh');
   if (values['publicKeySha256'] !== publicKeySha256)
-    throw failure('PreconditionFailed', `${node}: the key is not the one that was made before`);
+    throw failure('PreconditionFailed', `${node}: the key differs from the one generated earlier`);
   return await withApi(reach, async (api) => {
     const present = await readCsr(api, name);
     if (present) {
       refuseDenied(present);
-      const sentence = `request ${name} was filed already`;
+      const sentence = `CSR ${name} already exists`;
       return { changed: false, sentence, name, uid: uidOfOwn(present, input) };
     }
     const created = await createCsr(api, name, {
@@ -54,12 +54,12 @@ export async function fileKubeletRequest(
       signerName: clientSigner,
       usages: ['digital signature', 'client auth'],
     }).catch(async (error: unknown) => {
-      // An earlier attempt may have filed it and lost the answer; it is checked like any other.
+      // An earlier attempt may have created the CSR and lost the response. It is verified like any other.
       const filed = isConflict(error) ? await readCsr(api, name) : undefined;
       if (filed) return filed;
       throw error;
     });
-    const sentence = `filed request ${name} for ${input.csr.commonName}`;
+    const sentence = `created CSR ${name} for ${input.csr.commonName}`;
     return { changed: true, sentence, name, uid: uidOfOwn(created, input) };
   });
 }
@@ -76,31 +76,29 @@ export async function approveOwnRequest(
     const changed = await approveNamed(api, { name, uid }, isOwn, by);
     await waitUntilIssued(api, { name, uid }, reach.signal);
     const sentence = changed
-      ? `approved request ${name}, whose key is the one on ${input.node}; its certificate is issued`
-      : `request ${name} was approved already; its certificate is issued`;
+      ? `approved CSR ${name}, which matches the key on ${input.node}; its certificate is issued`
+      : `CSR ${name} was already approved; its certificate is issued`;
     return { changed, sentence };
   });
 }
 
-/** It can neither be approved nor filed again before it is deleted. */
+/** A denied or failed CSR cannot be approved or recreated until it is deleted. */
 function refuseDenied(csr: CsrObject): void {
   const { name, state } = parseCsr(csr);
   if (state === 'Denied' || state === 'Failed')
-    throw failure('CsrDenied', `request ${name} is there already, and is ${state}`);
+    throw failure('CsrDenied', `CSR ${name} already exists and is ${state}`);
 }
 
-/**
- * Throws `PreconditionFailed` unless subject, usages, requester and public key are those of the request that we filed.
- */
+/** Throws `PreconditionFailed` unless subject, usages, requester and public key match the CSR that cpr created. */
 function uidOfOwn(csr: CsrObject, { csr: predicate, publicKeySha256 }: OwnRequestInput): string {
   const name = csr.metadata?.name ?? 'without a name';
   const wrong = mismatchesOf(parseCsr(csr), predicate);
-  if (publicKeyHash(csr.spec?.request ?? '') !== publicKeySha256) wrong.push('another public key');
+  if (publicKeyHash(csr.spec?.request ?? '') !== publicKeySha256) wrong.push('a different public key');
   if (wrong.length === 0) return csr.metadata?.uid ?? '';
-  throw failure('PreconditionFailed', `request ${name} is not the one that we filed: ${wrong.join(', ')}`);
+  throw failure('PreconditionFailed', `CSR ${name} is not the one that cpr created: ${wrong.join(', ')}`);
 }
 
-/** The same hash as that of `openssl req -pubkey | sha256sum`. */
+/** Matches the output of `openssl req -pubkey | sha256sum`. */
 function publicKeyHash(request: string): string {
   try {
     const { publicKey } = new Pkcs10CertificateRequest(Buffer.from(request, 'base64').toString('utf8'));

@@ -22,8 +22,8 @@ export async function recordCsrs(reach: Reach, { node }: NodeRef): ReturnType<Ku
 }
 
 /**
- * The kubelet holds the key of its newest request only, so requests from before its start are useless. Of two later
- * ones nobody can tell which is the newest.
+ * The kubelet holds the key only for its newest CSR, so CSRs from before it started are useless. If there are two later
+ * ones, the newest cannot be determined.
  */
 export async function noteWaitingRequest(
   reach: Reach,
@@ -36,7 +36,7 @@ export async function noteWaitingRequest(
       listRequests(api),
     ]);
     const { startedAt } = kubelet.unit;
-    if (startedAt === undefined) throw failure('PreconditionFailed', `the kubelet on ${node} does not run`);
+    if (startedAt === undefined) throw failure('PreconditionFailed', `the kubelet on ${node} is not running`);
     const own = requests.filter((request) => request.commonName === csr.commonName);
     const since = startByApi(kubelet, asked + api.clockOffsetMs());
     const waiting = own.filter(
@@ -46,12 +46,12 @@ export async function noteWaitingRequest(
         mismatchesOf(request, csr).length === 0,
     );
     const [newest, ...more] = waiting;
-    if (!newest) throw failure('CsrNotYetThere', `no request of ${node} since its kubelet started`);
+    if (!newest) throw failure('CsrNotYetThere', `no CSR for ${node} since its kubelet started`);
     if (more.length > 0) {
       const names = waiting.map(({ name, uid }) => `${name} (${uid})`).join(', ');
       throw failure(
         'TwoMatchingCsrs',
-        `${waiting.length} requests were filed since the kubelet started: ${names}`,
+        `${waiting.length} CSRs were created since the kubelet started: ${names}`,
       );
     }
     return { before: own.filter(({ uid }) => uid !== newest.uid).map(({ uid }) => uid), startedAt };

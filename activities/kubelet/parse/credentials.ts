@@ -9,8 +9,8 @@ import { hash, linesOf, need, type Values } from '../../connections/node/script-
 import { redact, verbatim } from '../../redact.ts';
 
 /**
- * The identity that the API server sees in the kubelet, and the credentials on the node that it could use instead.
- * Throws when the script did not send them: then none may be taken for absent.
+ * Parses the kubelet's identity as the API server sees it, and alternative credentials on the node. Throws if the
+ * script did not return them, so that missing output is never mistaken for missing credentials.
  */
 export function parseCredentials(
   values: Values,
@@ -35,7 +35,7 @@ function parseIdentity(values: Values): KubeletIdentity {
   };
 }
 
-/** `parse` returns undefined when there is no file of this number. The script sends at most twenty. */
+/** `parse` returns undefined if there is no file with this number. The script returns at most twenty. */
 function numbered<T>(
   values: Values,
   kind: string,
@@ -67,7 +67,7 @@ function parseClientFile(
   };
 }
 
-/** A kubeconfig without a certificate is left out: it could not be used. */
+/** A kubeconfig without a certificate is unusable and is skipped. */
 function parseAdminKubeconfig(field: (name: string) => string | undefined): AdminKubeconfig | undefined {
   const certificate = readCertificate(field('embeddedPem') ?? '');
   const path = field('path');

@@ -24,13 +24,13 @@ export interface NodeHealth {
 
 export interface NodeLook extends NodeHealth {
   kubelet: KubeletEvidence;
-  /** What the etcd member answers itself. Absent, as the next: seen by an older script. */
+  /** The etcd member's own view. Older scripts omit this and `snapshot`. */
   member?: MemberView;
-  /** The newest snapshot of etcd on this node. */
+  /** The newest etcd snapshot on this node. */
   snapshot?: Snapshot | 'none';
 }
 
-/** Throws an Error that names a missing or invalid key: then nothing of the look is used. */
+/** Throws an Error that names a missing or invalid key; the entire observation is then discarded. */
 export function parseNodeLook(values: Values): NodeLook {
   const member = parseMember(values);
   return {
@@ -75,7 +75,7 @@ function parseSnapshot({ snapshot, snapshotTaken = '', nodeName = '' }: Values):
   return { snapshot: { takenAt, where: redact(`${nodeName}:${snapshot}`, 300) } };
 }
 
-/** Whatever it answers, it does not hang. */
+/** Any HTTP status means that the kubelet is not hung. */
 function parseHealthz(code: string): Pick<KubeletEvidence, 'healthz'> {
   if (/^[1-5]\d\d$/.test(code)) return { healthz: 'answers' };
   if (code === '000 exit 7') return { healthz: 'refused' };
@@ -91,7 +91,7 @@ function parseServing(pem: string | undefined): Pick<KubeletEvidence, 'servingCe
   };
 }
 
-/** Takes the output of `systemctl show`, with times in UTC. */
+/** Parses the output of `systemctl show`, with times in UTC. */
 export function parseUnit(text: string): KubeletUnit {
   const properties = new Map(
     text.split('\n').map((line) => {
@@ -100,7 +100,7 @@ export function parseUnit(text: string): KubeletUnit {
     }),
   );
   const activeState = properties.get('ActiveState');
-  if (!activeState) throw new Error('unit: systemctl show names no ActiveState');
+  if (!activeState) throw new Error('unit: systemctl show returned no ActiveState');
   const startedAt = parseSystemdTime(properties.get('ExecMainStartTimestamp') ?? '');
   return {
     activeState: verbatim(activeState, 40),
@@ -112,7 +112,7 @@ export function parseUnit(text: string): KubeletUnit {
   };
 }
 
-/** From `Sun 2026-11-22 20:31:08 UTC` to ISO 8601. Undefined for a unit that has never started. */
+/** Converts `Sun 2026-11-22 20:31:08 UTC` to ISO 8601. Undefined for a unit that has never started. */
 export function parseSystemdTime(text: string): string | undefined {
   const [, day, clock] = /^\w{3} (\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC$/.exec(text.trim()) ?? [];
   return day === undefined ? undefined : new Date(`${day}T${clock}Z`).toISOString();
@@ -123,7 +123,7 @@ export function parseClientCertificate(values: Values): ClientCertificate {
   if (state === 'missing') return { state };
   if (state === 'dangling') return { state, target: redact(values['certLink'] ?? '', 300) };
   if (state === 'corrupt') return { state, detail: redact(values['certDetail'] ?? '', 200) };
-  if (state !== 'present') throw new Error(`certState: '${redact(state, 40)}' is not a state`);
+  if (state !== 'present') throw new Error(`certState: '${redact(state, 40)}' is not a valid state`);
   const certificate = readCertificate(need(values, 'certPem'));
   if (!certificate) return { state: 'corrupt', detail: 'the certificate cannot be parsed' };
   return { state, isSymlink: values['certLink'] !== undefined, ...certificate };
@@ -134,7 +134,7 @@ function parseKubeconfig(values: Values, prefix: 'kubeconfig' | 'bootstrap'): Ku
   const state = need(values, `${prefix}.state`);
   if (state === 'missing') return { state };
   if (state === 'unreadable') return { state, detail: redact(field('detail'), 200) };
-  if (state !== 'present') throw new Error(`${prefix}.state: '${redact(state, 40)}' is not a state`);
+  if (state !== 'present') throw new Error(`${prefix}.state: '${redact(state, 40)}' is not a valid state`);
   return {
     state,
     sha256: hash(field('sha256'), `${prefix}.sha256`),
@@ -148,7 +148,7 @@ function parseKubeconfig(values: Values, prefix: 'kubeconfig' | 'bootstrap'): Ku
   };
 }
 
-/** A certificate that cannot be read is there all the same, but without organizations. */
+/** An unparsable certificate still counts as present, with no organizations. */
 function embeddedIn(
   pem: string,
 ): Pick<
@@ -189,14 +189,14 @@ function parseBootstrap(values: Values): BootstrapFile {
   };
 }
 
-/** From OpenShift's readyz container beside etcd, or without one from etcd's own metrics address. */
+/** Uses OpenShift's readyz sidecar, or etcd's metrics endpoint if there is no sidecar. */
 function parseEtcd(values: Values): Health {
   const beside = healthOf(values, 'etcd', () => true);
   if (beside.detail !== 'connection refused') return beside;
   return healthOf(values, 'metrics', (body) => /"health"\s*:\s*"true"/.test(body));
 }
 
-/** Takes the HTTP status, and curl's exit code if it failed: `200`, `000 exit 7`. */
+/** Parses the HTTP status, and curl's exit code if it failed: `200`, `000 exit 7`. */
 function healthOf(values: Values, name: string, isGood: (body: string) => boolean): Health {
   const body = values[`health.${name}.body`] ?? '';
   const [, status = '', exit] =
@@ -208,16 +208,15 @@ function healthOf(values: Values, name: string, isGood: (body: string) => boolea
   };
 }
 
-/** With 401 or 403 its health is unknown, and unknown is not healthy. */
+/** After 401 or 403 the health is unknown, which counts as unhealthy. */
 function refusalOf(status: string, body: string): string {
-  if (status === '401' || status === '403')
-    return `HTTP ${status}: it answers, but does not report its health`;
+  if (status === '401' || status === '403') return `HTTP ${status}: responding, but not reporting its health`;
   return redact(`HTTP ${status}: ${body}`, 120);
 }
 
 function noAnswer(exit = '?'): string {
   if (exit === '7') return 'connection refused';
-  return exit === '28' ? 'no answer within 3 s' : `curl: exit code ${exit}`;
+  return exit === '28' ? 'no response within 3 s' : `curl: exit code ${exit}`;
 }
 
 function shownLines(text: string): string[] {

@@ -18,7 +18,7 @@ const journalNames = [
 
 const faultNames = ['dns', 'timedOut', 'refused', 'unroutable', 'certificate', 'deadConnection'] as const;
 
-/** What the kubelet's log says, counted on the node. Absent faults: an older script, which did not look for them. */
+/** Parses kubelet log counts computed on the node. Older scripts do not count API faults. */
 export function parseLog(values: Values): Pick<KubeletEvidence, 'journal' | 'apiFaults'> {
   const sent = new Map(
     linesOf(need(values, 'journal')).map((line) => redact(line, 300).split('=') as [string, string]),

@@ -3,7 +3,7 @@ import type { KubeletEvidence, StaticPodManifest } from '../../../domain/cluster
 import type { Values } from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
 
-/** Only their operators write these manifests. The machine-config operator rewrites its own at every update, changed or not. */
+/** Only their operators write these manifests. The machine-config operator rewrites its own on every update. */
 const controlPlanePods = new Set([
   'etcd',
   'kube-apiserver',
@@ -21,8 +21,9 @@ interface Sandbox {
 }
 
 /**
- * The static pod manifests on the node, each with the hash of its running sandbox, and static pods that run without a
- * manifest. Which pods run is not known while the container runtime is silent. Throws when the script could not ask it.
+ * Parses the node's static pod manifests, each with the hash of its running sandbox, and static pods that run without a
+ * manifest. Running pods are unknown while the container runtime is unresponsive. Throws if the script could not query
+ * the runtime.
  */
 export function parseManifests(
   values: Values,
@@ -51,7 +52,7 @@ export function parseManifests(
   return { manifests, orphanPods: orphansOf(sandboxes, manifests, node), runtime };
 }
 
-/** 124 is what `timeout` ends with. Any other error may be crictl's own, and says nothing about the runtime. */
+/** 124 is the exit code of `timeout`. Other errors may come from crictl itself and say nothing about the runtime. */
 function isSilent({ pods, podsFailed = '' }: Values): boolean {
   return (
     pods === undefined &&
@@ -60,12 +61,12 @@ function isSilent({ pods, podsFailed = '' }: Values): boolean {
 }
 
 /**
- * Whether a control plane manifest was written after its sandbox was created. `changed` is in seconds, `createdAt` in nanoseconds.
- * A static pod normally starts in the very second in which its manifest is written.
+ * Whether a control plane manifest was written after its sandbox was created. `changed` is in seconds, `createdAt` in
+ * nanoseconds. A static pod normally starts in the same second that its manifest is written.
  */
 function isNewer(podName: string, changed: string | undefined, { createdAt }: Sandbox): boolean {
   if (changed === undefined || !/^\d{1,12}$/.test(changed))
-    throw new Error('manifest: the time of its last change is missing');
+    throw new Error('manifest: the modification time is missing');
   return controlPlanePods.has(podName) && Number(changed) > Math.floor(Number(createdAt ?? 0) / 1e9);
 }
 
@@ -104,9 +105,9 @@ function parsePod(text: string): { namespace: string; podName: string } {
   return { namespace: '?', podName: '?' };
 }
 
-/** Throws for an invalid answer: read as "no sandboxes" it would make every static pod look dead. */
+/** Throws for invalid output, because treating it as "no sandboxes" would make every static pod appear dead. */
 function parseSandboxes(text: string | undefined, failed = 'no reason'): Sandbox[] {
-  if (text === undefined) throw new Error(`pods: crictl could not be asked: ${redact(failed, 200)}`);
+  if (text === undefined) throw new Error(`pods: crictl failed: ${redact(failed, 200)}`);
   const sandboxes: unknown = JSON.parse(text);
   if (!Array.isArray(sandboxes)) throw new Error('pods: expected a list from crictl');
   return sandboxes as Sandbox[];

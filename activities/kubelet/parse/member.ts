@@ -7,8 +7,8 @@ import { parseAlarms, parseMembers, parseRead, parseStatus } from '../../etcd/pa
 import { redact } from '../../redact.ts';
 
 /**
- * What the etcd member on this master answered over its JSON gateway. That says the same as etcdctl, with every 64-bit number as text.
- * Undefined: an older script, which did not ask. Never throws.
+ * Parses the local etcd member's responses from its JSON gateway. They match etcdctl's output, except that 64-bit
+ * numbers are strings. Undefined for older scripts, which do not query the member. Never throws.
  */
 export function parseMember(values: Values): MemberView | undefined {
   if (values['member'] === undefined) return undefined;
@@ -29,17 +29,17 @@ export function parseMember(values: Values): MemberView | undefined {
     members: mapReading(members, (value) => value.members),
     read: readHealth(values, ask('read', parseRead)),
     alarms: ask('alarms', parseAlarms),
-    reach: unknown('only a look at etcd asks the other members', source),
+    reach: unknown('other members are queried only in an etcd observation', source),
   };
 }
 
-/** Why there is no answer; undefined: there is one. */
+/** Returns why the request failed, or undefined if it succeeded. */
 function refusalOf(values: Values, name: string): string | undefined {
   const [, status = '', exit = ''] = /^(\d{3}) exit (\d+)$/.exec(values[`member.${name}.code`] ?? '') ?? [];
   if (exit === '0') return status === '200' ? undefined : saidBy(values[`member.${name}.body`] ?? '', status);
-  if (exit === '') return 'there is no certificate of etcd on this master to ask with';
+  if (exit === '') return 'this master has no etcd certificate to authenticate with';
   if (exit === '7') return 'connection refused';
-  return exit === '28' ? 'no answer within 4 s' : `curl: exit code ${exit}`;
+  return exit === '28' ? 'no response within 4 s' : `curl: exit code ${exit}`;
 }
 
 function saidBy(body: string, status: string): string {
@@ -47,9 +47,9 @@ function saidBy(body: string, status: string): string {
   return redact(message ?? `HTTP ${status}: ${body}`, 200);
 }
 
-/** A member without quorum refuses a linearizable read, or lets it wait. One that nobody could connect to has not been asked. */
+/** A member without quorum rejects or stalls a linearizable read. If the connection failed, its health is unknown. */
 function readHealth(values: Values, read: Reading<unknown>): Reading<Health> {
-  if (read.known) return known({ healthy: true, detail: 'answered' }, read.source);
+  if (read.known) return known({ healthy: true, detail: 'responded' }, read.source);
   const code = values['member.read.code'] ?? '';
   return /^000 exit 28$|^5\d\d exit 0$/.test(code)
     ? known({ healthy: false, detail: read.why }, read.source)

@@ -4,9 +4,7 @@ import { redact, verbatim } from '../../redact.ts';
 
 const MAX_ROWS = 200;
 
-/**
- * What our runs have left on the node. Throws when the script did not send it: then nothing may be taken for absent.
- */
+/** Parses what runs left on the node. Throws if the output is missing, so that it is not mistaken for "nothing". */
 export function parseTraces(values: Values): Traces {
   const runs = new Map<string, RunOnNode>();
   for (const line of rowsOf(need(values, 'runs'))) {
@@ -87,6 +85,6 @@ function emptyRun(runId: string): RunOnNode {
 
 function rowsOf(text: string): string[][] {
   const lines = linesOf(text);
-  if (lines.length > MAX_ROWS) throw new Error(`more than ${MAX_ROWS} traces of runs`);
+  if (lines.length > MAX_ROWS) throw new Error(`more than ${MAX_ROWS} leftovers from runs`);
   return lines.map((line) => line.split('\t'));
 }
