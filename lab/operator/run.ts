@@ -16,8 +16,8 @@ export interface EtcdOperatorOptions {
 }
 
 /**
- * Stands in for OpenShift's cluster-etcd-operator until the signal aborts or it has to restart. Apart from caches its state is
- * in the API, so it may be killed and restarted at any moment, like the real one.
+ * Stands in for OpenShift's cluster-etcd-operator until the signal aborts or it must restart. All state except caches
+ * is in the API, so it can be killed and restarted at any time, like the real operator.
  */
 export async function runEtcdOperator({ lab, profile, signal, write }: EtcdOperatorOptions): Promise<void> {
   const { settings, pki } = lab;

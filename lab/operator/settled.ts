@@ -6,16 +6,14 @@ import { isStable } from './rules/revisions.ts';
 
 const WITHIN_MS = 10 * 60_000;
 
-/**
- * Waits until the operator's etcd pod runs on every master. It replaces the pods of the lab's installation one by one.
- */
+/** Waits until the operator has replaced the installation's etcd pod on every master. */
 export async function untilOperatorSettled(
   lab: Lab,
   progress: Progress,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   if (lab.platform === 'none' || lab.etcdOperator === 'none') return;
-  const text = "the etcd operator's first revision on three masters";
+  const text = 'etcd operator revision rolled out on three masters';
   const options = { withinMs: WITHIN_MS, everyMs: 1000, signal, usually: '2 min' };
   await showWaiting(progress, text, () => settled(lab), options);
 }

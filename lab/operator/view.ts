@@ -7,18 +7,18 @@ import type { Machine, Master, Operand } from './rules/types.ts';
 
 export const MASTERS = '/api/v1/nodes?labelSelector=node-role.kubernetes.io%2Fmaster';
 
-/** The cluster at one moment, for the operator's controllers to decide by. */
+/** A snapshot of the cluster, which the operator's controllers use as input. */
 export interface View {
   etcd: EtcdResource;
   masters: readonly Master[];
-  /** Undefined where the cluster has no Machines, and so no functional Machine API. */
+  /** Undefined if the cluster has no Machines, and so no functional Machine API. */
   machines: readonly Machine[] | undefined;
   /** Everything in openshift-etcd. */
   pods: readonly PodObject[];
   operands: readonly Operand[];
   object(kind: DataKind, name: string): DataObject | undefined;
   names(kind: DataKind): readonly string[];
-  /** Differs after every change of Nodes, Machines and ConfigMaps, which wakes the removal controller. */
+  /** Changes whenever a Node, Machine or ConfigMap changes, which triggers the removal controller. */
   events: string;
 }
 
@@ -46,7 +46,7 @@ interface MachineObject {
   status?: { phase?: string; addresses?: { type: string; address: string }[] };
 }
 
-/** Fails when anything cannot be read: nothing is decided by an incomplete view. */
+/** Fails if any read fails, so that no decision is based on an incomplete view. */
 export async function readView(api: Api): Promise<View> {
   const [etcd, nodes, machines, pods, configMaps, secrets] = await Promise.all([
     api.get<EtcdResource>(ETCD),

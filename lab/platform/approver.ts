@@ -6,10 +6,9 @@ import type { Loop } from './loops.ts';
 import { listMachines, type MachineObject } from './machines.ts';
 
 /**
- * Stands in for cluster-machine-approver. Approves a kubelet's serving certificate when the node's Machine has every name
- * and address in the request. After a change of address the Machine's status must be updated first; until then the request
- * is pending, and logs and exec fail on the node. It never approves client certificates of existing nodes: for those there
- * is KubeletAuthRecovery.
+ * Stands in for cluster-machine-approver. Approves a kubelet's serving CSR if the node's Machine has every name and
+ * address in it. After an address change, the CSR stays pending until the Machine's status is updated, and logs and
+ * exec fail on the node. Never approves client CSRs of existing nodes; KubeletAuthRecovery handles those.
  */
 export function servingApprover(): Loop {
   const told = new Set<string>();
@@ -27,7 +26,7 @@ export function servingApprover(): Loop {
         const objection = whyNot(csr, machines);
         if (objection === undefined) {
           await approve(lab.api, csr);
-          log(`approved ${csr.name} of ${csr.node}`);
+          log(`approved ${csr.name} for ${csr.node}`);
         } else if (!told.has(`${csr.name} ${objection}`)) {
           told.add(`${csr.name} ${objection}`);
           log(`left ${csr.name} pending: ${objection}`);
@@ -37,28 +36,29 @@ export function servingApprover(): Loop {
   };
 }
 
-/** The kubelet waits only for its newest request. */
+/** The kubelet waits only for its newest CSR. */
 function newestPerNode(newestFirst: readonly Csr[]): Csr[] {
   const serving = newestFirst.filter(({ signerName }) => signerName === SERVING_SIGNER);
   return serving.filter((csr, index) => serving.findIndex(({ node }) => node === csr.node) === index);
 }
 
-/** Why a serving certificate is not approved; undefined when it is. */
+/** Why a serving CSR cannot be approved, or undefined if it can. */
 export function whyNot(csr: Csr, machines: readonly MachineObject[]): string | undefined {
   if (csr.node === undefined) return 'its subject is not a node';
-  if (csr.requester !== `system:node:${csr.node}`) return `${csr.requester} asks in the name of ${csr.node}`;
+  if (csr.requester !== `system:node:${csr.node}`)
+    return `${csr.requester} requested a certificate for ${csr.node}`;
   const machine = machines.find(({ status }) => status?.nodeRef?.name === csr.node);
-  if (!machine) return `no Machine has the node ${csr.node}`;
+  if (!machine) return `no Machine references node ${csr.node}`;
   if (machine.metadata.deletionTimestamp) return `${machine.metadata.name} is being deleted`;
   const known = (machine.status?.addresses ?? []).map(({ address }) => address);
   const names = requestedNames(csr.object.spec.request);
-  if (names.length === 0) return 'it asks for no name';
+  if (names.length === 0) return 'it has no subject alternative names';
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length === 0) return undefined;
   return `${machine.metadata.name} does not have ${unknown.join(', ')}`;
 }
 
-/** Subject alternative names of a request in base64 of PEM. */
+/** Subject alternative names of a base64-encoded PEM CSR. */
 function requestedNames(request: string): string[] {
   const parsed = new Pkcs10CertificateRequest(Buffer.from(request, 'base64').toString('utf8'));
   return parsed.extensions

@@ -3,31 +3,28 @@ import { join } from 'node:path';
 import { replaceFile } from '../host/replace-file.ts';
 import type { LabSettings } from '../settings.ts';
 
-/** May change while the lab runs: the stand-ins read them at every step. */
+/** Can change while the lab runs, because the stand-ins read them at every step. */
 export interface Delays {
-  /** How late a Machine's status follows its node's address. */
+  /** Delay before a Machine's status picks up its node's address. */
   machineFollowsAfterSeconds: number | 'never';
-  /** How late machine-approver approves a serving certificate. */
+  /** Delay before machine-approver approves a serving CSR. */
   servingApprovedAfterSeconds: number | 'never';
-  /** How long an installer pod sleeps first. Tests of something else shorten it, since a revision needs three of them. */
+  /** Initial sleep of an installer pod. Unrelated tests shorten it, because each revision runs three installers. */
   installerWaitSeconds: number;
   /**
-   * etcd starts only when no connection to its ports is left, not even a closed one, which the kernel keeps for a minute.
-   * Tests of something else leave that out. The next revision brings a change to the nodes.
+   * etcd starts only once its ports have no connections, including closed connections, which the kernel keeps for a
+   * minute. Unrelated tests disable this. A change reaches the nodes with the next revision.
    */
   etcdWaitsForClosedConnections: boolean;
   /** How long a restarted etcd operator waits for the leader lease of its predecessor. */
   operatorLeaseSeconds: number;
   /** How long a condition of the etcd operator must last before its ClusterOperator is Degraded. */
   degradedAfterSeconds: number;
-  /** What a write to etcd's disks takes, as the monitoring tells the etcd operator. */
+  /** etcd disk write latency, as monitoring reports it to the etcd operator. */
   fsyncSeconds: number;
 }
 
-/**
- * The real ones, but for the Machines: a provider's controller checks them every few seconds or minutes, and the lab's is
- * fast.
- */
+/** Realistic values, except for Machines: a provider's controller can take seconds or minutes; the lab's is fast. */
 export const DEFAULT_DELAYS: Delays = {
   machineFollowsAfterSeconds: 10,
   servingApprovedAfterSeconds: 0,
@@ -49,7 +46,7 @@ export function changeDelays(settings: LabSettings, changes: Partial<Delays>): v
   replaceFile(delaysFile(settings), `${JSON.stringify({ ...readDelays(settings), ...changes }, null, 2)}\n`);
 }
 
-/** Puts these back to what they are in a new lab. */
+/** Resets these delays to their defaults. */
 export function resetDelays(settings: LabSettings, ...names: (keyof Delays)[]): void {
   changeDelays(settings, Object.fromEntries(names.map((name) => [name, DEFAULT_DELAYS[name]])));
 }

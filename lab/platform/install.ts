@@ -41,14 +41,14 @@ export async function installPlatform(
   const release = MEASURED_RELEASES[platform];
   await during(
     progress,
-    `the platform's kinds and objects, release ${release}`,
+    `platform CRDs and objects, release ${release}`,
     async () => {
       await define(lab, signal);
       const wait = { withinMs: WITHIN_MS, signal };
-      await waitUntil('kinds established', () => established(lab.api), wait);
-      // An API server may answer 404 for a new kind at first, so this work is repeated until it succeeds.
+      await waitUntil('CRDs established', () => established(lab.api), wait);
+      // An API server may initially return 404 for a new kind, so retry until the work succeeds.
       const make = () => makeObjects(lab, release).then(() => true as const);
-      await waitUntil("the platform's objects", make, wait);
+      await waitUntil('platform objects', make, wait);
     },
     { usually: '5 s' },
   );
@@ -91,7 +91,7 @@ async function put(api: Api, { path, body }: PlatformObject): Promise<void> {
   await create(api, path, body);
   if (body.status === undefined) return;
   const update = api.send('PATCH', `${path}/${body.metadata.name}/status`, { status: body.status });
-  // A kind without status subresource has taken the status with the object.
+  // A kind without a status subresource already stored the status on creation.
   await update.catch(unlessStatus(404));
 }
 

@@ -14,7 +14,7 @@ export interface Loop {
   name: string;
   /** From the end of one step to the start of the next. */
   everyMs: number;
-  /** May throw, as when the API is down: the next step tries again. */
+  /** May throw, for example if the API is down. The next step retries. */
   step(context: LoopContext): Promise<void>;
 }
 
@@ -40,13 +40,13 @@ interface Repeated {
   log: (text: string) => void;
 }
 
-/** Repeats `work` until the signal aborts. Logs an error when it is new, and when `work` succeeds again. */
+/** Repeats `work` until the signal aborts. Logs each new error, and the first success after an error. */
 export async function repeat(work: () => Promise<void>, { everyMs, signal, log }: Repeated): Promise<void> {
   let lastError = '';
   while (!signal.aborted) {
     try {
       await work();
-      if (lastError !== '') log('works again');
+      if (lastError !== '') log('recovered from the last error');
       lastError = '';
     } catch (error) {
       const text = messageOf(error);

@@ -25,9 +25,9 @@ export async function listMachines(api: Api): Promise<MachineObject[]> {
 }
 
 /**
- * Stands in for the provider's Machine controller: copies a node's addresses to its Machine after the delay in delays.ts, or
- * never. Until then the etcd operator neither removes the old member nor adds the new one, and says so only in its verbose
- * log; a serving certificate for the new address is not approved.
+ * Stands in for the provider's Machine controller: copies a node's addresses to its Machine after the delay in
+ * delays.ts, or never. Until then, the etcd operator neither removes the old member nor adds the new member (reported
+ * only in its verbose log), and a serving CSR for the new address is not approved.
  */
 export function machineStatusFollower(): Loop {
   const differsSince = new Map<string, number>();
@@ -49,7 +49,7 @@ export function machineStatusFollower(): Loop {
         if (delay === 'never' || now.getTime() - since < delay * 1000) continue;
         const status = { addresses: wanted, lastUpdated: now.toISOString() };
         await lab.api.send('PATCH', `${MACHINES}/${name}/status`, { status });
-        log(`${name} has now ${wanted.map(({ address }) => address).join(', ')}`);
+        log(`${name} now has ${wanted.map(({ address }) => address).join(', ')}`);
       }
     },
   };
@@ -59,7 +59,7 @@ async function listNodes(api: Api): Promise<NodeObject[]> {
   return (await api.get<{ items: NodeObject[] }>('/api/v1/nodes')).items;
 }
 
-/** The node's addresses if the Machine has others; undefined where they agree, or the node has none. */
+/** The node's addresses if they differ from the Machine's. Undefined if they match or the node has none. */
 function newAddresses({ status }: MachineObject, nodes: readonly NodeObject[]): Address[] | undefined {
   const node = nodes.find(({ metadata }) => metadata.name === status?.nodeRef?.name);
   const actual = node?.status?.addresses ?? [];
@@ -67,7 +67,7 @@ function newAddresses({ status }: MachineObject, nodes: readonly NodeObject[]): 
   return machineAddresses(actual);
 }
 
-/** With the node's name in the provider's network. */
+/** Adds the node's internal DNS name in the provider's network. */
 export function machineAddresses(addresses: readonly Address[]): Address[] {
   const hostname = addresses.find(({ type }) => type === 'Hostname');
   const internal = hostname ? [{ type: 'InternalDNS', address: hostname.address }] : [];

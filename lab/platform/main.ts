@@ -32,7 +32,7 @@ async function main(): Promise<void> {
   const profile = lab.platform;
   const stop = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => stop.abort());
-  // Ends when somebody has deleted the lab's directory by hand.
+  // Exit if the lab's directory is deleted manually.
   const watch = setInterval(() => existsSync(lab.dir) || stop.abort(), 2000);
   const { signal } = stop;
   const loops = [machineStatusFollower(), servingApprover(), staticPodOperatorsFollower(), workerLeases()];

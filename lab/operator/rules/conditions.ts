@@ -34,14 +34,14 @@ export const QUIET: readonly Verdict[] = [
   },
 ];
 
-/** To the second, as metav1.Time is written. */
+/** Formats a time with second precision, like metav1.Time. */
 export function seconds(time: Date): string {
   return `${time.toISOString().slice(0, 19)}Z`;
 }
 
 /**
- * The list with a reported condition. Only a new status changes the transition time: a condition that has been False for
- * hours may have a new message.
+ * Returns the list with the reported condition merged in. Only a status change updates the transition time, so a
+ * condition that has been False for hours may have a new message.
  */
 export function withCondition(list: readonly Condition[], reported: Verdict, now: string): Condition[] {
   const before = list.find(({ type }) => type === reported.type);
@@ -57,9 +57,7 @@ export function syncCondition(controller: string, error: string | undefined): Ve
   return { type, status: 'True', reason: 'SyncError', message: error };
 }
 
-/**
- * Even an empty object counts as set: if somebody removes only their own key, upgrades stay blocked with "setting: []".
- */
+/** An empty object also counts as set: removing only the key leaves upgrades blocked with "setting: []". */
 export function overridesCondition(overrides: unknown): Verdict {
   const type = 'UnsupportedConfigOverridesUpgradeable';
   if (overrides === undefined || overrides === null) {
@@ -78,7 +76,7 @@ function ownKeyLast(left: string, right: string): number {
   return Number(left === OVERRIDE) - Number(right === OVERRIDE) || left.localeCompare(right);
 }
 
-/** The real reason is MasterNodesReady in both cases. */
+/** The real operator uses the reason MasterNodesReady for both statuses. */
 export function nodesCondition(masters: readonly Master[]): Verdict {
   const type = 'NodeControllerDegraded';
   const reason = 'MasterNodesReady';
@@ -99,8 +97,8 @@ export function goTime(iso: string): string {
 }
 
 /**
- * Failing containers. Init containers do not count: no condition shows a failed check of the address. While containers
- * start, it is False and has the reason Error all the same.
+ * Reports failing containers. Init containers are excluded, so no condition shows a failed address check. While
+ * containers start, the status is False but the reason is still Error.
  */
 export function staticPodsCondition(operands: readonly Operand[]): Verdict {
   const type = 'StaticPodsDegraded';
@@ -110,10 +108,10 @@ export function staticPodsCondition(operands: readonly Operand[]): Verdict {
   return { type, status: isFailing ? 'True' : 'False', reason: 'Error', message: said.join('\n') };
 }
 
-/** Seconds; the real operator looks at it only after several changes of the leader. */
+/** In seconds. The real operator checks it only after several leader changes. */
 const SLOWEST_FSYNC = 3;
 
-/** FSyncController: slow disks, in the real one's words. */
+/** FSyncController: reports slow disks with the real operator's message. */
 export function diskCondition(fsyncSeconds: number): Verdict {
   const type = 'FSyncControllerDegraded';
   if (fsyncSeconds <= SLOWEST_FSYNC) return { type, status: 'False', reason: 'AsExpected' };
@@ -131,7 +129,7 @@ export function guardCondition(
   return syncCondition('GuardController', missing.length === 0 ? undefined : text.join('\n'));
 }
 
-/** `startedAt` is set by the kubelet; absent when it has not seen the pod. */
+/** `startedAt` is set by the kubelet, and is absent until the kubelet has seen the pod. */
 export interface PendingInstaller {
   name: string;
   node: string;
@@ -140,7 +138,7 @@ export interface PendingInstaller {
 
 const PENDING_MS = 5 * 60_000;
 
-/** Needs `status.startTime`, which only a kubelet writes: with a dead kubelet it never turns True. */
+/** Depends on `status.startTime`, which only a kubelet writes, so it never becomes True while the kubelet is down. */
 export function pendingInstallerCondition(pending: readonly PendingInstaller[], now: Date): Verdict {
   const type = 'InstallerPodPendingDegraded';
   const late = pending.filter(
@@ -165,7 +163,7 @@ export interface Installed {
 /** 150 s and the static pod's grace period of 30 s. */
 const SHOW_UP_MS = 180_000;
 
-/** A manifest was written but its pod is missing: the kubelet ignores it, or somebody has removed it. */
+/** A manifest was written but its pod is missing: the kubelet ignores the manifest, or it was removed. */
 export function missingPodCondition(
   installed: readonly Installed[],
   operands: readonly Operand[],

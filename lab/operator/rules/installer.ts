@@ -1,16 +1,16 @@
 import type { NodeStatus, Operand, Verdict } from './types.ts';
 
-/** Of the installer pod for a node's target revision. */
+/** State of the installer pod for a node's target revision. */
 export type InstallerState = 'absent' | 'running' | 'succeeded' | 'failed';
 
-/** 10 s before the first retry, then half as long again each time, up to 10 minutes. */
+/** Backoff: 10 s before the first retry, multiplied by 1.5 each time, up to 10 minutes. */
 export function retryDelayMs(failures: number): number {
   return Math.min(10_000 * 1.5 ** Math.max(0, failures - 1), 600_000);
 }
 
 /**
- * The next node: one that is being installed; otherwise one whose pod is missing or not ready (so that a roll-out stops no
- * second member); otherwise the one with the oldest revision. Undefined when all have the latest.
+ * Selects the next node: a node that is being installed, then a node whose pod is missing or not ready (so that the
+ * rollout does not stop a second member), then the node with the oldest revision. Undefined if all are up to date.
  */
 export function nodeToInstall(
   statuses: readonly NodeStatus[],
@@ -37,8 +37,8 @@ interface Progress {
 }
 
 /**
- * A node's next status. A newer revision replaces the target at once, even while an installer hangs. A node has its target
- * revision only when the pod of exactly that revision is ready: a member that nobody adds blocks the roll-out for ever.
+ * A node's next status. A newer revision replaces the target immediately, even if an installer hangs. A node reaches
+ * its target only when that revision's pod is ready, so a member that is never added blocks the rollout indefinitely.
  */
 export function progressOf({ status, latest, installer, operand }: Progress): NodeStatus {
   if (status.targetRevision === 0) return { ...status, targetRevision: latest };

@@ -10,7 +10,7 @@ import {
 
 /** EtcdMembersAvailable, EtcdMembersDegraded, EtcdMembersProgressing and the controller's own condition. */
 export function memberConditions(members: readonly MemberHealth[] | string): Verdict[] {
-  // Without a quorum the list itself times out, so the other conditions keep their values and NoQuorum hardly ever appears.
+  // Without quorum, listing members times out, so the other conditions keep their values and NoQuorum rarely appears.
   if (typeof members === 'string') {
     return [verdict('EtcdMembersControllerDegraded', 'True', 'ErrorUpdatingReportEtcdMembers', members)];
   }
@@ -67,8 +67,8 @@ function goMember({ member, healthy, took = '', error = '<nil>' }: MemberHealth)
 }
 
 /**
- * Data of the ConfigMap `etcd-endpoints`: the addresses of the voters by their hex ids. While the members cannot be listed,
- * newer operators write the nodes' addresses by the nodes' names; older ones change nothing (undefined).
+ * Data of the ConfigMap `etcd-endpoints`: voting members' addresses by hex ID. If the members cannot be listed, newer
+ * operators write node addresses by node name; older operators change nothing (undefined).
  */
 export function endpointsOf(
   members: readonly Member[] | string,

@@ -28,7 +28,7 @@ export function additionOf({ masters, members, anyUnhealthy, machines, operands 
   return { skip: reasons.join('; ') || 'every master is a member' };
 }
 
-/** Learners that may be promoted, if etcd's leader finds them in sync. */
+/** Learners that may be promoted once the etcd leader considers them in sync. */
 export function promotableOf(members: readonly Member[], machines: readonly Machine[] | undefined): Member[] {
   return members.filter(
     (member) =>
@@ -59,8 +59,8 @@ interface RemovalFacts {
 }
 
 /**
- * Members with an address of `etcd-endpoints` that no Node and no Machine has; a text where none may be removed. The caller
- * must still check that they are unhealthy, which takes up to 30 s.
+ * Members whose address is in `etcd-endpoints` but belongs to no Node or Machine, or the reason why none may be
+ * removed. The caller must still check that they are unhealthy, which takes up to 30 s.
  */
 export function removableOf(facts: RemovalFacts): Member[] | string {
   const { endpoints, members, masters, machines, stable, waitsForStableRevision } = facts;

@@ -1,4 +1,4 @@
-/** What the operator does only while its quorum guard is open. */
+/** Operations that the quorum guard can block. */
 export type Guarded = 'endpoints' | 'pod' | 'certificates' | 'revision';
 
 export type ProfileName = '4.16' | 'main';
@@ -15,29 +15,30 @@ export interface Profile {
   waitsForStableRevision: boolean;
   /** Uses node names as keys of `etcd-endpoints` while the members cannot be listed. */
   endpointsFallBack: boolean;
-  /** Decides the messages of the init container that checks the address. */
+  /** Selects the messages of the init container that checks the address. */
   ensureEnv: 'binary' | 'shell';
   /** etcd fails at startup if it has neither data nor `revision.json`. */
   needsClusterId: boolean;
-  /** Format of the member's id in the event MemberRemove. */
+  /** Format of the member ID in the event MemberRemove. */
   eventIds: 'hex' | 'decimal';
   /** Sometimes writes fields of `nodeStatuses` that are zero. */
   zeroFields: boolean;
-  /** Shortest time from a cause to the write, in milliseconds. */
+  /** Minimum delay from a trigger to the write, in milliseconds. */
   lag: Record<'endpoints' | 'pod' | 'secrets' | 'allCerts' | 'revision', number>;
 }
 
 /**
- * `4.16`: measured: the quorum guard holds back endpoints, pod and certificates; the revision controller reports
- * nothing; certificates come 4-6 s after the override; ids in events are decimal. Only read in its code: members are removed
- * without waiting for a stable revision.
+ * `4.16`, measured: the quorum guard blocks endpoints, pod and certificates; the revision controller reports nothing;
+ * certificates appear 4-6 s after the override; IDs in events are decimal. From its source code only: members are
+ * removed without waiting for a stable revision.
  *
- * `main`: measured before 4.23: the guard holds back only new revisions. After a change of address, etcd-pod changes after
- * 4 s, the three secrets after 8-13 s, etcd-all-certs after 22 s. Certificate signer and removal wait for a stable revision.
- * According to their code 4.18-4.22 do the same; 4.17 is like neither, and has no profile.
+ * `main`, measured before 4.23: the guard blocks only new revisions. After an address change, etcd-pod changes after
+ * 4 s, the three secrets after 8-13 s, and etcd-all-certs after 22 s. The certificate signer and member removal wait
+ * for a stable revision. According to their source code, 4.18-4.22 behave the same; 4.17 differs from both and has no
+ * profile.
  *
- * On both, a new revision takes 8-11 s after the override. The lags are the shortest measured on a throttled machine, so
- * that nothing can rely on their order.
+ * In both, a new revision takes 8-11 s after the override. The lags are the shortest measured on a throttled machine,
+ * so that nothing can rely on their order.
  */
 export const PROFILES: Record<ProfileName, Profile> = {
   '4.16': {

@@ -10,18 +10,18 @@ export interface QuorumGuardInput {
   latestAvailableRevision: number;
   /** `spec.unsupportedConfigOverrides`. */
   overrides: unknown;
-  /** What the member cache holds, up to 60 s old; a text when the members cannot be listed. */
+  /** The member cache's content, up to 60 s old, or the error if the members cannot be listed. */
   members: readonly MemberHealth[] | string;
 }
 
-/** `why`: in the words of the operator's condition. */
+/** `why` is worded as in the operator's condition. */
 export type QuorumGuard =
   | { open: true; by: 'revision in progress' | 'override' | 'members' }
   | { open: false; why: string };
 
 /**
- * `CheckSafeToScaleCluster`, the quorum guard: may something be done that restarts an etcd member? The order of its rules
- * is the operator's. During a roll-out everything may, so the override is needed only until the new revision exists.
+ * `CheckSafeToScaleCluster`, the quorum guard: whether an operation may restart an etcd member. The rules are in the
+ * operator's order. A rollout allows everything, so the override is needed only until the new revision exists.
  */
 export function quorumGuardOf(input: QuorumGuardInput): QuorumGuard {
   const { nodeStatuses, latestAvailableRevision: latest, overrides, members, profile } = input;

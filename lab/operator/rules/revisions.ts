@@ -11,12 +11,12 @@ export const REVISIONED = [
 
 export type Content = Readonly<Record<string, string>>;
 
-/** `data` of an object by its kind and name; undefined where there is no such object. */
+/** Returns an object's `data` by kind and name, or undefined if it does not exist. */
 export type Lookup = (kind: 'configmap' | 'secret', name: string) => Content | undefined;
 
 export type NextRevision =
   | { needed: false }
-  /** A required object is missing: no revision is made, and the controller is degraded. */
+  /** A required object is missing: no revision is created, and the controller is degraded. */
   | { needed: false; missing: string }
   | { needed: true; revision: number; reason: string };
 
@@ -52,7 +52,7 @@ export function isStable(statuses: readonly NodeStatus[], latest: number): boole
 
 const KEPT_REVISIONS = 5;
 
-/** The newest revisions, and those that a node has, is getting or has failed to get. All others may be pruned. */
+/** The newest revisions, plus each node's current, target and last failed revision. All others may be pruned. */
 export function keptRevisions(statuses: readonly NodeStatus[], latest: number): number[] {
   const newest = Array.from({ length: Math.min(KEPT_REVISIONS, latest) }, (_, index) => latest - index);
   const used = statuses.flatMap((node) => [

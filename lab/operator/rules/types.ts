@@ -17,13 +17,13 @@ export interface MemberHealth {
   error?: string;
 }
 
-/** A master as its Node object shows it. */
+/** A master, as described by its Node object. */
 export interface Master {
   name: string;
   /** InternalIP. */
   address: string;
   ready: boolean;
-  /** ISO 8601; of the Ready condition. */
+  /** Last transition time of the Ready condition, in ISO 8601. */
   since: string;
   reason: string;
   message: string;
@@ -31,10 +31,10 @@ export interface Master {
 
 export interface Machine {
   name: string;
-  /** InternalIPs of its status. */
+  /** InternalIPs from its status. */
   addresses: readonly string[];
   deleting: boolean;
-  /** The preDrain hook `EtcdQuorumOperator` of `clusteroperator/etcd`. */
+  /** Has the preDrain hook `EtcdQuorumOperator` of `clusteroperator/etcd`. */
   hooked: boolean;
 }
 
@@ -57,21 +57,21 @@ export interface Condition {
   lastTransitionTime: string;
 }
 
-/** A condition without the time of its last change. */
+/** A condition without its transition time. */
 export type Verdict = Omit<Condition, 'lastTransitionTime'>;
 
-/** An etcd static pod as its mirror pod shows it. */
+/** An etcd static pod, as described by its mirror pod. */
 export interface Operand {
   node: string;
   revision: number;
   podIp: string;
   /** Running, with every container ready. */
   ready: boolean;
-  /** The container `etcd` runs but is not ready: it waits to be added, or is catching up. */
+  /** The `etcd` container is running but not ready: it is waiting to be added, or is catching up. */
   etcdRunsNotReady: boolean;
-  /** Failing containers, without init containers, in the words of the operator's condition. */
+  /** Messages for failing containers, excluding init containers, worded as in the operator's condition. */
   troubles: readonly string[];
-  /** Containers that run and are not ready yet, in the same words. */
+  /** Messages for containers that are running but not ready yet. */
   starting: readonly string[];
 }
 
@@ -84,7 +84,7 @@ export function addressOfMember({ peerUrls: [first = ''] }: Member): string {
   return URL.canParse(first) ? new URL(first).hostname : '';
 }
 
-/** The member id as `etcdctl member list` and the ConfigMap `etcd-endpoints` write it. */
+/** The member ID in the format of `etcdctl member list` and the ConfigMap `etcd-endpoints`. */
 export function hexId({ id }: Member): string {
   return BigInt(id).toString(16);
 }

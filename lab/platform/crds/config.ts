@@ -42,7 +42,7 @@ const TOPOLOGY = oneOf(
   'External',
 );
 
-/** What a recovery reads about the cluster as a whole: release, topology, network, degraded operators. */
+/** Cluster-wide configuration that a recovery reads: release, topology, network and degraded operators. */
 export const configKinds: readonly Kind[] = [
   {
     ...CONFIG,

@@ -26,7 +26,7 @@ const OPERATION = fields({ start: nullable(time), end: nullable(time) });
 
 const POOL_CONFIGURATION = fields({ name: text, source: list(anything) });
 
-/** What owns the nodes, and what might replace or reboot one during a recovery, which pauses it. */
+/** Resources that own nodes, and remediators, which a recovery pauses because they could replace or reboot a node. */
 export const machineKinds: readonly Kind[] = [
   {
     ...MACHINE,

@@ -17,8 +17,8 @@ import {
 const logLevel: Schema = { ...oneOf('', 'Normal', 'Debug', 'Trace', 'TraceAll'), default: 'Normal' };
 
 /**
- * `unsupportedConfigOverrides` and `observedConfig` keep whatever is written, even null and `{}`: a field with `{}` instead of
- * no field has blocked upgrades after a recovery.
+ * `unsupportedConfigOverrides` and `observedConfig` preserve any value, even null and `{}`. A leftover `{}` instead of
+ * an absent field has blocked upgrades after a recovery.
  */
 const SPEC: Record<string, Schema> = {
   managementState: { type: 'string', pattern: '^(Managed|Unmanaged|Force|Removed)$' },
@@ -52,7 +52,7 @@ const GENERATION = fields({
   lastGeneration: long,
 });
 
-/** What every operator of static pods reports. */
+/** The status that every static pod operator reports. */
 const STATUS = fields({
   conditions,
   generations: listBy(['group', 'resource', 'namespace', 'name'], GENERATION),
@@ -76,7 +76,7 @@ function staticPodOperator(kind: string, plural: string, more: Record<string, Sc
   };
 }
 
-/** The four operators of static pods. */
+/** The four static pod operators. */
 export const operatorKinds: readonly Kind[] = [
   staticPodOperator('Etcd', 'etcds', {
     controlPlaneHardwareSpeed: oneOf('', 'Standard', 'Slower'),

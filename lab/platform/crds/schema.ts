@@ -1,4 +1,4 @@
-/** Part of an OpenAPI v3 schema, as a CustomResourceDefinition holds it. */
+/** Part of a CustomResourceDefinition's OpenAPI v3 schema. */
 export type Schema = Record<string, unknown>;
 
 export interface Kind {
@@ -9,11 +9,11 @@ export interface Kind {
   /** For `oc get`: co, mcp, mhc. */
   shortName?: string;
   scope: 'Cluster' | 'Namespaced';
-  /** What `oc get` prints, as in the real definition: a JSON path for each column. */
+  /** `oc get` columns, as in the real CRD: a JSON path for each column. */
   columns?: Record<string, string>;
   spec: Schema;
   status: Schema;
-  /** False where the real definition has none, so that an ordinary update writes the status, too. Default: true. */
+  /** False if the real CRD has none, so that a regular update also writes the status. Default: true. */
   statusSubresource?: boolean;
 }
 
@@ -23,7 +23,7 @@ export const integer: Schema = { type: 'integer', format: 'int32' };
 export const long: Schema = { type: 'integer', format: 'int64' };
 export const flag: Schema = { type: 'boolean' };
 export const integerOrText: Schema = { 'x-kubernetes-int-or-string': true };
-/** Kept as it is, whatever it contains. */
+/** An object whose fields are all preserved. */
 export const anything: Schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 
 /** An object with these fields; the API server drops all others, as in the real platform. */

@@ -6,7 +6,7 @@ import { collection, type PlatformObject } from './object.ts';
 
 export const HOSTS = collection('metal3.io', 'v1alpha1', 'baremetalhosts', MACHINE_NAMESPACE);
 
-/** A host for each master. The installer has provisioned them, so that the controller only watches them. */
+/** One host per master. They are externally provisioned, so the controller only monitors them. */
 export function bareMetalHosts(settings: LabSettings, now: Date): PlatformObject[] {
   return MASTERS.map((node, index) => ({
     path: HOSTS,

@@ -9,7 +9,7 @@ const CONFIG = 'config.openshift.io';
 export const CLUSTER_VERSIONS = collection(CONFIG, 'v1', 'clusterversions');
 export const CLUSTER_OPERATORS = collection(CONFIG, 'v1', 'clusteroperators');
 
-/** Those that a recovery waits for, and a few others; a real cluster has about thirty. */
+/** The operators that a recovery waits for, and a few others. A real cluster has about thirty. */
 export const CLUSTER_OPERATOR_NAMES = [
   'authentication',
   'cloud-controller-manager',
@@ -29,8 +29,8 @@ export const CLUSTER_OPERATOR_NAMES = [
 const CLUSTER_NETWORK = [{ cidr: '10.128.0.0/14', hostPrefix: 23 }];
 
 /**
- * Release, topology and network of the cluster. Because of them a recovery may refuse: unknown release, not highly
- * available, upgrade in progress.
+ * The cluster's release, topology and network. These can cause a refusal: unknown release, not highly available, or
+ * upgrade in progress.
  */
 export function clusterConfig(settings: LabSettings, release: string, now: Date): PlatformObject[] {
   return [clusterVersion(release, now), infrastructure(settings), network()];
@@ -112,7 +112,7 @@ function infrastructure(settings: LabSettings): PlatformObject {
   };
 }
 
-/** Like the installer's: the cluster's name with five characters that distinguish two of the same name. */
+/** Like the installer's: the cluster name plus a five-character suffix that makes it unique. */
 export function infrastructureName({ name, subnet }: LabSettings): string {
   return `${name}-${createHash('sha256').update(subnet).digest('hex').slice(0, 5)}`;
 }
@@ -135,7 +135,7 @@ function network(): PlatformObject {
   };
 }
 
-/** Every ClusterOperator available and settled; those with a stand-in of their own are kept up by it. */
+/** All ClusterOperators in a healthy state. Operators that have a stand-in are then updated by it. */
 export function clusterOperators(release: string, now: Date): PlatformObject[] {
   return CLUSTER_OPERATOR_NAMES.map((name) => ({
     path: CLUSTER_OPERATORS,
@@ -154,7 +154,7 @@ export function clusterOperators(release: string, now: Date): PlatformObject[] {
   }));
 }
 
-/** The operand is listed beside the operator where the operand has a version of its own. */
+/** Lists the operand as well as the operator if the operand has its own version. */
 export function versionsOf(name: string, release: string): { name: string; version: string }[] {
   const rows = ['raw-internal', 'operator', name === 'etcd' ? 'etcd' : ''].filter(Boolean);
   return rows.map((row) => ({ name: row, version: release }));
