@@ -7,27 +7,27 @@ import type { EtcdDecision } from '../../domain/etcd-recovery/decide.ts';
 import type { EtcdPlan, GoalPins } from '../../domain/etcd-recovery/plan/pins.ts';
 
 /**
- * The activities of EtcdRecovery, in addition to those of all runbooks. They ask members on their own masters, by
- * scripts of `node-scripts/`.
+ * The activities that EtcdRecovery adds to the common ones. They query each member on its own master, using the scripts
+ * in `node-scripts/`.
  */
 export interface EtcdObserveActivities {
   /**
-   * Reads the state of etcd, its operator and the masters. What cannot be read is `unknown`, and no error. `before`:
-   * the conclusion of the last look, since a fault counts only when it was seen twice. `silent`: what has just not answered, and is
-   * not waited for again.
+   * Reads the state of etcd, its operator and the masters. Unreadable values are `unknown`, not errors.
+   * `before`: the result of the previous observation, because a fault counts only if it is seen twice.
+   * `silent`: endpoints that were just found unreachable and are skipped.
    */
   observeEtcd(input: { cluster: string; before?: Sighting; silent?: Silent }): Promise<EtcdObservation>;
   /**
-   * Waits until `goal` holds; for `recovered`, until it has held for `soakMs`. After `timeoutMs` it throws
-   * `NotYetHealthy` with what is missing, or `MachineNotFollowing` when the only obstacle is a Machine whose status
-   * keeps an old address.
+   * Waits until `goal` is met; for `recovered`, until it has held for `soakMs`. After `timeoutMs`, throws
+   * `NotYetHealthy` with the unmet conditions, or `MachineNotFollowing` if the only obstacle is a Machine whose status
+   * still has an old address.
    */
   awaitEtcd(input: AwaitEtcdInput): Promise<{ proofs: string[] }>;
-  /** The newest revision, and whether the operator's quorum guard holds back the next one. */
+  /** The latest revision, and whether the operator's quorum guard blocks the next one. */
   readEtcdGate(input: { cluster: string }): Promise<EtcdGate>;
 }
 
-/** Why the API answered on no route, and why these masters could not be reached. */
+/** Why the API was unreachable on every route, and why each of these masters was unreachable. */
 export interface Silent {
   api?: Unknown;
   masters: Record<string, Unknown>;
@@ -37,12 +37,13 @@ export interface AwaitEtcdInput {
   cluster: string;
   pins: GoalPins;
   /**
-   * `revision`: there is one newer than `after`, and valid certificates if the plan renews them. `rolled-out`: the
-   * target's pod has the newest revision and the right addresses. `voter`: every survivor reaches a voter at the
-   * target's addresses. `recovered`: everything that `proveEtcdRecovered` checks.
+   * `revision`: a revision newer than `after` exists, with valid certificates if the plan renews them.
+   * `rolled-out`: the target's pod has the latest revision and the correct addresses.
+   * `voter`: every surviving member reaches a voting member at the target's addresses.
+   * `recovered`: all success criteria of EtcdRecovery are met.
    */
   goal: 'revision' | 'rolled-out' | 'voter' | 'recovered';
-  /** For `revision`: the newest one before the override was set. */
+  /** For `revision`: the latest revision before the override was set. */
   after?: number;
   soakMs: number;
   timeoutMs: number;
@@ -50,19 +51,19 @@ export interface AwaitEtcdInput {
 
 export interface EtcdGate {
   latestAvailableRevision: number;
-  /** `unknown`: the operator could not be read, or does not tell. Then no override is set. */
+  /** `unknown`: the operator's status is unreadable or inconclusive. No override is set in that case. */
   gate: 'open' | 'shut' | 'unknown';
   /** The operator's own message. */
   because: string;
 }
 
 export interface EtcdDecideActivities {
-  /** Asked directly before the approved change. `because`: why it must not be made now. Absent: it may. */
+  /** Called immediately before the approved change. `because` is set if the change must not be made now. */
   objectToMemberChange(input: {
     observation: EtcdObservation;
     plan: EtcdPlan;
     decision: Pick<EtcdDecision, 'policy' | 'owner'>;
-    /** Absent: `member`. */
+    /** Defaults to `member`. */
     touches?: Touches;
   }): Promise<{ because?: string }>;
 }

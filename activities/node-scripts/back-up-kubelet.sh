@@ -1,5 +1,5 @@
-# back-up-kubelet.sh NODE: copies the kubelet's credentials to /var/lib/kubelet-recovery/<run>/, with a manifest of hashes.
-# The directory appears under its name only when it is whole; one that is there is checked and never overwritten.
+# back-up-kubelet.sh NODE: copies the kubelet's credentials to /var/lib/kubelet-recovery/<run>/, with a manifest of
+# hashes. The directory gets its final name only when complete. An existing backup is verified, never overwritten.
 # uses: credentials
 node=$1
 expect_node "$node"
@@ -10,7 +10,7 @@ report() {
     end ok
 }
 if [ -e "$run_dir" ]; then
-    (cd "$run_dir" && sha256sum --quiet -c manifest.sha256) || fail "the backup in ${run_dir#"$root"} does not match its own manifest"
+    (cd "$run_dir" && sha256sum --quiet -c manifest.sha256) || fail "the backup in ${run_dir#"$root"} does not match its manifest"
     say changed no
     report
 fi
@@ -21,11 +21,11 @@ needed=$(du -sB1 "$pki" 2>/dev/null | cut -f1 || echo 0)
 free=$(free_bytes "$recovery")
 [ "$free" -gt $((needed * 2 + 4194304)) ] || fail "only $free bytes are free under /var/lib/kubelet-recovery"
 unfinished=$(mktemp -d "$recovery/.$CPR_RUN.unfinished.XXXXXX")
-# A backup outlives the incident by months; an admin credential must not survive in it. What holds one is named, and not copied.
+# Backups stay for months, so they must not contain admin credentials. Such files are listed but not copied.
 copy() { # FILE NAME
     if [ ! -e "$1" ]; then echo "$2" >>"$unfinished/absent"; return; fi
     if holds_admin "$1"; then
-        case $found in *read) precondition "${1#"$root"} holds $found, which is not copied into a backup" ;; esac
+        case $found in *read) precondition "${1#"$root"} contains $found and cannot be backed up" ;; esac
         printf '%s\n' "$2" >>"$unfinished/not-copied"
         return
     fi

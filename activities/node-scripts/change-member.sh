@@ -1,7 +1,7 @@
-# change-member.sh NODE CLUSTER OWN remove|update|restore MEMBER FROM [TO]: changes the membership through the member OWN of this
-# master. `restore` is an update that undoes one, after which this run updates nothing here any more.
-# MEMBER is changed only while it is listed with exactly the peer URLs FROM, read here directly before. Never by name: the healthy
-# one that comes after it has the same.
+# change-member.sh NODE CLUSTER OWN remove|update|restore MEMBER FROM [TO]: changes the membership through the local
+# member OWN. `restore` rolls back an update, and blocks further updates by this run on this node.
+# MEMBER is changed only if it is listed with exactly the peer URLs FROM immediately beforehand. Members are never
+# matched by name, because the healthy replacement has the same name.
 # uses: container etcd-member
 node=$1 cluster=$2 own=$3 change=$4 member=$5 from=$(sorted "$6") to=$(sorted "${7:-}")
 expect_node "$node"
@@ -9,13 +9,13 @@ lock
 case $change in
 remove | update) refuse_late ;;
 restore) mark_aborted; change=update ;;
-*) fail "'$change' is no change of membership" ;;
+*) fail "'$change' is not a valid membership change" ;;
 esac
-[ "$member" != "$own" ] || precondition "member $member would have to change itself"
+[ "$member" != "$own" ] || precondition "member $member cannot be changed through itself"
 hexadecimal=$(printf '%x' "$member")
 find_member "$node"
 
-look() { # sets state: listed, updated, removed, or changed, and now to the peer URLs
+look() { # sets state (listed, updated, removed or changed) and now (the peer URLs)
     list_members
     expect_member "$cluster" "$own"
     now=$(peers_of "$member") || { state=removed; return 0; }
@@ -33,7 +33,7 @@ report() { # CHANGED
 
 look
 case $state in
-removed) [ "$change" = remove ] || precondition "member $hexadecimal is not listed any more"; report no ;;
+removed) [ "$change" = remove ] || precondition "member $hexadecimal is no longer listed"; report no ;;
 updated) [ "$change" = update ] || precondition "member $hexadecimal has the peer URLs $now, not $from"; report no ;;
 changed) precondition "member $hexadecimal has the peer URLs $now, not $from" ;;
 esac
@@ -42,7 +42,7 @@ options=("$change" "$hexadecimal")
 [ "$change" = remove ] || options+=("--peer-urls=$to")
 code=0
 in_member 15 etcdctl --command-timeout=12s member "${options[@]}" >"$work/reply" 2>&1 || code=$?
-# What it says is not believed, either way: a reply may be lost, and the list is what counts.
+# etcdctl's result is ignored because a response can be lost. The member list is authoritative.
 look
 case $change:$state in
 remove:removed | update:updated) report yes ;;

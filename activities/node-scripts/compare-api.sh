@@ -1,14 +1,14 @@
-# compare-api.sh NODE ETCD_HOST: whether what the API server of this master lists from its memory is what etcd holds: names and versions.
-# Changes nothing, and reads no object's content.
+# compare-api.sh NODE ETCD_HOST: compares object names and versions in the local API server's cache with those in etcd.
+# Read-only, and reads no object contents.
 # uses: etcd-gateway own-api
 node=$1 host=$2
 expect_node "$node"
 open_api
-# As etcd names them, and as the API does.
+# <name in etcd>:<API path>
 kinds=(namespaces:api/v1/namespaces minions:api/v1/nodes pods:api/v1/pods configmaps:api/v1/configmaps secrets:api/v1/secrets
     serviceaccounts:api/v1/serviceaccounts deployments:apis/apps/v1/deployments leases:apis/coordination.k8s.io/v1/leases)
 
-etcd_failed() { end_with unknown "etcd at $host does not answer: $(last_error)"; }
+etcd_failed() { end_with unknown "etcd at $host does not respond: $(last_error)"; }
 prefix=/kubernetes.io
 nodes=$(etcd_keys "$host" $prefix/minions) || etcd_failed
 [ -n "$nodes" ] || prefix=/registry
@@ -26,11 +26,11 @@ for kind in "${kinds[@]}"; do
     ask_api "/${kind#*:}?resourceVersion=0" --fail -H 'Accept: application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1' |
         jq -r --arg kind "${kind%%:*}" '"list \(.metadata.resourceVersion)",
             (.items[]?.metadata | "\([$kind, .namespace // empty, .name] | join("/")) \(.resourceVersion)")' ||
-        end_with unknown "its API server does not list ${kind##*/}: $(last_error)"
+        end_with unknown "the local API server could not list ${kind##*/}: $(last_error)"
 done >"$work/listed"
 in_etcd "$work/after"
 
-# What was written while the lists were read proves nothing.
+# Ignore objects that were written while the lists were being read.
 awk -v began="$began" -v ended="$revision" '
     $1 != "list" { version[from, $1] = $2; names[$1] }
     END {

@@ -1,5 +1,5 @@
-# disarm-etcd.sh NODE CLUSTER OWN: disarms every alarm NOSPACE through the member OWN of this master, and no other alarm. The caller has just
-# seen that no member's file is over its quota.
+# disarm-etcd.sh NODE CLUSTER OWN: disarms all NOSPACE alarms, and no others, through the local member OWN. The caller
+# has just checked that no member's database is over its quota.
 # uses: container etcd-gateway etcd-member etcd-space
 node=$1 cluster=$2 own=$3
 expect_node "$node"
@@ -10,22 +10,22 @@ list_members
 expect_member "$cluster" "$own"
 measure
 expect_sound
-[ "$quota" -lt 1 ] || [ "$file" -lt "$quota" ] || precondition "its database has $file bytes, and its quota is $quota: the alarm would be back at once"
-# Ids are in quotes there, and stay what they are.
+[ "$quota" -lt 1 ] || [ "$file" -lt "$quota" ] || precondition "the database is $file bytes and the quota is $quota: the alarm would be raised again immediately"
+# The gateway returns IDs as strings, so jq does not round them.
 raised() {
-    ask_etcd localhost 8 v3/maintenance/alarm '{"action":"GET"}' >"$work/alarms" || end_with unknown "its member does not list the alarms: $(last_error)"
+    ask_etcd localhost 8 v3/maintenance/alarm '{"action":"GET"}' >"$work/alarms" || end_with unknown "the local member could not list alarms: $(last_error)"
     jq -r '.alarms[]? | select(.alarm == "NOSPACE") | .memberID // "0"' "$work/alarms"
 }
 raised >"$work/raised"
 changed=no
 while read -r member; do
-    [[ $member =~ ^[0-9]+$ ]] || fail "'$member' is no id of a member"
-    note "disarms the alarm NOSPACE of member $member"
+    [[ $member =~ ^[0-9]+$ ]] || fail "'$member' is not a valid member ID"
+    note "disarming the NOSPACE alarm of member $member"
     changed=yes
-    # Its answer may be lost; the list is what counts.
+    # The response can be lost. The alarm list is authoritative.
     ask_etcd localhost 8 v3/maintenance/alarm "{\"action\":\"DEACTIVATE\",\"memberID\":\"$member\",\"alarm\":\"NOSPACE\"}" >"$work/disarmed" || :
 done <"$work/raised"
 [ $changed = no ] || raised >"$work/raised"
-[ ! -s "$work/raised" ] || precondition 'the alarm NOSPACE is still raised, or was raised again at once'
+[ ! -s "$work/raised" ] || precondition 'the NOSPACE alarm is still active, or was raised again immediately'
 say changed $changed
 end ok

@@ -1,4 +1,4 @@
-# examine-kubelet.sh NODE: why its kubelet may say nothing, or not get through. Changes nothing, takes no lock.
+# examine-kubelet.sh NODE: checks why the kubelet is unresponsive or cannot reach the API. Read-only, takes no lock.
 # uses: container credentials ask-api ask-together kubelet-certificates kubelet-credentials kubelet-stalled
 node=$1
 expect_node "$node"
@@ -12,7 +12,7 @@ look_at_unit "${runtime_unit:-kubelet}"
 stopped=''
 if [ -n "$runtime_unit" ] && is_stopped; then
     stopped=stopped
-    [ "${is[LoadState]}" != masked ] || stopped="$runtime_unit.service is masked, so somebody does not want it to run"
+    [ "${is[LoadState]}" != masked ] || stopped="$runtime_unit.service is masked, so it was disabled on purpose"
 fi
 look_twice
 own_name
@@ -22,7 +22,7 @@ say runtime.unit "$runtime_unit"
 say runtime.state "${stopped:-$runtime}"
 say stuckIn "$stuck"
 
-# How the process is, what its threads wait for, and the end of its journal.
+# The process state, the wait channels of its threads, and the end of its journal.
 pid=${is[MainPID]:-0}
 {
     if [ "$pid" != 0 ] && [ -e "$root/proc/$pid/status" ]; then
@@ -30,13 +30,13 @@ pid=${is[MainPID]:-0}
         for file in "$root/proc/$pid/task"/*/wchan; do
             read -r wait 2>/dev/null <"$file" || :
             printf '%s\n' "${wait:-?}"
-        done | sort | uniq -c | sort -rn | awk '{ waits = waits (NR > 1 ? ", " : "") $1 " in " $2 } END { print "its threads wait: " waits }'
+        done | sort | uniq -c | sort -rn | awk '{ waits = waits (NR > 1 ? ", " : "") $1 " in " $2 } END { print "threads waiting: " waits }'
     fi
     timeout 5 journalctl -u kubelet -n 12 -o short-iso -q --no-pager 2>/dev/null | cut -c1-400 || :
 } >"$work/traces"
 say traces "$(<"$work/traces")"
 
-# The disk with the least room of those that it writes to, and one that takes nothing, whatever its room: read-only, or without inodes.
+# Of the disks that the kubelet writes to, report an unwritable one (read-only or out of inodes), or else the fullest.
 fullest='' least='' writable=yes
 while read -r file blocks size inodes all; do
     free=$((blocks * size)) full=no
@@ -44,7 +44,7 @@ while read -r file blocks size inodes all; do
     if [ -z "$fullest" ] || { [ "$writable" = yes ] && { [ "$full" = yes ] || [ "$free" -lt "$least" ]; }; }; then fullest=$file least=$free; fi
     if [ "$full" = yes ]; then writable=no; fi
 done < <(exec stat -f -c '%n %a %S %d %c' "$root/var/lib/kubelet" "$root/var/log" "$root/run" 2>/dev/null)
-[ -n "$fullest" ] || fail 'no directory that the kubelet writes to could be looked at'
+[ -n "$fullest" ] || fail 'could not inspect any directory that the kubelet writes to'
 say disk.path "${fullest#"$root"}"
 say disk.free "$least"
 say disk.writable "$writable"

@@ -1,6 +1,7 @@
-# fence-etcd.sh NODE RAISED [RESTORED]: stops etcd on this master and moves its data into the quarantine of this run. The manifest stays
-# out, but the fence is that there is no data: the operator may write a manifest at any time. RAISED: the revision at which the new
-# cluster begins. RESTORED: its id, once it serves. Before that a member with a leader is left alone; after it, one of that cluster.
+# fence-etcd.sh NODE RAISED [RESTORED]: stops etcd on this master and moves its data to this run's quarantine. The
+# manifest stays removed, but the real fence is the missing data, because the operator can write a manifest at any time.
+# RAISED: the new cluster's initial revision. RESTORED: its cluster ID, once it is serving. Without RESTORED, a member
+# that has a leader is left alone; with it, a member of that cluster is.
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-files
 node=$1 raised=$2 restored=${3:-}
 expect_node "$node"
@@ -13,9 +14,9 @@ report() { # CHANGED
     end ok
 }
 is_of_restored() { [ -n "$restored" ] && [ "$(log_facts "$member" | fact_of cluster)" = "$restored" ]; }
-# An attempt that comes late must not take a member from the new cluster.
+# A delayed attempt must not fence a member of the new cluster.
 if has_started || [ -e "$aside/released" ] || is_of_restored; then report no; fi
-[ -n "$restored" ] || ! has_leader || precondition 'its member has a leader: the quorum is back'
+[ -n "$restored" ] || ! has_leader || precondition 'the local member has a leader: quorum has recovered'
 must_move_whole
 changed=no
 if [ -e "$manifest" ] || [ -e "$member" ]; then changed=yes; fi

@@ -25,18 +25,18 @@ import { askMember } from './look-at-member.ts';
 import { observeEtcd, readCertificates, readMaster } from './observe-etcd.ts';
 import { readHashes } from './read-hashes.ts';
 
-/** While only one object of the API is read. */
+/** Used while only one API object is read. */
 const API_POLL_MS = 700;
-/** A look through the API costs the cluster little, one on the masters a quarter to half a second of each. */
+/** A check through the API is cheap. A check on the masters costs each of them 0.25 to 0.5 s. */
 const POLL_MS = { revision: 1000, 'rolled-out': 1000, voter: 600, recovered: 1500 };
-/** What has not come after two minutes will take much longer, so the masters are then asked less often. */
+/** A goal not met within two minutes usually takes much longer, so the masters are then polled less often. */
 const FAST_POLLING_MS = 120_000;
 const SLOW_POLL_MS = { ...POLL_MS, voter: 5000, recovered: 10_000 };
 const SOAK_MS = 2500;
 
 /**
- * How long to wait before the next look. `held`: the goal holds, and must go on to do so. A new revision is polled fast
- * to the end, since the operator's override stays until it is seen.
+ * The delay before the next check. `held`: the goal is met and the soak time is running. Polling for a new revision
+ * never slows down, because the operator override stays in place until the revision is seen.
  */
 export function pauseBefore(goal: AwaitEtcdInput['goal'], waitedMs: number, held: boolean): number {
   if (held) return SOAK_MS;
@@ -44,18 +44,18 @@ export function pauseBefore(goal: AwaitEtcdInput['goal'], waitedMs: number, held
 }
 
 interface Look extends Proved {
-  /** When everything that may change had been seen. Absent: when the look ended. */
+  /** When all mutable state had been read. Defaults to the end of the check. */
   seenAt?: number;
-  /** Why the goal cannot be reached until somebody corrects the Machine. */
+  /** Why the goal cannot be met until the Machine is corrected. */
   machine?: string | undefined;
-  /** Something was missing already, so only the API or the survivors were asked. */
+  /** Set if an early condition was unmet, so only the API or the surviving members were queried. */
   only?: 'api' | 'survivors';
 }
 
-/** `whole`: look at everything, even if something is missing already, so that the error names all of it. */
+/** `full`: check everything even if a condition is already unmet, so that the error lists all of them. */
 type Looker<Result = Look> = (whole: boolean) => Promise<Result>;
 
-/** Waits until the goal holds; for `recovered`, until it has held for `soakMs` without a break. */
+/** Waits until the goal is met; for `recovered`, until it has held continuously for `soakMs`. */
 export async function awaitEtcd(
   cluster: ClusterConnection,
   lane: NodeLane,
@@ -90,12 +90,12 @@ export async function awaitEtcd(
   }
 }
 
-/** When to begin the last look, so that it ends just after the soak. */
+/** When to start the last check so that it finishes just after the soak time. */
 function startOfLastLook(endsAt: number, lookTakesMs: number): number {
   return endsAt - 0.75 * lookTakesMs;
 }
 
-/** A look that fails proves nothing, but the next one may. */
+/** A check that throws counts as an unmet condition and is retried. */
 function createLooker(
   cluster: ClusterConnection,
   lane: NodeLane,
@@ -151,7 +151,7 @@ async function lookForRevision(api: ApiLook, { pins, after = 0 }: AwaitEtcdInput
   ]);
   const missing = missingForRevision({ operator, target: { name, node, certificates } }, { after, pins, at });
   const newest = operator.known ? operator.value.latestAvailableRevision : after;
-  return { missing, proofs: [`revision ${newest} is there`] };
+  return { missing, proofs: [`revision ${newest} is available`] };
 }
 
 async function lookForRollOut(api: ApiLook, { pins }: AwaitEtcdInput): Promise<Look> {
@@ -162,7 +162,7 @@ async function lookForRollOut(api: ApiLook, { pins }: AwaitEtcdInput): Promise<L
       parseEtcdPod(await platform.listEtcdPods(kubernetes), node),
     ),
   ]);
-  const proof = `pod etcd-${node} is of the newest revision and names ${pins.target.addresses.join(', ')}`;
+  const proof = `pod etcd-${node} is at the latest revision and is configured with ${pins.target.addresses.join(', ')}`;
   return { missing: missingForRollOut(operator, pod, pins), proofs: [proof] };
 }
 
@@ -172,7 +172,7 @@ function readOperator(api: ApiLook) {
   );
 }
 
-/** Only the survivors are needed here. The reason for a delay is looked up when time has run out. */
+/** Queries only the surviving members. The cause of a delay is investigated only after the timeout. */
 async function lookForVoter(lane: NodeLane, { pins }: AwaitEtcdInput, signal: AbortSignal): Promise<Look> {
   const survivors = await Promise.all(
     pins.survivors.map(async ({ node: name }) => ({ name, view: await askMember(lane, name, signal) })),
@@ -194,14 +194,14 @@ async function lookForMachineToo(
 }
 
 function voterAmong(masters: Parameters<typeof missingForVoter>[0], pins: GoalPins): Look {
-  const proof = `every survivor reaches a voter at ${pins.target.addresses.join(' or ')}`;
+  const proof = `every surviving member reaches a voting member at ${pins.target.addresses.join(' or ')}`;
   return { missing: missingForVoter(masters, pins), proofs: [proof] };
 }
 
 /**
- * Looks at everything that `proveEtcdRecovered` needs. The members' data is compared once all else holds, and again
- * only after that was no longer so: data that is equal at one revision stays equal there. A roll-out takes minutes, so
- * until the operator has settled only the operator is asked.
+ * Checks all success criteria. Data hashes are compared once everything else passes, and again only after a later
+ * failure: data that is equal at a revision stays equal. A rollout takes minutes, so only the operator is queried until
+ * it has settled.
  */
 function recoveredLooker(
   cluster: ClusterConnection,
@@ -218,7 +218,7 @@ function recoveredLooker(
     const seenAt = Date.now();
     isSettled = unsettled(cluster, observation.operator).length === 0;
     const proof = proveEtcdRecovered(observation, hashes, expected);
-    // Without hashes one proof is always missing: that they are equal.
+    // Without hashes, the check that they match always fails.
     if (hashes.length > 0 || proof.missing.length > 1) {
       if (proof.missing.length > 0) hashes = [];
       const isVoter = missingForVoter(observation.masters, pins).length === 0;
@@ -251,7 +251,7 @@ function notYet({ goal, timeoutMs, soakMs, pins }: AwaitEtcdInput, { missing, ma
 
 const notReached: Record<AwaitEtcdInput['goal'], string> = {
   revision: 'there is no new revision with valid certificates',
-  'rolled-out': 'its pod is not of the newest revision',
-  voter: 'there is no voter that all survivors reach',
-  recovered: 'it is not proved healthy',
+  'rolled-out': 'the pod is not at the latest revision',
+  voter: 'no voting member is reachable from all surviving members',
+  recovered: 'not verified as healthy',
 };

@@ -7,7 +7,7 @@ import { messageOf } from '../../failure.ts';
 import { parseEtcdOperator } from '../../platform/parse-platform.ts';
 import type { EtcdGate } from '../contract.ts';
 
-/** What cannot be read leaves the gate unknown; only an abort by `signal` throws. */
+/** A read error makes the quorum guard's state unknown. Throws only if `signal` aborts. */
 export async function readEtcdGate(
   cluster: ClusterConnection,
   lane: NodeLane,

@@ -13,13 +13,10 @@ export interface MemberLook {
   room: Reading<{ freeBytes: number }>;
 }
 
-/**
- * Longer than all time limits in the script together: a member that does not respond is given four seconds for each
- * question.
- */
+/** Longer than the sum of the script's timeouts: an unresponsive member gets four seconds per query. */
 const TIMEOUT_MS = 35_000;
 
-/** Only what the member on one master answers itself. Throws only when `signal` aborts. */
+/** Queries only the member on one master. Throws only if `signal` aborts. */
 export async function askMember(lane: NodeLane, node: string, signal: AbortSignal): Promise<MemberView> {
   try {
     return parseView(await observe(lane, [node, 'member'], signal), `etcdctl on ${node}`);
@@ -29,7 +26,7 @@ export async function askMember(lane: NodeLane, node: string, signal: AbortSigna
   }
 }
 
-/** What the member on one master answers itself, and what is on its disk. Throws only when `signal` aborts. */
+/** Queries the member on one master and inspects its disk. Throws only if `signal` aborts. */
 export async function lookAtMember(lane: NodeLane, node: string, signal: AbortSignal): Promise<MemberLook> {
   const source = `${node}: observe-etcd.sh`;
   try {
@@ -54,7 +51,7 @@ function observe(lane: NodeLane, args: [node: string, ...only: string[]], signal
   return lane.run({ node: args[0], script, runId: 'observe', args, timeoutMs: TIMEOUT_MS, signal });
 }
 
-/** Without the container runtime there are no logs, and missing evidence would look like good news. */
+/** Logs are unavailable without the container runtime, and missing evidence must not look like a healthy host. */
 function hostOf(values: Values, source: string): Reading<EtcdHost> {
   const { runtimeError } = values;
   if (runtimeError !== undefined) return unknown(messageOf(`crictl: ${runtimeError}`), source);

@@ -32,7 +32,7 @@ import { readCopyPlace } from './read-copy-place.ts';
 /** Three masters need about thirty calls and half a megabyte. */
 const limits = { apiCalls: 120, bytes: 32 * 1024 * 1024 };
 
-/** What cannot be read is unknown, with the reason; only an abort by `signal` throws. */
+/** Unreadable values are returned as unknown, with the reason. Throws only if `signal` aborts. */
 export async function observeEtcd(
   cluster: ClusterConnection,
   lane: NodeLane,
@@ -71,7 +71,7 @@ export async function observeEtcd(
   }
 }
 
-/** What concerns the whole cluster, not a single master. */
+/** Reads the cluster-wide objects. */
 async function lookAround(look: ApiLook) {
   const [operator, version, pools, topology, checks] = await Promise.all([
     read(look, 'GET etcds/cluster', async (api) =>
@@ -83,8 +83,7 @@ async function lookAround(look: ApiLook) {
     read(look, 'GET machineconfigpools', async (api) => (await platform.listPools(api)).map(parsePool)),
     read(look, 'GET infrastructures/cluster', async (api) => {
       const { status } = await platform.readInfrastructure(api);
-      if (!status?.controlPlaneTopology)
-        throw new Error('it does not name the topology of the control plane');
+      if (!status?.controlPlaneTopology) throw new Error('the control plane topology is not set');
       return { controlPlane: status.controlPlaneTopology };
     }),
     read(look, 'GET machinehealthchecks, nodehealthchecks', readHealthChecks),
@@ -109,7 +108,7 @@ interface SeenMaster {
   machines: Reading<MachineObject[] | undefined>;
 }
 
-/** A health check may act on a master if it selects its labels. */
+/** A health check can remediate a master if its selector matches the master's labels. */
 function remediatorsOf(checks: Reading<HealthChecks>, seen: SeenMaster[]): Reading<Remediator[]> {
   if (!checks.known) return checks;
   const nodeLabels = seen.map(({ node }) => valueOf(node)?.metadata?.labels);
@@ -122,7 +121,7 @@ function remediatorsOf(checks: Reading<HealthChecks>, seen: SeenMaster[]): Readi
   return known(parseRemediators(objects), checks.source);
 }
 
-/** Undefined if one is missing: a health check may select just that one. */
+/** Undefined if any value is missing, because a health check might select exactly that master. */
 function allOf<T>(values: (T | undefined)[]): T[] | undefined {
   const there = values.filter((value) => value !== undefined);
   return there.length === values.length ? there : undefined;
@@ -202,7 +201,7 @@ function readOwnSecrets(look: ApiLook, node: string): Promise<Reading<NodeCertif
   );
 }
 
-/** Holds private keys: only the result of `factsInAllCerts` may leave this file. */
+/** Contains private keys: only the result of `factsInAllCerts` may leave this file. */
 function readAllCerts(look: ApiLook) {
   return read(look, `GET secrets/${allCertsSecret}`, (api) => platform.readEtcdSecret(api, allCertsSecret));
 }

@@ -5,9 +5,9 @@ import { known, type Reading, unknown } from '../../../domain/cluster/reading.ts
 import type { ClusterConnection } from '../../connections/cluster.ts';
 import { messageOf } from '../../failure.ts';
 
-/** Where this worker would write copies of snapshots, and how much room there is. */
+/** Where this worker would write snapshot copies, and the free space there. */
 export async function readCopyPlace({ snapshots }: ClusterConnection): Promise<Reading<CopyPlace>> {
-  // Then there is no key either, and the decision refuses for that reason.
+  // In this case there is no encryption key either, so the decision refuses the run.
   if (!snapshots) return known({ recipient: '', freeBytes: 0 }, 'the inventory');
   const source = `the worker's ${snapshots.directory}`;
   try {
@@ -20,7 +20,7 @@ export async function readCopyPlace({ snapshots }: ClusterConnection): Promise<R
   }
 }
 
-/** The directory may not exist yet; then its parent tells. */
+/** Falls back to the parent if the directory does not exist yet. */
 async function freeBytesIn(directory: string): Promise<number> {
   try {
     const { bavail, bsize } = await statfs(directory);

@@ -5,10 +5,10 @@ import type { NodeLane } from '../../connections/node/lane.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { parseHash } from '../parse/etcdctl.ts';
 
-/** For a hash etcd reads every revision of every key. */
+/** To compute a hash, etcd reads every revision of every key. */
 const TIMEOUT_MS = 60_000;
 
-/** The hash of each member's data at the newest revision that all members have. Throws what the lane throws. */
+/** The hash of each member's data at the latest revision common to all members. Transport errors propagate. */
 export async function readHashes(
   lane: NodeLane,
   { masters }: EtcdObservation,

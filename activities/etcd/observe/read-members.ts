@@ -11,11 +11,11 @@ import { withoutLogLines } from '../parse/lossless.ts';
 const READ_MS = 30_000;
 
 interface MembersRead extends MembersSeen {
-  /** The revision that this member has reached; only if it was asked for. */
+  /** The member's current revision, if requested. */
   revision?: number;
 }
 
-/** Asks every survivor on its own master. The view of one that does not answer is unknown. */
+/** Queries every surviving member on its own master. An unresponsive member's view is unknown. */
 export async function readAllMembers(
   lane: NodeLane,
   { survivors, runId }: { survivors: Pick<EtcdPins['executor'], 'node'>[]; runId: string },
@@ -52,8 +52,8 @@ async function readMembers(
 }
 
 /**
- * Reads `etcdctl -w fields member list`: one `"Key" : value` to a line, ids in decimal. Throws for anything else: the
- * members missing from half a list would look removed.
+ * Parses `etcdctl -w fields member list`: one `"Key" : value` per line, with decimal IDs. Throws on anything else,
+ * because members missing from a truncated list would appear to be removed.
  */
 function parseMembers(text: string): {
   self: { clusterId: string; memberId: string };
@@ -84,19 +84,16 @@ function addTo(member: EtcdMember | undefined, key: string, value: string): void
   else if (key === 'PeerURL') member.peerUrls.push(urlOf(value));
   else if (key === 'ClientURL') member.clientUrls.push(urlOf(value));
   else if (key === 'IsLearner') member.learner = value !== 'false';
-  else throw new Error(`etcdctl's list of members has an unknown field: ${key}`);
+  else throw new Error(`unknown field in etcdctl member list: ${key}`);
 }
 
 function idOf(decimal: string): string {
   const id = memberId(decimal, 'decimal');
-  if (id === undefined) throw new Error(`'${decimal}' is not an id of etcd`);
+  if (id === undefined) throw new Error(`'${decimal}' is not a valid etcd ID`);
   return id;
 }
 
-/**
- * Go quotes nearly as JSON does. A name that JSON cannot read stays as it is, since members are never looked up by
- * name.
- */
+/** Go's quoting is almost JSON. A name that does not parse is kept as is, since members are never looked up by name. */
 function textOf(quoted: string): string {
   try {
     return String(JSON.parse(quoted));
@@ -107,15 +104,15 @@ function textOf(quoted: string): string {
 
 function urlOf(quoted: string): string {
   const url = textOf(quoted);
-  if (hostsOf([url]).length === 0) throw new Error(`'${url}' is not a member's URL`);
+  if (hostsOf([url]).length === 0) throw new Error(`'${url}' is not a valid member URL`);
   return url;
 }
 
-/** The highest revision of all survivors. Throws `MembershipUnclear` when one of them did not report its own. */
+/** The highest revision among the surviving members. Throws `MembershipUnclear` if one did not report its revision. */
 export function highestRevision(read: MembersRead[]): number {
   const revisions = read.map(({ name, revision, view }) => {
     if (revision !== undefined) return revision;
-    const why = view.self.known ? 'it reported none' : view.self.why;
+    const why = view.self.known ? 'the member did not report it' : view.self.why;
     throw failure('MembershipUnclear', `the revision of ${name} is unknown: ${why}`);
   });
   return Math.max(...revisions);

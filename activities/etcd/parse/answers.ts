@@ -1,8 +1,6 @@
-/** One answer of etcdctl in the output of `observe-etcd.sh`. */
+/** One etcdctl response in the output of `observe-etcd.sh`. */
 export interface Answer {
-  /**
-   * etcdctl's exit code. `endpoint health` exits with 1 when a member is unhealthy; its answer is valid all the same.
-   */
+  /** etcdctl's exit code. `endpoint health` exits with 1 if a member is unhealthy, but its output is still valid. */
   code: number;
   said: string;
   /** The last line of standard error. */
@@ -10,9 +8,8 @@ export interface Answer {
 }
 
 /**
- * Reads `@@ask <name>`, the answer, and `@@end <name> <code> <last line of standard error>`. No line of JSON begins
- * like that, so a member's name cannot imitate the end of an answer. An answer without its end was cut off, and is left
- * out.
+ * Parses `@@ask <name>`, the response, and `@@end <name> <code> <last line of standard error>`. No JSON line starts
+ * like that, so a member's name cannot forge an end marker. A response without an end marker is truncated and ignored.
  */
 export function readAnswers(text: string): Map<string, Answer> {
   const answers = new Map<string, Answer>();

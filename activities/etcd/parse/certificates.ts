@@ -5,7 +5,7 @@ import type { CertificateFacts } from '../../../domain/cluster/etcd/observation.
 import type { SecretObject } from '../../connections/objects/objects.ts';
 import { verbatim } from '../../redact.ts';
 
-/** Each of these secrets also holds the private key: only addresses and dates of the certificate leave this file. */
+/** These secrets also contain private keys. Only each certificate's addresses and dates leave this file. */
 
 export function factsOfSecret(name: string, secret: SecretObject | undefined): CertificateFacts {
   return factsOf(name, secret?.data?.['tls.crt']);

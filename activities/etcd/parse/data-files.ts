@@ -1,22 +1,19 @@
 /**
- * Check the first bytes of etcd's files, which `observe-etcd.sh` sends in hexadecimal. Undefined: no fault was found.
+ * Checks the headers of etcd's files, which `observe-etcd.sh` sends in hexadecimal. Undefined means no fault was found.
  */
 
 const magic = 0xed0c_daed;
 
-/** In a bbolt file sixteen bytes of page header come first, then the meta page, which ends with its FNV-1a checksum. */
+/** A bbolt file starts with a 16-byte page header, followed by the meta page, which ends with its FNV-1a checksum. */
 const metaAt = 16;
 const checksumAt = 72;
 const metaEnds = 80;
 
-/**
- * The database can be opened from either of its first two pages. One of them may be invalid because it was being
- * written when it was read.
- */
+/** The database can be opened from either of its two meta pages. One may be invalid because it was read mid-write. */
 export function databaseFault(pages: string): string | undefined {
   if (pages === 'missing') return 'there is no database in /var/lib/etcd/member/snap';
   const isWhole = pages.trim().split(' ').some(isMetaPage);
-  return isWhole ? undefined : 'neither meta page of /var/lib/etcd/member/snap/db passes its check';
+  return isWhole ? undefined : 'neither meta page of /var/lib/etcd/member/snap/db is valid';
 }
 
 function isMetaPage(hexadecimal: string): boolean {
@@ -31,10 +28,12 @@ function fnv1a(bytes: Uint8Array): bigint {
   return hash;
 }
 
-/** Each file of the write-ahead log begins with a checksum record: a length of eight bytes, then type 4. */
+/** Each WAL file starts with a checksum record: an 8-byte length, then type 4. */
 export function logFault(bytes: string): string | undefined {
   if (bytes === 'missing') return 'there is no file in /var/lib/etcd/member/wal';
   const begins = Buffer.from(bytes, 'hex');
   const isRecord = begins.length >= 10 && begins[8] === 0x08 && begins[9] === 0x04;
-  return isRecord ? undefined : 'the newest file in /var/lib/etcd/member/wal does not begin with a record';
+  return isRecord
+    ? undefined
+    : 'the newest file in /var/lib/etcd/member/wal does not start with a valid record';
 }

@@ -7,8 +7,8 @@ import { redact, verbatim } from '../../redact.ts';
 import { fieldsIn, listIn, type Lossless, parseLossless, textIn } from './lossless.ts';
 
 /**
- * Read what `etcdctl -w json` of 3.5 and 3.6 prints. It leaves out fields that are zero, false or empty. Each throws an
- * Error that names a missing or invalid field: then none of the answer is used.
+ * Parsers for the `etcdctl -w json` output of 3.5 and 3.6, which omits zero, false and empty fields. Each throws on a
+ * missing or invalid field, so a partial response is never used.
  */
 
 export interface Self {
@@ -22,7 +22,7 @@ type Fields = { [key: string]: Lossless };
 export function parseStatus(text: string): { self: Self; status: MemberStatus } {
   const [only, ...more] = listOf(parseLossless(text), 'endpoint status');
   const status = fieldsOf(fieldsOf(only, 'endpoint status')['Status'], 'Status');
-  if (more.length > 0) throw new Error('endpoint status: more than one endpoint answered');
+  if (more.length > 0) throw new Error('endpoint status: more than one endpoint responded');
   const number = (key: string) => count(status[key], key);
   return {
     self: selfIn(status),
@@ -47,7 +47,7 @@ export function parseMembers(text: string): { self: Self; members: EtcdMember[] 
   const members = listOf(answer['members'], 'members').map(memberIn);
   const ids = new Set(members.map(({ id }) => id));
   if (members.length === 0 || ids.size < members.length)
-    throw new Error('members: the list is empty, or names a member twice');
+    throw new Error('members: the list is empty or has a duplicate member');
   return { self: selfIn(answer), members };
 }
 
@@ -63,12 +63,12 @@ function memberIn(written: Lossless): EtcdMember {
   };
 }
 
-/** `get`: all that matters is that there was an answer. */
+/** `get`: only the fact that the member responded matters. */
 export function parseRead(text: string): Self {
   return selfIn(fieldsOf(parseLossless(text), 'get'));
 }
 
-/** By number as etcdctl writes them, by name as etcd's JSON gateway does. */
+/** etcdctl prints numbers; etcd's JSON gateway prints names. */
 const alarmTypes: Record<string, EtcdAlarm['type']> = {
   '1': 'NOSPACE',
   '2': 'CORRUPT',
@@ -89,14 +89,14 @@ export function parseAlarms(text: string): EtcdAlarm[] {
 }
 
 /**
- * While any alarm is raised, etcdctl calls a member unhealthy although it has answered the linearizable read. Alarms
- * are read separately, so such a member counts as healthy here.
+ * While any alarm is active, etcdctl reports a member as unhealthy even if the linearizable read succeeded. Alarms are
+ * read separately, so such a member counts as healthy here.
  */
 const answeredUnderAlarm = /^Active Alarm\(s\): /;
 
 /**
- * `endpoint health` of all client URLs; `observe-etcd.sh` adds those that refuse a connection. A member is reached if
- * it answers at one of its URLs.
+ * `endpoint health` for all client URLs; `observe-etcd.sh` adds those that refuse connections. A member is reachable if
+ * it responds at any of its URLs.
  */
 export function parseReach(text: string, members: EtcdMember[]): ({ memberId: string } & Health)[] {
   const endpoints = listOf(parseLossless(text), 'endpoint health').map((written) => {
@@ -105,9 +105,9 @@ export function parseReach(text: string, members: EtcdMember[]): ({ memberId: st
     if (hostOf(url) === '' || typeof health !== 'boolean')
       throw new Error('endpoint health: an entry has no endpoint');
     if (!members.some(({ clientUrls }) => clientUrls.includes(url)))
-      throw new Error('endpoint health: the members changed meanwhile');
+      throw new Error('endpoint health: the membership changed during the check');
     const why = textIn(error);
-    const detail = health ? `took ${redact(textIn(took), 30)}` : redact(why || 'no answer', 200);
+    const detail = health ? `took ${redact(textIn(took), 30)}` : redact(why || 'no response', 200);
     return { url, healthy: health || answeredUnderAlarm.test(why), detail };
   });
   return members.flatMap(({ id, clientUrls }) => {
@@ -117,16 +117,16 @@ export function parseReach(text: string, members: EtcdMember[]): ({ memberId: st
   });
 }
 
-/** `endpoint hashkv --rev` of one endpoint. The answer of 3.5 does not name the revision. */
+/** `endpoint hashkv --rev` for one endpoint. etcd 3.5 omits the revision from the response. */
 export function parseHash(text: string, revision: number): DataHash {
   const [only, ...more] = listOf(parseLossless(text), 'endpoint hashkv');
   const answer = fieldsOf(fieldsOf(only, 'endpoint hashkv')['HashKV'], 'HashKV');
-  if (more.length > 0) throw new Error('endpoint hashkv: more than one endpoint answered');
+  if (more.length > 0) throw new Error('endpoint hashkv: more than one endpoint responded');
   const hash = textIn(answer['hash']);
   if (!/^\d{1,20}$/.test(hash)) throw new Error('endpoint hashkv: no hash');
   const at = answer['hash_revision'];
   if (at !== undefined && count(at, 'hash_revision') !== revision)
-    throw new Error('endpoint hashkv: the hash is of another revision');
+    throw new Error('endpoint hashkv: the hash is for a different revision');
   return {
     memberId: selfIn(answer).memberId,
     revision,
@@ -135,7 +135,7 @@ export function parseHash(text: string, revision: number): DataHash {
   };
 }
 
-/** The member that answered, from the header of every answer. */
+/** The responding member, from the response header. */
 function selfIn(answer: Fields): Self {
   const header = fieldsOf(answer['header'], 'header');
   return {
@@ -146,7 +146,7 @@ function selfIn(answer: Fields): Self {
 
 function idOf(written: Lossless | undefined, what: string): string {
   const id = memberId(textIn(written), 'decimal');
-  if (id === undefined) throw new Error(`${what}: expected an id, got '${redact(textIn(written), 40)}'`);
+  if (id === undefined) throw new Error(`${what}: expected an ID, got '${redact(textIn(written), 40)}'`);
   return id;
 }
 

@@ -4,7 +4,7 @@ import { count, hash, linesOf, need, type Values } from '../../connections/node/
 import { redact } from '../../redact.ts';
 import { databaseFault, logFault } from './data-files.ts';
 
-/** Throws an Error that names a missing or invalid key: then none of the values is used. */
+/** Throws on a missing or invalid key, so partial output is never used. */
 export function parseHost(values: Values): EtcdHost {
   return {
     data: parseData(values),
@@ -15,12 +15,12 @@ export function parseHost(values: Values): EtcdHost {
   };
 }
 
-/** Under /var/lib. If etcd's own disk is too small, `snapshot-etcd.sh` does not use it. */
+/** Free space under /var/lib. `snapshot-etcd.sh` avoids etcd's own disk if that disk is too small. */
 export function parseRoom(values: Values): { freeBytes: number } {
   return { freeBytes: count(need(values, 'room'), 'room') };
 }
 
-/** Any sign of corruption that is not about the WAL. */
+/** True for any evidence of corruption outside the WAL. */
 function isDatabaseDamaged(values: Values): boolean {
   const log = need(values, 'log');
   const ofWal = Number(/^walCorrupt=(\d+)$/m.exec(log)?.[1] ?? 0);
@@ -33,7 +33,7 @@ function isDatabaseDamaged(values: Values): boolean {
 function parseData(values: Values): DataDirectory {
   const state = need(values, 'data.state');
   if (state !== 'present' && state !== 'empty' && state !== 'missing')
-    throw new Error(`data.state: '${redact(state, 40)}' is not a state`);
+    throw new Error(`data.state: '${redact(state, 40)}' is not a valid state`);
   const found =
     state === 'present'
       ? [databaseFault(need(values, 'data.database')), logFault(need(values, 'data.log'))]
@@ -62,7 +62,7 @@ function parseManifest(values: Values): EtcdHost['manifest'] {
   return { state: copy === undefined || copy === `${revision} ${sha256}` ? 'present' : 'differs', sha256 };
 }
 
-/** The revision label of a pod's manifest: empty when it has none. Undefined when this is not a pod. */
+/** The revision label in a pod manifest, or empty if there is none. Undefined if the manifest is not a pod. */
 function revisionIn(body: string): string | undefined {
   try {
     const pod = (body.trimStart().startsWith('{') ? JSON.parse(body) : parse(body)) as PodManifest | null;

@@ -1,4 +1,4 @@
-/** Parsed JSON in which each number is still its text. */
+/** Parsed JSON in which numbers are kept as strings. */
 export type Lossless = string | boolean | null | Lossless[] | { [key: string]: Lossless };
 
 type Reviver = (this: unknown, key: string, value: unknown, context?: { source?: string }) => unknown;
@@ -6,10 +6,7 @@ type Reviver = (this: unknown, key: string, value: unknown, context?: { source?:
 const keepDigits: Reviver = (_, value, context) =>
   typeof value === 'number' ? (context?.source ?? '') : value;
 
-/**
- * etcd's ids are 64-bit numbers, which would lose their last digits in JavaScript. Throws a SyntaxError when this is
- * not JSON.
- */
+/** etcd IDs are 64-bit numbers, which lose precision in JavaScript. Throws a SyntaxError on invalid JSON. */
 export function parseLossless(text: string): Lossless {
   return JSON.parse(withoutLogLines(text), keepDigits) as Lossless;
 }
@@ -26,7 +23,7 @@ export function textIn(value: Lossless | undefined): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** Released scripts, which open runs still use, pass on etcdctl's log mixed into its output. */
+/** Released scripts, which open runs may still use, mix etcdctl's log into its output. */
 export function withoutLogLines(text: string): string {
   return text.replaceAll(/^\{"level":"\w+",.*$/gm, '');
 }

@@ -13,7 +13,7 @@ import type {
 } from '../../connections/objects/platform-objects.ts';
 import { redact, verbatim } from '../../redact.ts';
 
-/** Turns the objects of one master into ours. */
+/** Converts a master's Kubernetes objects to domain types. */
 
 export function parseNode({ metadata = {}, status = {} }: NodeObject): MasterNode {
   const ready = conditionOf(status.conditions, 'Ready');
@@ -33,7 +33,7 @@ function internalIps(addresses: Address[] = []): string[] {
 
 const machineAnnotation = 'machine.openshift.io/machine';
 
-/** The Machine of this node, as named by its status or by the node's annotation. Throws when there are several. */
+/** The node's Machine, found through the Machine's status or the node's annotation. Throws if several match. */
 export function parseMachine(
   machines: MachineObject[],
   node: { name: string; annotations?: Record<string, string> | undefined },
@@ -126,15 +126,15 @@ function phaseOf({
 const leaseSeconds = 40;
 
 /**
- * A kubelet authenticates if it has renewed its node's lease in time: only this node's identity, or a stronger one, may
- * do that. `nowMs` is the API server's time.
+ * A recently renewed node lease shows that the kubelet authenticates, because only the node's identity or a more
+ * privileged one can renew it. `nowMs` is the API server's time.
  */
 export function parseKubeletLease(
   lease: LeaseObject | undefined,
   nowMs: number,
 ): { authenticates: boolean; detail: string } {
   const renewedMs = Date.parse(lease?.spec?.renewTime ?? '');
-  if (Number.isNaN(renewedMs)) return { authenticates: false, detail: 'it has no lease' };
+  if (Number.isNaN(renewedMs)) return { authenticates: false, detail: 'no node lease' };
   const age = Math.max(0, Math.round((nowMs - renewedMs) / 1000));
   const detail = `lease renewed ${age} s ago`;
   return { authenticates: age <= (lease?.spec?.leaseDurationSeconds ?? leaseSeconds), detail };

@@ -7,13 +7,13 @@ import { redact } from '../../redact.ts';
 import { type Answer, readAnswers } from './answers.ts';
 import { parseAlarms, parseMembers, parseReach, parseRead, parseStatus, type Self } from './etcdctl.ts';
 
-/** Reads the member's own answers from the values of `observe-etcd.sh`. Never throws. */
+/** Parses the member's responses from the output of `observe-etcd.sh`. Never throws. */
 export function parseView(values: Values, source: string): MemberView {
   if (values['runtimeError'] !== undefined) {
     return unknownView(unknown(redact(`crictl: ${values['runtimeError']}`, 300), source));
   }
   if (!isRunning(values['containers'] ?? '')) {
-    const detail = 'the container etcd is not running';
+    const detail = 'the etcd container is not running';
     return { ...unknownView(unknown(detail, source)), read: known({ healthy: false, detail }, source) };
   }
   const answers = readAnswers(values['member'] ?? '');
@@ -23,7 +23,7 @@ export function parseView(values: Values, source: string): MemberView {
   const status = ask('status', parseStatus);
   const members = agreeing(ask('members', parseMembers), status);
   return {
-    // Every answer names its member, so one that took too long does not hide who answered the others.
+    // Every response identifies its member, so one timeout does not hide which member sent the others.
     self: mapReading<{ self: Self }, Self>(
       status.known || !members.known ? status : members,
       ({ self }) => self,
@@ -36,7 +36,7 @@ export function parseView(values: Values, source: string): MemberView {
   };
 }
 
-/** For a member that could not be asked anything. */
+/** The view of a member that could not be queried. */
 export function unknownView(because: Unknown): MemberView {
   return {
     self: because,
@@ -50,7 +50,7 @@ export function unknownView(because: Unknown): MemberView {
 
 interface From {
   source: string;
-  /** Why some questions have no answer, if that is known. */
+  /** Why some queries have no response, if known. */
   none: string;
 }
 
@@ -59,15 +59,16 @@ function readingOf<T>(
   parse: (said: string) => T,
   { source, none }: From,
 ): Reading<T> {
-  if (!answer) return unknown(none === '' ? 'it was not asked, or the answer was cut off' : none, source);
+  if (!answer)
+    return unknown(none === '' ? 'the query was not sent, or the response was truncated' : none, source);
   if (answer.code !== 0) return unknown(redact(answer.error, 300) || `exit code ${answer.code}`, source);
   return parsedReading(() => parse(answer.said), source);
 }
 
-/** With these errors etcdctl could not even begin: they say nothing about the member. */
+/** etcdctl failed before it connected, so these errors do not reflect the member's health. */
 const etcdctlFaults = /private key does not match|no such file or directory|failed to find any PEM data/;
 
-/** A member without quorum refuses a linearizable read, or does not answer in time. */
+/** A member without quorum rejects a linearizable read or times out. */
 function readHealth(answer: Answer | undefined, from: From): Reading<Health> {
   const { source } = from;
   if (!answer || (answer.code !== 0 && etcdctlFaults.test(answer.error))) {
@@ -77,11 +78,11 @@ function readHealth(answer: Answer | undefined, from: From): Reading<Health> {
     return known({ healthy: false, detail: redact(answer.error, 200) || `exit code ${answer.code}` }, source);
   return mapReading(
     parsedReading(() => parseRead(answer.said), source),
-    () => ({ healthy: true, detail: 'answered' }),
+    () => ({ healthy: true, detail: 'responded' }),
   );
 }
 
-/** Its exit code only says whether all members are healthy. */
+/** The exit code is ignored, because it only indicates whether all members are healthy. */
 function reachOf(
   answer: Answer | undefined,
   members: Parameters<typeof parseReach>[1],
@@ -92,7 +93,7 @@ function reachOf(
   return parsedReading(() => parseReach(answer.said, members), from.source);
 }
 
-/** Unknown when list and status came from two members: then it is unclear whose list this is. */
+/** Unknown if the member list and the status came from different members. */
 function agreeing<T extends { self: { clusterId: string; memberId: string } }>(
   list: Reading<T>,
   status: Reading<ReturnType<typeof parseStatus>>,
@@ -101,12 +102,12 @@ function agreeing<T extends { self: { clusterId: string; memberId: string } }>(
   const [mine, its] = [status.value.self, list.value.self];
   if (mine.memberId === its.memberId && mine.clusterId === its.clusterId) return list;
   return unknown(
-    `the status came from ${mine.memberId}, the list of members from ${its.memberId}`,
+    `the status came from ${mine.memberId}, but the member list from ${its.memberId}`,
     list.source,
   );
 }
 
-/** Lines of name, state and id, newest first. */
+/** Lines of name, state and ID, newest first. */
 function isRunning(containers: string): boolean {
   return containers.split('\n').some((line) => line.startsWith('etcd\tCONTAINER_RUNNING\t'));
 }
