@@ -1,6 +1,6 @@
 import { Context } from '@temporalio/activity';
 
-/** `control-plane-recovery, workflow recovery/prod-eu-1 (0b1c…)`: leads from an audit log to the run. */
+/** Links an audit log entry to the run: `control-plane-recovery, workflow recovery/prod-eu-1 (0b1c…)`. */
 export function ourName(): string {
   const { workflowExecution } = Context.current().info;
   if (!workflowExecution) return 'control-plane-recovery';

@@ -1,25 +1,25 @@
-/** Texts that can be nothing but a secret. */
+/** Patterns that match only secrets. */
 const certainSecrets = [
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(-----END [A-Z ]*PRIVATE KEY-----|$)/g,
-  // JSON Web Tokens: service account tokens, whole or cut off.
+  // JSON Web Tokens: service account tokens, complete or truncated.
   /\beyJ[\w-]{8,}(\.[\w-]*){0,2}/g,
 ];
 const secrets = [
   ...certainSecrets,
-  // Bootstrap tokens of kubeadm's form.
+  // kubeadm-style bootstrap tokens.
   /\b[a-z0-9]{6}\.[a-z0-9]{16}\b/g,
   /\b(Bearer|Basic)\s+[\w~+/.=-]+/gi,
-  // But `POST …/serviceaccounts/cpr/token: 403 …` is an answer.
+  // The lookahead preserves HTTP statuses, as in `POST …/serviceaccounts/cpr/token: 403 …`.
   /((?:token|password|client-key-data)"?\s*[:=]\s*"?)(?!\d{3} )[^\s",}]+/gi,
-  // A body in base64: no word that we report is so long.
+  // A base64 blob: no legitimate word is this long.
   /[A-Za-z0-9+/=_-]{200,}/g,
 ];
 
-// eslint-disable-next-line no-control-regex -- escape sequences of a terminal are what is looked for
+// eslint-disable-next-line no-control-regex -- the pattern matches terminal escape sequences
 const terminalSequences = /\u001B(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001B]*(?:\u0007|\u001B\\)?|.)/g;
 const controlCharacters = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu;
 
-/** Makes text from elsewhere safe to show: no credential, no control character, one line, at most `max` characters. */
+/** Makes external text safe to display: no credentials or control characters, one line, at most `max` characters. */
 export function redact(text: string, max = 400): string {
   return shorten(text, max, secrets);
 }
@@ -37,9 +37,9 @@ function label(kept: unknown): string {
 }
 
 /**
- * For text that is compared with other text. If it had to be changed it is marked, so that a name with a control
- * character or a trailing space never equals the expected one. Only certain secrets are removed:
- * `master.openshiftcluster` looks like a bootstrap token, but is a node's name.
+ * For text that is compared with other text. Modified text is marked, so that a name with a control character or a
+ * trailing space never equals the expected one. Only unambiguous secrets are removed: `master.openshiftcluster` looks
+ * like a bootstrap token but is a node name.
  */
 export function verbatim(text: string, max = 400): string {
   const shown = shorten(text, max, certainSecrets);

@@ -1,4 +1,4 @@
-/** Works on all items, `atOnce` of them side by side. When one throws, no other begins, and what is under way is waited for. */
+/** Processes up to `concurrency` items at a time. After an error, no new item starts and running ones are awaited. */
 export async function sideBySide<T>(
   items: readonly T[],
   atOnce: number,

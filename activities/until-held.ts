@@ -7,10 +7,7 @@ interface Waiting {
   signal: AbortSignal;
 }
 
-/**
- * Looks again and again until nothing has been missing for `soakMs`. After `timeoutMs` it throws `notYet`, with what is
- * missing.
- */
+/** Polls until all conditions have held for `soakMs`. After `timeoutMs`, throws `timeoutError` with the unmet ones. */
 export async function untilHeld<Look extends { missing: string[] }>(
   lookOnce: () => Promise<Look>,
   notYet: (missing: string, look: Look) => Error,
@@ -33,7 +30,9 @@ export async function untilHeld<Look extends { missing: string[] }>(
 }
 
 export function missingIn({ missing }: { missing: string[] }, soakMs: number): string {
-  return missing.length === 0 ? `it has not yet held for ${soakMs / 1000} s` : missing.join('; ');
+  return missing.length === 0
+    ? `the checks have not yet passed continuously for ${soakMs / 1000} s`
+    : missing.join('; ');
 }
 
 export function reportUnmet({ missing }: { missing: string[] }, soakMs: number): void {

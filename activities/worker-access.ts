@@ -9,12 +9,12 @@ import type { NodeObject } from './connections/objects/objects.ts';
 import { readNode } from './connections/objects/reads.ts';
 import { failure } from './failure.ts';
 
-/** No inventory names workers. Their addresses come from their Nodes, by name. */
+/** Worker node addresses by name. They come from Node objects, because the inventory lists only masters. */
 export type WorkerAddresses = Record<string, { address: string }>;
 
 /**
- * As `reachCluster`, but the node may be a worker. Throws `UnknownNode` for a node that the cluster does not have, and for a master that the
- * inventory lacks.
+ * Like `withCluster`, but the node may be a worker node. Throws `UnknownNode` for a node that is not in the cluster,
+ * and for a master that is not in the inventory.
  */
 export function reachNode<T>(
   access: ClusterAccess,
@@ -34,7 +34,7 @@ export function reachNode<T>(
   });
 }
 
-/** Throws `UnknownNode` for a master, and `NodeUnreachable` where the Node names no address. */
+/** Throws `UnknownNode` for a master, and `NodeUnreachable` if the Node has no address. */
 export function workerAddress(cluster: ClusterConnection, node: NodeObject): string {
   const name = node.metadata?.name ?? '';
   const { isMaster, isArbiter } = parseNode(node);
@@ -42,7 +42,7 @@ export function workerAddress(cluster: ClusterConnection, node: NodeObject): str
     const role = isMaster ? 'a master' : 'an arbiter';
     throw failure(
       'UnknownNode',
-      `${name} is ${role}, and the inventory of ${cluster.name} does not name it: add it there`,
+      `${name} is ${role} but is not in the inventory of ${cluster.name}: add it to the inventory`,
     );
   }
   const address = internalAddress(node);
@@ -50,13 +50,13 @@ export function workerAddress(cluster: ClusterConnection, node: NodeObject): str
   throw failure('NodeUnreachable', `the Node ${name} has no valid InternalIP`);
 }
 
-/** The first is the one that the kubelet itself uses. The API accepts any text as an address, and ssh may pass it to a shell. */
+/** The kubelet uses the first InternalIP. The API accepts any text as an address, and ssh may pass it to a shell. */
 export function internalAddress(node: NodeObject): string | undefined {
   const address = node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '';
   return isIP(address) === 0 ? undefined : address;
 }
 
-/** Scripts also run on these workers. The API is reached as before: none of them has an API server. */
+/** Extends the transport to these worker nodes. API routing is unchanged, because they run no API server. */
 export function withWorkers(
   { laneOf }: Pick<ClusterAccess, 'laneOf'>,
   reach: Reach,
@@ -73,7 +73,7 @@ export function withWorkers(
   const laneFor = (node: string): NodeLane => {
     if (!Object.hasOwn(workers, node)) return lane;
     if (cluster.nodeAccess !== 'pod') return toWorkers;
-    const sentence = `${node} is a worker: with \`nodeAccess: pod\` only masters can be reached`;
+    const sentence = `${node} is a worker node: with \`nodeAccess: pod\` only masters can be reached`;
     throw failure('NodeUnreachable', sentence);
   };
   const explained = (node: string) => (error: Error) => {
@@ -93,8 +93,8 @@ export function withWorkers(
 
 function unknownKey(node: string, address: string): string {
   return (
-    `${node}: the host key at ${address} is not the known one, or none is known. ` +
-    `Ask for it with \`ssh-keyscan -t ed25519 ${address}\`, compare it with /etc/ssh/ssh_host_ed25519_key.pub ` +
-    `on the node's console, and add it to known_hosts with ${node} in the place of the address`
+    `${node}: the host key at ${address} is unknown or has changed. ` +
+    `Fetch it with \`ssh-keyscan -t ed25519 ${address}\`, compare it with /etc/ssh/ssh_host_ed25519_key.pub ` +
+    `on the node's console, and add it to known_hosts with ${node} in place of the address`
   );
 }

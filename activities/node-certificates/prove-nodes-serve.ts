@@ -18,7 +18,7 @@ const POLL_MS = 2000;
 const ASKED_AT_ONCE = 10;
 const shownAtMost = 10;
 
-/** Throws `NotYetHealthy` with what is missing. */
+/** Throws `NotYetHealthy` with the unmet conditions. */
 export async function proveNodesServe(
   access: ClusterAccess,
   outer: Reach,
@@ -27,7 +27,7 @@ export async function proveNodesServe(
   const { signal } = outer;
   return withApi(outer, async (api) => {
     const { reach } = await patiently(signal, () => reachNodes(access, outer, api, nodes));
-    // Asked once: a kubelet does not lose a certificate that it has just got.
+    // Each node is verified only once: a kubelet does not lose a certificate that it just received.
     const serving = new Set<string>();
     const lookOnce = async () => {
       const missing = await notReady(api, nodes).catch((error: unknown) => {
@@ -44,12 +44,12 @@ export async function proveNodesServe(
       return { missing };
     };
     const notYet = (missing: string) =>
-      failure('NotYetHealthy', `not proved after ${timeoutMs / 1000} s: ${missing}`);
+      failure('NotYetHealthy', `could not verify the nodes within ${timeoutMs / 1000} s: ${missing}`);
     await untilHeld(lookOnce, notYet, { soakMs, timeoutMs, pollMs: POLL_MS, signal });
     const all = nodes.length === 1 ? nodes[0]! : `${nodes.length} nodes`;
     const proofs = [
-      `${all}: Ready for ${soakMs / 1000} s, with leases renewed within 40 s`,
-      `${all}: the kubelet answers with a serving certificate, as \`oc logs\` and \`oc exec\` need it`,
+      `${all}: Ready for ${soakMs / 1000} s, with Leases renewed within 40 s`,
+      `${all}: the kubelet presents a serving certificate, which \`oc logs\` and \`oc exec\` require`,
     ];
     return { changed: false, sentence: proofs.join('; '), proofs };
   });
@@ -62,10 +62,10 @@ async function notReady(api: Kubernetes, nodes: readonly string[]): Promise<stri
   const renewals = new Map(leases.map((lease) => [lease.metadata?.name, lease]));
   const missing = nodes.flatMap((name) => {
     const object = statuses.get(name);
-    if (!object) return `there is no Node ${name}`;
+    if (!object) return `Node ${name} not found`;
     const { ready, leaseRenewedAt } = parseNode(object, renewals.get(name));
     if (ready !== 'True') return `${name} is not Ready`;
-    return isLeaseFresh(leaseRenewedAt, now) ? [] : `${name} does not renew its lease`;
+    return isLeaseFresh(leaseRenewedAt, now) ? [] : `${name} is not renewing its Lease`;
   });
   const more = missing.length - shownAtMost;
   return more > 0 ? [...missing.slice(0, shownAtMost), `and ${more} more`] : missing;

@@ -13,10 +13,10 @@ import { patiently } from './patiently.ts';
 import { kubeletRequests } from './requests.ts';
 
 const source = 'GET nodes, certificatesigningrequests';
-/** A look has a minute. One that takes longer would be made again and again, and nobody would learn that the API does not answer. */
+/** The activity times out after a minute. A slower one would be retried without ever reporting an unresponsive API. */
 const PATIENCE_MS = 40_000;
 
-/** Thousands of requests become a few numbers here, since all that an activity returns stays in the run's history. */
+/** Reduces thousands of CSRs to a few counts, because an activity's result is stored in the workflow history. */
 export async function readAwaitedCertificates(reach: Reach): Promise<AwaitedCertificates> {
   const until = Date.now() + PATIENCE_MS;
   const ask = <T>(work: () => Promise<T>) => patiently(reach.signal, work, until);
@@ -33,7 +33,7 @@ export async function readAwaitedCertificates(reach: Reach): Promise<AwaitedCert
     source,
   );
   const workers = (valueOf(seen)?.nodes ?? []).filter(({ isMaster }) => !isMaster).map(({ name }) => name);
-  // With a broken ssh configuration no master can be reached either, and the decision refuses.
+  // With a broken SSH configuration the masters are unreachable too, so the runbook refuses anyway.
   const unknownHosts = await withoutHostKey(reach.cluster, workers, reach.signal).catch(() => []);
   reach.signal.throwIfAborted();
   return {

@@ -19,8 +19,8 @@ export function parseKubeletRequest(object: CsrObject): KubeletRequest {
 }
 
 /**
- * Requests for certificates of kubelets for which one may still wait. Most are older after a day: they are not even parsed, since thousands
- * take seconds. Heartbeats and other work go on in between.
+ * Yields the CSRs that a kubelet may still be waiting for. After a day most are too old and are skipped unparsed,
+ * because parsing thousands takes seconds. Heartbeats and other work run in between.
  */
 export async function* kubeletRequests(
   api: Kubernetes,
@@ -41,15 +41,15 @@ function isKubelets({ spec }: CsrObject): boolean {
   return spec?.signerName === clientSigner || spec?.signerName === servingSigner;
 }
 
-/** The requests in the name of some nodes, for all who wait for one of them. */
+/** Lists the CSRs of a set of nodes, shared by all callers that wait for one of them. */
 export interface RequestList {
-  /** From a list that began after this call. Whoever asks meanwhile gets the same. */
+  /** Returns a list that started after this call. Concurrent callers share the result. */
   fresh(): Promise<KubeletRequest[]>;
 }
 
 const SHORTEST_PAUSE_MS = 1000;
 const LONGEST_PAUSE_MS = 20_000;
-/** So the API server spends a tenth of its time on our lists at most, even if there are thousands of requests. */
+/** Limits cpr's list calls to a tenth of the API server's time, even with thousands of CSRs. */
 const PAUSE_PER_LIST = 9;
 
 function pauseAfter(answeredInMs: number): number {
@@ -78,7 +78,7 @@ export function listRequestsOf(
   async function list(): Promise<KubeletRequest[]> {
     answeredInMs = 0;
     const now = new Map<string, KubeletRequest>();
-    // What has not changed is not parsed again.
+    // Unchanged CSRs are not parsed again.
     const parse = (object: CsrObject) => {
       const key = `${object.metadata?.uid} ${object.metadata?.resourceVersion}`;
       const request = parsed.get(key) ?? parseKubeletRequest(object);

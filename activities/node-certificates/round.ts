@@ -15,7 +15,7 @@ import { judgeNow } from './nodes.ts';
 import { patiently } from './patiently.ts';
 import { parseKubeletRequest, type RequestList } from './requests.ts';
 
-/** What all nodes of one call have in common. */
+/** State shared by all nodes in one activity call. */
 export interface Round {
   reach: Reach;
   api: Kubernetes;
@@ -24,7 +24,7 @@ export interface Round {
   listed: readonly KnownNode[];
   runId: string;
   attempt: number;
-  /** Who approves, for the audit log. */
+  /** The approver name for the audit log. */
   by: string;
 }
 
@@ -43,7 +43,7 @@ export function ask(
   return askNode(from, { node, runId: round.runId, ...(until && { until }) });
 }
 
-/** Requests of this node's kubelet that fit what its Node says at this moment. */
+/** This kubelet's CSRs that match the current Node object. */
 export async function fittingRequests(round: Round, node: string, kind: Kind): Promise<KubeletRequest[]> {
   const all = await round.requests.fresh();
   const named = all.filter(({ commonName }) => commonName === nodeCommonName(node));
@@ -53,8 +53,8 @@ export async function fittingRequests(round: Round, node: string, kind: Kind): P
 }
 
 /**
- * Approves it if it still fits, by its resourceVersion. False when it was approved already, or is no longer there to be approved: then the
- * node shows what came of it.
+ * Approves the CSR if it still matches, with its resourceVersion as the precondition. Returns false if it was already
+ * approved or can no longer be approved; the node's state then shows the outcome.
  */
 export async function approve(
   round: Round,
@@ -85,7 +85,7 @@ export function isYounger({ createdAt }: ClientCsr, { since }: KubeletLook): boo
   return Date.parse(createdAt) >= since;
 }
 
-/** Throws if this is a master, and most members of etcd are not known to be healthy at this moment. */
+/** Throws if the node is a master and a majority of etcd members is not currently known to be healthy. */
 export async function checkQuorum({ reach, listed }: Round, node: string): Promise<void> {
   const { cluster, lane, signal } = reach;
   const known = listed.filter(({ isMaster }) => isMaster).map(({ name }) => name);
@@ -99,7 +99,7 @@ export async function checkQuorum({ reach, listed }: Round, node: string): Promi
   signal.throwIfAborted();
   const objection = quorumObjection(masters, known);
   if (!objection) return;
-  // The member list takes a full observation, so it is read only now.
+  // The member list requires a full observation, so it is read only now.
   const healthy = masters.find(({ etcd }) => valueOf(etcd)?.healthy);
   const full = healthy && (await lookAtNode(lane, healthy.name, { signal }).catch(() => undefined));
   if (areAllVotersHealthy(full?.member, masters)) return;

@@ -3,11 +3,11 @@ import { failure } from '../failure.ts';
 import type { Given } from './client-certificate.ts';
 import { approve, ask, fittingRequests, isYounger, type Round } from './round.ts';
 
-/** A kubelet that has waited for its client certificate asks for the serving one up to 36 s after it has got that. */
+/** A kubelet that had to wait for its client certificate requests the serving certificate up to 36 s later. */
 const WAIT_MS = 90_000;
 const TAKES_SECONDS = 15;
 
-/** Gives the node a serving certificate, unless it has one and asks for no other. False: nothing was approved. */
+/** Gets the node a serving certificate, unless it has one and requests no other. False if nothing was approved. */
 export async function giveServingCertificate(
   round: Round,
   node: string,
@@ -28,11 +28,8 @@ export async function giveServingCertificate(
     if (Date.now() < deadline) continue;
     const why =
       found.choice === 'one'
-        ? `request ${found.request.name} is approved, but not used`
-        : 'it has made no request that fits';
-    throw failure(
-      'PreconditionFailed',
-      `${node}: it has no serving certificate after ${WAIT_MS / 1000} s: ${why}`,
-    );
+        ? `CSR ${found.request.name} is approved, but its certificate is not in use`
+        : 'the kubelet has not created a matching CSR';
+    throw failure('PreconditionFailed', `${node}: no serving certificate after ${WAIT_MS / 1000} s: ${why}`);
   }
 }

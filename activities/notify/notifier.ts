@@ -1,10 +1,10 @@
 import type { NotifierKind } from '../../domain/notices/notice.ts';
 
-/** One of those who are told about recoveries, as the inventory names them. */
+/** A notification target from the inventory. */
 export interface Notifier {
   kind: NotifierKind;
-  /** Holds the secret: the address of the webhook, or the key of PagerDuty. Read again each time. */
+  /** The file with the secret: a webhook URL or a PagerDuty key. Reread for each notification. */
   file: string;
-  /** Of PagerDuty's events, if it is not the usual one. */
+  /** Overrides the default PagerDuty Events API URL. */
   address?: string;
 }

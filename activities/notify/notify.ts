@@ -13,7 +13,7 @@ import { destinationOf, withoutSecret } from './secret.ts';
 
 export interface NotifyOptions {
   notifiers: Record<string, Notifier>;
-  /** Base address of the Web UI; undefined: not known. Asked each time. */
+  /** Base URL of the Web UI, or undefined if unknown. Called for each notification. */
   webUi: () => string | undefined;
   limitMs?: number;
   env?: NodeJS.ProcessEnv;
@@ -30,7 +30,7 @@ export function createNotifyActivities(options: NotifyOptions): NotifyActivities
         if (!notifier)
           throw failure(
             'NotifierRefused',
-            `this worker's inventory has no ${name} under notify: add it there, and restart the worker`,
+            `this worker's inventory has no ${name} under notify: add it and restart the worker`,
           );
         const { kind } = notifier;
         if (await isOutdated(notice)) return { kind, sent: false };
@@ -40,19 +40,19 @@ export function createNotifyActivities(options: NotifyOptions): NotifyActivities
   };
 }
 
-/** The phase in which a run waits for what it has told. */
+/** The phase that a run stays in while the notification is still relevant. */
 const phases: Partial<Record<Notice['event'], Phase>> = {
   'approval-needed': 'waiting-for-approval',
   'decision-needed': 'blocked',
 };
 
-/** Whether the run no longer waits for this: a late message would wake somebody for nothing. */
+/** Whether the run has stopped waiting, in which case a late notification would page someone needlessly. */
 async function isOutdated({ event, run }: Notice): Promise<boolean> {
   if (event === 'ended' || !run) return false;
-  // If Temporal does not answer, a message too many is better than none.
+  // If Temporal does not respond, an extra notification is better than none.
   const newest = await describeRun(run.workflowId).catch(() => undefined);
   if (!newest) return false;
-  // After a Reset it is the same run, which goes on.
+  // After a reset, the recovery continues and counts as the same run.
   if (hasEnded(newest) || nodeRunIdOf(newest) !== nodeRunId(run.firstRun)) return true;
   const [phase] = newest.searchAttributes['RunbookPhase'] ?? [];
   return phase !== undefined && phase !== (phases[event] ?? phase);
@@ -65,7 +65,7 @@ function toMessage(notice: Notice, { webUi }: NotifyOptions): Message {
   return { ...notice, page: runLink({ webUi: base, namespace }, notice.run) };
 }
 
-/** False: this kind is not told of such an event. */
+/** Returns false if this kind of notifier skips the event. */
 async function deliver(
   notifier: Notifier,
   message: Message,
@@ -84,16 +84,16 @@ async function deliver(
   throw refusal({ status, said: withoutSecret(said, destination) }, notifier, retryAfter);
 }
 
-/** By the code alone: the message of such an error holds the host, and sometimes the whole address. */
+/** Uses only the error code, because the message contains the host and sometimes the entire URL. */
 function whyNoAnswer(error: unknown, limitMs: number): string {
   const { code, name } = error as { code?: unknown; name?: string };
   if (name === 'AbortError' || name === 'TimeoutError' || code === 'ABORT_ERR')
-    return `no answer within ${limitMs / 1000} s`;
-  return `no connection from the worker's host (${typeof code === 'string' ? code : 'unknown error'})`;
+    return `no response within ${limitMs / 1000} s`;
+  return `cannot connect from the worker's host (${typeof code === 'string' ? code : 'unknown error'})`;
 }
 
 function refusal({ status, said }: Answer, { file }: Notifier, retryAfter?: string): ApplicationFailure {
-  const answered = `it answers ${status}${said === '' ? '' : `: ${said}`}`;
+  const answered = `the service returned HTTP ${status}${said === '' ? '' : `: ${said}`}`;
   if (status >= 500 || status === 408 || status === 429) {
     const nextRetryDelay = delayOf(retryAfter);
     const delay = nextRetryDelay === undefined ? {} : { nextRetryDelay };
@@ -101,12 +101,12 @@ function refusal({ status, said }: Answer, { file }: Notifier, retryAfter?: stri
   }
   const remedy =
     status < 400
-      ? `redirects are not followed, so put the new address into ${file}`
-      : `check what ${file} holds, or make a new webhook or key and put it there`;
+      ? `redirects are not followed, so put the new URL in ${file}`
+      : `check the contents of ${file}, or replace them with a new webhook URL or key`;
   return failure('NotifierRefused', `${answered}; ${remedy}`);
 }
 
-/** Seconds or a date, as the header allows; an hour at most, and undefined if it says neither. */
+/** Parses Retry-After as seconds or a date, capped at one hour. Undefined if it is neither. */
 function delayOf(retryAfter = ''): number | undefined {
   const ms = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - Date.now();
   return ms > 0 ? Math.min(ms, 3_600_000) : undefined;

@@ -3,18 +3,18 @@ import https from 'node:https';
 
 export interface Answer {
   status: number;
-  /** The header `Retry-After`, as it came. */
+  /** The raw `Retry-After` header. */
   retryAfter?: string;
-  /** The beginning of the body, only of a refusal. */
+  /** The start of the body. Empty on success. */
   said: string;
 }
 
-/** A refusal says why in its first words. */
+/** An error response gives its reason at the start. */
 const bytesRead = 2_000;
 
 /**
- * Posts JSON, through the proxy that the usual variables name. Redirects are not followed: they would carry the message to a host that
- * nobody has chosen. Throws what Node throws, whose message may hold the address.
+ * Posts JSON, honoring the standard proxy environment variables. Redirects are not followed, because they would send
+ * the message to a host that was never configured. Throws Node's errors, whose messages may contain the URL.
  */
 export async function post(url: URL, body: object, signal: AbortSignal, env = process.env): Promise<Answer> {
   const { Agent, request } = url.protocol === 'http:' ? http : https;
@@ -41,7 +41,7 @@ export async function post(url: URL, body: object, signal: AbortSignal, env = pr
   }
 }
 
-/** What has come when the time is over counts as well: the status alone decides. */
+/** A body truncated by the timeout is fine, because only the status determines the outcome. */
 async function beginningOf(response: http.IncomingMessage): Promise<string> {
   let read = Buffer.alloc(0);
   try {
@@ -50,7 +50,7 @@ async function beginningOf(response: http.IncomingMessage): Promise<string> {
       if (read.length >= bytesRead) break;
     }
   } catch {
-    // Cut off.
+    // Truncated.
   }
   return read.subarray(0, bytesRead).toString('utf8');
 }

@@ -5,13 +5,13 @@ import type { Notifier } from './notifier.ts';
 
 const pagerDuty = 'https://events.pagerduty.com/v2/enqueue';
 
-/** What stands in a notifier's file, and where messages go. No message of an error may hold either. */
+/** A notifier's secret and target URL. Neither may appear in an error message. */
 export interface Destination {
   secret: string;
   url: URL;
 }
 
-/** The file is read each time, so that a corrected one counts at once. */
+/** Rereads the file each time, so that a fix takes effect immediately. */
 export async function destinationOf({ kind, file, address }: Notifier): Promise<Destination> {
   const secret = await readFile(file, 'utf8').then(
     (text) => text.trim(),
@@ -21,16 +21,13 @@ export async function destinationOf({ kind, file, address }: Notifier): Promise<
   );
   if (kind === 'pagerduty') {
     if (/^[\w+/=-]+$/.test(secret)) return { secret, url: new URL(address ?? pagerDuty) };
-    throw failure(
-      'NotifierUnreachable',
-      `${file} must hold an integration key of PagerDuty and nothing else`,
-    );
+    throw failure('NotifierUnreachable', `${file} must contain only a PagerDuty integration key`);
   }
   if (/^https?:\/\/\S+$/.test(secret) && URL.canParse(secret)) return { secret, url: new URL(secret) };
-  throw failure('NotifierUnreachable', `${file} must hold the address of the webhook and nothing else`);
+  throw failure('NotifierUnreachable', `${file} must contain only the webhook URL`);
 }
 
-/** What a service says about a refusal, unless it repeats a part of the secret. */
+/** Returns the service's error text, or an empty string if it contains part of the secret. */
 export function withoutSecret(said: string, { secret }: Pick<Destination, 'secret'>): string {
   const text = said.toLowerCase();
   const parts = secret.toLowerCase().split(/[^a-z0-9]+/);

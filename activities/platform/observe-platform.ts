@@ -20,7 +20,7 @@ const operators = {
   kubescheduler: 'kubeschedulers',
 } as const;
 
-/** What OpenShift's operators report about the masters. Plain Kubernetes answers each question with 404. */
+/** Reads what OpenShift's operators report about the masters. Plain Kubernetes returns 404 for each request. */
 export async function readPlatform(look: ApiLook, masters: string[]): Promise<PlatformView> {
   const [staticPods, clusterOperators, version, pools, hosts, metal3, remediators] = await Promise.all([
     readUnlessBrief(look, 'GET operator.openshift.io/v1 …/cluster', ifKind(readOperators)),
@@ -51,7 +51,7 @@ function readEach<T, U>(
   );
 }
 
-/** `none`: the cluster does not have this kind. A missing object of a kind that it has is an error. */
+/** Returns `none` if the cluster does not have this kind. A missing object of an existing kind is an error. */
 function ifKind<T>(how: (api: Kubernetes) => Promise<T>): (api: Kubernetes) => Promise<T | 'none'> {
   return (api) =>
     how(api).catch((error: unknown) => {
@@ -75,7 +75,7 @@ async function readMetal3(api: Kubernetes): Promise<Metal3 | 'none'> {
   return parseMetal3(deployment, await platform.listPodsOfDeployment(api, deployment));
 }
 
-/** Machines and Nodes are read only if there is a health check that may select them. Without masters any may be one of theirs. */
+/** Reads Machines and Nodes only if a health check could select them. With no `masters`, any check may cover one. */
 export async function readRemediators(api: Kubernetes, masters: string[]): Promise<Remediator[]> {
   const [machineChecks, nodeChecks] = await Promise.all([
     platform.listMachineHealthChecks(api),

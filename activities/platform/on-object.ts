@@ -5,11 +5,11 @@ import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { failure, isFailure } from '../failure.ts';
 import { pause } from '../heartbeat.ts';
 
-/** An operator writes its status into the same object, in bursts, and each write costs one more read. */
+/** Operators write status to the same object in bursts, and each conflict costs another read. */
 const MAX_TRIES = 10;
 const PAUSE_MS = 200;
 
-/** `attempt` reads an object and changes it. It is repeated when the object has changed in between. */
+/** `attempt` reads and updates an object. It is retried if the object changed in between. */
 export async function onObject<T>(reach: Reach, attempt: (api: Kubernetes) => Promise<T>): Promise<T> {
   return await withApi(reach, async (api) => {
     for (let tries = 1; ; tries++) {
@@ -17,14 +17,15 @@ export async function onObject<T>(reach: Reach, attempt: (api: Kubernetes) => Pr
         return await attempt(api);
       } catch (error) {
         if (!isConflict(error)) throw error;
-        if (tries === MAX_TRIES) throw failure('ApiUnreachable', 'the object changes too fast to be written');
+        if (tries === MAX_TRIES)
+          throw failure('ApiUnreachable', 'could not update the object: too many conflicts');
         await pause(PAUSE_MS, reach.signal);
       }
     }
   });
 }
 
-/** The tests in the patch are its precondition: if one fails, `isConflict` holds. */
+/** The patch's `test` operations are its precondition: if one fails, the error matches `isConflict`. */
 export async function patchOnce(
   api: Kubernetes,
   path: string,
@@ -34,7 +35,7 @@ export async function patchOnce(
   await sendOnce(() => api.patch(path, patch), hasHappened);
 }
 
-/** If the answer is lost, the object is read again; the change is never sent twice. */
+/** If the response is lost, the object is read back. The change is never sent twice. */
 export async function sendOnce(
   send: () => Promise<unknown>,
   hasHappened: () => Promise<boolean>,

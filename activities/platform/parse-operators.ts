@@ -16,9 +16,9 @@ import type {
 import { redact, verbatim } from '../redact.ts';
 import { parseConditions, parseNodeStatuses, timeOf } from './parse-platform.ts';
 
-/** Turns the objects of OpenShift's operators into ours. */
+/** Converts OpenShift operator objects to domain types. */
 
-/** Conditions about guards, nodes, installers and static pods; the others do not depend on a kubelet. */
+/** Conditions about guard pods, nodes, installers and static pods; the others do not depend on a kubelet. */
 const ofNodes = /^(Guard|Node|MissingStaticPod|InstallerPod|NodeInstaller|StaticPods?|Installer)\w*Degraded$/;
 
 export function parseStaticPodOperator(
@@ -33,7 +33,7 @@ export function parseStaticPodOperator(
   };
 }
 
-/** As these are when an operator has settled. A missing condition counts as a bad one. */
+/** The conditions of a settled operator. A missing condition counts as unhealthy. */
 const settled = { Available: 'True', Degraded: 'False', Progressing: 'False' };
 
 export function parseClusterOperator({ metadata = {}, status = {} }: ClusterOperatorObject): ClusterOperator {
@@ -71,7 +71,7 @@ export function parseMetal3({ spec = {}, status = {} }: DeploymentObject, pods: 
   };
 }
 
-/** Only those that hang: in a state that should pass, or with an error. */
+/** Returns only stuck hosts: those in a transitional state or with an error. */
 export function parseHosts(hosts: BareMetalHostObject[]): BareMetalHost[] {
   return hosts.filter((host) => !isHostSettled(host)).map(parseHost);
 }

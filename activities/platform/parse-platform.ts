@@ -21,11 +21,12 @@ import type {
 } from '../connections/objects/platform-objects.ts';
 import { redact, verbatim } from '../redact.ts';
 
-/** Turns OpenShift's objects into ours. Throws when a required field is missing: the reading is then unknown. */
+/** Converts OpenShift objects to domain types. A missing required field throws, which makes the reading unknown. */
 
 export function parseEtcdOperator(object: StaticPodOperatorObject): EtcdOperator {
   const { metadata = {}, spec = {}, status } = object;
-  if (!status || status.latestAvailableRevision === undefined) throw new Error('it has no status yet');
+  if (!status || status.latestAvailableRevision === undefined)
+    throw new Error('the etcd operator has not reported a status yet');
   const overrides = spec.unsupportedConfigOverrides as Json | undefined;
   return {
     resourceVersion: verbatim(metadata.resourceVersion ?? '', 60),
@@ -69,7 +70,7 @@ export function parseConditions(conditions: Condition[] = []): OperatorCondition
 
 export function parseClusterVersion({ status = {} }: ClusterVersionObject): ClusterVersion {
   const [newest] = status.history ?? [];
-  if (!newest?.version) throw new Error('its history is empty');
+  if (!newest?.version) throw new Error('the ClusterVersion history is empty');
   return {
     version: verbatim(newest.version, 80),
     state: newest.state === 'Completed' ? 'Completed' : 'Partial',
@@ -78,7 +79,7 @@ export function parseClusterVersion({ status = {} }: ClusterVersionObject): Clus
   };
 }
 
-/** Unless a pool says that it is not updating, it counts as updating. */
+/** A pool counts as updating unless it reports Updating=False. */
 export function parsePool({ metadata = {}, status = {} }: PoolObject): MachineConfigPool {
   const updating = conditionOf(status.conditions, 'Updating');
   const degraded = conditionOf(status.conditions, 'NodeDegraded');
@@ -92,8 +93,8 @@ export function parsePool({ metadata = {}, status = {} }: PoolObject): MachineCo
 }
 
 /**
- * A pool also says that it is updating while one of its nodes is cordoned or not ready, though all have their newest
- * configuration and none will be rebooted for it.
+ * A pool also reports Updating while one of its nodes is cordoned or not ready, even though every node has the latest
+ * configuration and none will be rebooted.
  */
 function waitsForNodesAlone({ metadata, status }: Required<PoolObject>): boolean {
   const { machineCount, updatedMachineCount, readyMachineCount, observedGeneration } = status;
@@ -105,7 +106,7 @@ function waitsForNodesAlone({ metadata, status }: Required<PoolObject>): boolean
 export interface RemediatorObjects {
   machineChecks: MachineHealthCheckObject[];
   nodeChecks: NodeHealthCheckObject[];
-  /** Labels of the masters' Machines and Nodes. Undefined: not known, so any selector may match one. */
+  /** Labels of the masters' Machines and Nodes. Undefined if unknown, in which case any selector may match. */
   machineLabels: Record<string, string>[] | undefined;
   nodeLabels: Record<string, string>[] | undefined;
 }

@@ -2,10 +2,10 @@ import type { UnreachedAddress } from '../../domain/cluster/platform-view.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { readEtcdOperatorLog } from '../connections/objects/platform-reads.ts';
 
-/** More than a cluster has members, old addresses included. */
+/** More than any cluster has members, even counting old addresses. */
 const MOST_ADDRESSES = 20;
 
-/** Members that the operator of etcd does not reach: so people recognise a master that has a new address. */
+/** Lists member addresses that the etcd operator cannot reach, which reveals a master whose address changed. */
 export async function readUnreached(api: Kubernetes): Promise<UnreachedAddress[]> {
   return parseUnreached(await readEtcdOperatorLog(api));
 }

@@ -16,7 +16,7 @@ type Paused = PauseInput['pins'];
 type Named = Paused['remediators'][number];
 type Judge = (kind: Named['kind'], object: unknown) => Promise<PauseJudgement>;
 
-/** `isOver`: whether a run of ours has surely ended. */
+/** `isOver`: whether a cpr run has definitely finished. */
 export async function pauseRemediators(
   reach: Reach,
   { runId, remediators }: Paused,
@@ -32,8 +32,8 @@ export async function pauseRemediators(
   };
   return await forEach(reach, remediators, judge, {
     done: 'paused',
-    so: 'paused by this run already',
-    theirs: (by) => `paused by somebody else (${by}), who resumes it`,
+    so: 'already paused by this run',
+    theirs: (by) => `paused by someone else (${by}), who must resume it`,
   });
 }
 
@@ -42,7 +42,7 @@ export async function resumeRemediators(reach: Reach, { runId, remediators }: Pa
   return await forEach(reach, remediators, judge, {
     done: 'resumed',
     so: 'not paused by this run',
-    theirs: (by) => `paused by somebody else (${by}): left as it is`,
+    theirs: (by) => `paused by someone else (${by}) and was left unchanged`,
   });
 }
 
@@ -60,7 +60,7 @@ async function forEach(
 ): Promise<ActResult> {
   const results: string[] = [];
   let changed = false;
-  // One after the other, so that it is clear which ones were done when one fails.
+  // Sequential, so that after a failure it is clear which ones were changed.
   for (const remediator of remediators) {
     const judged = await judgeOne(reach, remediator, judge);
     changed ||= judged?.is === 'open';
@@ -69,7 +69,7 @@ async function forEach(
   return { changed, sentence: results.join('; ') || 'there are no remediators' };
 }
 
-/** Undefined when it was deleted. */
+/** Undefined if the remediator was deleted. */
 async function judgeOne(reach: Reach, remediator: Named, judge: Judge): Promise<PauseJudgement | undefined> {
   const path = pathOf(remediator);
   return await onObject(reach, async (api) => {
@@ -88,7 +88,7 @@ function sentenceFor(judged: PauseJudgement | undefined, { done, so, theirs }: S
   if (!judged) return 'gone';
   if (judged.is === 'theirs') return theirs(judged.by);
   if (judged.is === 'busy')
-    return `left active: it has begun to remediate ${judged.with.join(', ')}, and withdraws that only while it is active`;
+    return `left active: it has started remediating ${judged.with.join(', ')} and can cancel that only while active`;
   return judged.is === 'open' ? done : so;
 }
 

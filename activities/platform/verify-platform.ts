@@ -5,10 +5,10 @@ import type { ObserveActivities } from '../contract.ts';
 import { failure } from '../failure.ts';
 import { untilHeld } from '../until-held.ts';
 
-/** Operators take minutes to settle; asking more often would only add load. */
+/** Operators take minutes to settle; polling more often would only add load. */
 const POLL_MS = 5000;
 
-/** Waits until the operators have been settled about the node for `soakMs` without a break. */
+/** Waits until the operators have been continuously stable for the node for `soakMs`. */
 export async function verifyPlatform(
   { cluster, lane, signal }: Reach,
   { node, unwellBefore, ...input }: Parameters<ObserveActivities['verifyPlatform']>[0],

@@ -5,11 +5,11 @@ import { runBounded } from '../connections/bounded-command.ts';
 import { openLocked } from '../connections/locked-database.ts';
 import { failure } from '../failure.ts';
 
-/** Longer than a slow network needs. Whatever hangs is ended, with all that it started. */
+/** Enough for a slow network. A hung command is killed along with its children. */
 const COMMAND_MS = 40_000;
 const MAX_PUSHES = 4;
 
-/** Nobody is there to answer, to sign or to type a message; and a person's hooks are for a person's commits. */
+/** Disables prompts, signing and editors, because git runs unattended. A user's hooks are not for cpr's commits. */
 const unattended = {
   GIT_TERMINAL_PROMPT: '0',
   SSH_ASKPASS_REQUIRE: 'never',
@@ -28,26 +28,26 @@ const settings = [
   `user.email=cpr@${hostname()}`,
 ].flatMap((setting) => ['-c', setting]);
 
-/** The repository that a directory is in. */
+/** The Git repository that contains a directory. */
 export interface Repository {
-  /** Writes files and commits exactly these. No other worker on this host commits meanwhile. */
+  /** Writes files and commits only those, while excluding other workers on this host. */
   commit(write: () => Promise<string[]>, subject: string): Promise<void>;
-  /** Sends the branch to its remote, if there is one, on top of what others have sent there. */
+  /** Pushes the branch to its remote, if there is one, rebasing onto commits that others have pushed. */
   push(): Promise<void>;
 }
 
-/** Makes one if the directory is in none. */
+/** Initializes a repository if the directory is not inside one. */
 export async function openRepository(directory: string, signal: AbortSignal): Promise<Repository> {
   const git = gitIn(directory, signal);
   const find = () => git.run('rev-parse', '--absolute-git-dir');
   const found = await find().catch(async (error: Error) => {
-    // Any other reason, such as a repository of somebody else, is no reason to make another one inside it.
+    // Other errors, such as a repository owned by another user, must not lead to a nested repository.
     if (!error.message.includes('not a git repository')) throw error;
     await git.run('init', '--quiet');
     return find();
   });
   const place = found.trim();
-  // Beside git's own lock, which does not wait, and stays behind if the host goes down.
+  // Git's own lock is not enough: it does not wait, and is left behind if the host goes down.
   const alone = async <T>(work: () => Promise<T>) => {
     const lock = await openLocked(join(place, 'cpr-reports.lock'), signal);
     try {
@@ -60,7 +60,7 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
   return {
     commit: (write, subject) =>
       alone(async () => {
-        // There is none while a person rebases.
+        // Fails while a manual rebase has HEAD detached.
         await git.run('symbolic-ref', 'HEAD');
         const files = await write();
         await git.run('add', '--force', '--', ...files);
@@ -76,7 +76,7 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
       const send = ['push', '--quiet', remote, `refs/heads/${branch}:refs/heads/${branch}`] as const;
       for (let pushes = 1; pushes < MAX_PUSHES; pushes++) {
         if ((await git.try(...send)) !== undefined) return;
-        // Most likely others have pushed. If there is another reason, the last push says it.
+        // Most likely someone else pushed first. Any other cause is reported by the final push.
         const seen = `refs/remotes/${remote}/${branch}`;
         if ((await git.try('fetch', '--quiet', remote, `+refs/heads/${branch}:${seen}`)) === undefined) break;
         await alone(() => rebase(git, place, seen));
@@ -87,9 +87,9 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
 }
 
 interface Git {
-  /** What it printed. Throws if it failed. */
+  /** Returns stdout. Throws if the command fails. */
   run(...args: string[]): Promise<string>;
-  /** Undefined if it failed. */
+  /** Returns stdout, or undefined if the command fails. */
   try(...args: string[]): Promise<string | undefined>;
 }
 
@@ -108,7 +108,7 @@ function gitIn(directory: string, signal: AbortSignal): Git {
     async run(...args) {
       const { code, cut, stdout, stderr } = await call(args);
       if (code === 0) return stdout;
-      // An address may hold a password.
+      // A URL may contain a password.
       const said = stderr.trim().replaceAll(/\/\/[^/@\s]+@/g, '//');
       throw failure('ReportNotKept', `git ${args[0]} in ${directory}: ${cut ?? said}`);
     },
@@ -119,7 +119,7 @@ function gitIn(directory: string, signal: AbortSignal): Git {
   };
 }
 
-/** Says that a rebase is ours: one that a person has begun is never touched. */
+/** Marks a rebase as started by cpr. A manual rebase is never touched. */
 const rebasing = 'cpr-reports.rebasing';
 
 async function rebase(git: Git, place: string, onto: string): Promise<void> {
@@ -131,14 +131,14 @@ async function rebase(git: Git, place: string, onto: string): Promise<void> {
   }
 }
 
-/** Of a worker that was killed at it, too. */
+/** Also cleans up after a worker that was killed during a rebase. */
 async function endOwnRebase(git: Git, place: string): Promise<void> {
   const isOurs = await access(join(place, rebasing)).then(
     () => true,
     () => false,
   );
   if (!isOurs) return;
-  // Fails if it has ended.
+  // Fails harmlessly if the rebase has finished.
   await git.try('rebase', '--abort');
   await rm(join(place, rebasing), { force: true });
 }

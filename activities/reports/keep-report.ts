@@ -8,7 +8,7 @@ import { heartbeating } from '../heartbeat.ts';
 import { openRepository } from './git.ts';
 import { writeReport } from './write-report.ts';
 
-/** Where reports are kept on the worker's host. */
+/** Where reports are stored on the worker's host. */
 export interface ReportsPlace {
   directory: string;
   /** Each report is committed, and pushed if there is a remote. */
@@ -31,13 +31,13 @@ export function createReportActivities(place: ReportsPlace | undefined): ReportA
         } catch (error) {
           signal.throwIfAborted();
           if (isFailure(error, 'ReportNotKept')) throw error;
-          throw failure('ReportNotKept', `the report of ${workflow} could not be kept: ${messageOf(error)}`);
+          throw failure('ReportNotKept', `could not save the report for ${workflow}: ${messageOf(error)}`);
         }
       }),
   };
 }
 
-/** Waits until the run has ended. It is read here, since a report may be larger than what an activity can be given. */
+/** Waits for the run to finish. The result is fetched here because a report may exceed the activity input limit. */
 async function resultOf(
   workflow: string,
   run: string,

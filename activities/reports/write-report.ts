@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { keptPath, type KeptReport } from '../../domain/run/kept-report.ts';
 import { makeDirectory } from '../connections/make-directory.ts';
 
-/** Writes the report as a person reads it, and as data. Written again, the files are the same. Returns their paths in the directory. */
+/** Writes the report as Markdown and JSON. Idempotent. Returns the paths relative to `directory`. */
 export async function writeReport(directory: string, kept: KeptReport): Promise<string[]> {
   const path = keptPath(kept);
   const files = [
@@ -16,7 +16,7 @@ export async function writeReport(directory: string, kept: KeptReport): Promise<
   return files.map(([file]) => file);
 }
 
-/** A reader sees all of the old file or all of the new one. */
+/** Replaces the file atomically. */
 async function replaceFile(path: string, text: string): Promise<void> {
   const unfinished = `${path}.${randomBytes(4).toString('hex')}.part`;
   try {

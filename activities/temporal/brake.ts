@@ -10,7 +10,7 @@ const POLL_MS = 1000;
 const ANSWER_MS = 3000;
 const TRIES = 3;
 
-/** Tries more than once, since an unknown brake stops every run. */
+/** Retries, because an unknown pause state stops every run. */
 export async function readBrake({ workflowId }: { workflowId: string }): Promise<BrakeReading> {
   for (let tries = 1; ; tries++) {
     const reading = await readOnce(workflowId);
@@ -43,7 +43,7 @@ async function readOnce(workflowId: string): Promise<BrakeReading> {
   }
 }
 
-/** Two failed readings count as equal, though their errors may differ. */
+/** Two failed readings count as equal, even if their errors differ. */
 function hasChanged(reading: BrakeReading, before: BrakeReading): boolean {
   if (reading.state === 'unknown' && before.state === 'unknown') return false;
   return JSON.stringify(reading) !== JSON.stringify(before);

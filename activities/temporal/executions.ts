@@ -4,8 +4,8 @@ import { WorkflowNotFoundError } from '@temporalio/common';
 import { nodeRunId } from '../../domain/run/run.ts';
 
 /**
- * The statuses in which a workflow has ended. A paused one has not, nor one in a status that this version does not
- * know: only after a sure end may another one follow or clean up.
+ * The statuses of a finished workflow. Paused and unrecognized statuses do not count, because another run may start or
+ * clean up only after a definite end.
  */
 const endedStatuses: readonly string[] = ['COMPLETED', 'FAILED', 'CANCELLED', 'TERMINATED', 'TIMED_OUT'];
 
@@ -13,7 +13,7 @@ export function hasEnded({ status }: Pick<WorkflowExecutionInfo, 'status'>): boo
   return endedStatuses.includes(status.name);
 }
 
-/** The newest run of a workflow, or the named one. Undefined when Temporal does not know it. */
+/** Describes a workflow's latest run, or the given run. Undefined if not found. */
 export async function describeRun(
   workflowId: string,
   runId?: string,
@@ -26,13 +26,13 @@ export async function describeRun(
   }
 }
 
-/** All runs of a workflow, newest first. Temporal's list may be a second behind. */
+/** All runs of a workflow, newest first. Temporal's visibility store may lag by a second. */
 export function listRuns(workflowId: string, pageSize?: number): AsyncIterable<WorkflowExecutionInfo> {
   const query = `WorkflowId = '${workflowId.replaceAll("'", "''")}'`;
   return getClient().workflow.list({ query, ...(pageSize !== undefined && { pageSize }) });
 }
 
-/** The id by which a recovery is known on nodes and in objects: that of the first run of its chain. */
+/** The ID that identifies a recovery on nodes and in objects, derived from the first run in its chain. */
 export function nodeRunIdOf({ raw, runId }: WorkflowExecutionDescription): string {
   return nodeRunId(raw.workflowExecutionInfo?.firstRunId || runId);
 }

@@ -10,7 +10,7 @@ import { describeRun, hasEnded, listRuns, nodeRunIdOf } from './executions.ts';
 const MAX_CLOSED = 10;
 const STATE_MS = 3_000;
 
-/** The newest run is described by itself, since Temporal's list of workflows may be a second behind. */
+/** The latest run is described directly, because Temporal's visibility store may lag by a second. */
 export async function recoveryHistory({
   workflowId,
   watchdog,
@@ -40,7 +40,7 @@ async function closedRuns(workflow: WorkflowClient, newest: Run): Promise<Closed
     if (!runs.has(run.runId)) runs.set(run.runId, run);
   }
   const closed = [...runs.values()]
-    // A run fails only when its input is invalid; then nobody was asked anything.
+    // A run fails only on invalid input, in which case no approval was requested.
     .filter((run) => hasEnded(run) && run.status.name !== 'FAILED')
     .sort((left, right) => right.startTime.getTime() - left.startTime.getTime())
     .slice(0, MAX_CLOSED);
@@ -68,7 +68,7 @@ async function readClosed(workflow: WorkflowClient, run: Run): Promise<ClosedRec
   };
 }
 
-/** A terminated run has no result, but a worker can still query its state. Undefined when none answers. */
+/** A terminated run has no result, but a worker can still query its state. Undefined if no worker responds. */
 async function lastState(
   workflow: WorkflowClient,
   { workflowId, runId }: Run,

@@ -7,7 +7,7 @@ import { describeRun, hasEnded, listRuns, nodeRunIdOf } from './executions.ts';
 
 const POLL_MS = 2000;
 
-/** Waits until the run has ended, for `forMs` at most. If Temporal does not answer, that is no end. */
+/** Waits up to `forMs` for the run to finish. If Temporal does not respond, the run does not count as finished. */
 export function awaitRunOver({
   workflow,
   run,
@@ -23,15 +23,15 @@ export function awaitRunOver({
   });
 }
 
-/** A run that continued as new has ended, though its workflow has not. */
+/** A run that continued as new has finished, although its workflow has not. */
 async function isRunOver(workflow: string, run: string): Promise<boolean> {
   const described = await describeRun(workflow, run);
   return described === undefined || hasEnded(described) || described.status.name === 'CONTINUED_AS_NEW';
 }
 
 /**
- * Whether the recovery that has this id on nodes and in objects has surely ended. One that this Temporal does not know
- * may still run in another. A cluster has one recovery at a time, so all but the newest have ended.
+ * Whether the recovery with this node run ID has definitely finished. A run that this Temporal service has no record of
+ * may still be running in another. A cluster has one recovery at a time, so all but the latest have finished.
  */
 export async function isRecoveryOver(cluster: string, runId: string): Promise<boolean> {
   const workflowId = recoveryWorkflowId(cluster);
@@ -45,15 +45,19 @@ export async function isRecoveryOver(cluster: string, runId: string): Promise<bo
 }
 
 /**
- * Throws `LeaseOver` unless the lease has time left and its own watchdog runs. The activity that sets the lease asks
- * this directly before it writes: a worker that was frozen in between may wake up when both are over.
+ * Throws `LeaseOver` unless the override has time left and its watchdog is running. Called immediately before the
+ * override is written, because a frozen worker may resume after both have ended.
  */
 export async function requireWatched(cluster: string, { id, deadline }: Lease): Promise<void> {
-  if (!(Date.now() < Date.parse(deadline))) throw failure('LeaseOver', `the lease ended at ${deadline}`);
+  if (!(Date.now() < Date.parse(deadline)))
+    throw failure('LeaseOver', `the temporary override expired at ${deadline}`);
   const watchdog = watchdogId(cluster);
   const described = await describeRun(watchdog);
   const firstRun = described?.raw.workflowExecutionInfo?.firstRunId;
   const isEnding = described?.memo?.[leaseEndingMemo] !== undefined;
   if (described?.status.name === 'RUNNING' && firstRun === id && !isEnding) return;
-  throw failure('LeaseOver', `${watchdog} does not watch this lease: nothing would put it back`);
+  throw failure(
+    'LeaseOver',
+    `${watchdog} is not watching this temporary override, so nothing would revert it`,
+  );
 }
