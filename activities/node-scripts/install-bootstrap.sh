@@ -1,7 +1,7 @@
-# install-bootstrap.sh NODE EXPECTED: the kubeconfig on CPR_INPUT becomes /etc/kubernetes/kubeconfig.
-# EXPECTED is the hash of the file it may replace, or `missing`; a file that this run has put there may be replaced as well, and either of
-# them with newer authorities.
-# It is asked with before it is put in place, so a credential that does not work never gets there.
+# install-bootstrap.sh NODE EXPECTED: installs the kubeconfig in CPR_INPUT as /etc/kubernetes/kubeconfig.
+# EXPECTED is the hash of the file that may be replaced, or `missing`. A file installed by this run may also be
+# replaced, as may either file with an updated CA bundle.
+# The credential is tested against the API first, so an invalid one is never installed.
 # uses: credentials bootstrap-origin
 node=$1 expected=$2
 expect_node "$node"
@@ -14,15 +14,15 @@ wanted=$(printf '%s' "$content" | sha256sum | cut -d' ' -f1)
 present=$(hash_of "$bootstrap")
 say sha256 "$wanted"
 if [ "$present" = "$wanted" ]; then say changed no; end ok; fi
-may_replace "$expected" || precondition "${bootstrap#"$root"} is no longer what was approved to be replaced (its hash is $present)"
+may_replace "$expected" || precondition "${bootstrap#"$root"} changed since its replacement was approved (its hash is $present)"
 printf '%s' "$content" >"$work/kubeconfig"
 ask_with "$work/kubeconfig"
 case $accepted in
 yes) ;;
-unknown) end_with unknown "the API could not be asked with the new credential: $accepted_detail" ;;
+unknown) end_with unknown "could not query the API with the new credential: $accepted_detail" ;;
 *) fail "the API does not accept the new credential: $accepted_detail" ;;
 esac
-# An abort puts back the newest of what was found, but no copy of a token that expires.
+# Keep the latest version of the original file for a rollback, unless it contains a temporary token.
 if [ "$present" != "$(hash_of "$kept_bootstrap")" ] && is_as_found && ! is_temporary "$bootstrap"; then
     unfinished=$kept_bootstrap.renewed.new
     cp -p "$bootstrap" "$unfinished"
@@ -31,6 +31,6 @@ if [ "$present" != "$(hash_of "$kept_bootstrap")" ] && is_as_found && ! is_tempo
 fi
 note_installed "$work/kubeconfig"
 write_file "$bootstrap" "$content"
-note "replaced ${bootstrap#"$root"} (was $present, is $wanted)"
+note "replaced ${bootstrap#"$root"} (was $present, now $wanted)"
 say changed yes
 end ok

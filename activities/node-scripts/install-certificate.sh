@@ -1,6 +1,6 @@
-# install-certificate.sh NODE PUBLIC_KEY: the certificate on CPR_INPUT, for the key that make-kubelet-key.sh has made here, becomes the
-# kubelet's client certificate, once the API server takes it for this node's when it is asked with it. PUBLIC_KEY is the hash of that
-# key's public half, as it was approved.
+# install-certificate.sh NODE PUBLIC_KEY: installs the certificate in CPR_INPUT, issued for the key from
+# make-kubelet-key.sh, as the kubelet's client certificate, once the API server authenticates it as this node.
+# PUBLIC_KEY is the approved hash of the public key.
 # uses: credentials ask-api
 node=$1 expected=$2
 expect_node "$node"
@@ -10,20 +10,20 @@ require_backup
 key=$run_dir/own/key.pem
 in_place() { holds_pair "$current" && [ "$(public_key_hash "$current")" = "$expected" ]; }
 if [ -L "$current" ] && in_place; then rm -f "$key"; say changed no; end ok; fi
-[ -e "$key" ] || precondition "the key that was made on $node is not there any more"
+[ -e "$key" ] || precondition "the key generated on $node no longer exists"
 base64 -d <<<"$CPR_INPUT" >"$work/certificate"
-[ "$(public_key_hash "$work/certificate")" = "$expected" ] || precondition 'the certificate is for another key than the one that was approved'
+[ "$(public_key_hash "$work/certificate")" = "$expected" ] || precondition 'the certificate is not for the approved key'
 subject=$(openssl x509 -in "$work/certificate" -noout -subject -nameopt RFC2253)
 case $subject in
 "subject=CN=system:node:$node,O=system:nodes") ;;
-*) precondition "the certificate is that of another: ${subject#subject=}" ;;
+*) precondition "the certificate has the wrong subject: ${subject#subject=}" ;;
 esac
 place=$pki/kubelet-client-$(date -u +%Y-%m-%d-%H-%M-%S).pem
 unfinished=$pki/.kubelet-client.cpr-$CPR_RUN
 cat "$work/certificate" "$key" >"$unfinished"
-holds_pair "$unfinished" || precondition 'the key that was made here is not that of the certificate'
-# One of the same second is that of an attempt which failed behind it, or somebody else's.
-[ ! -e "$place" ] || cmp -s "$unfinished" "$place" || fail "${place#"$root"} is there already"
+holds_pair "$unfinished" || precondition 'the key generated on this node does not match the certificate'
+# A file with the same timestamp comes from a failed attempt or from another process.
+[ ! -e "$place" ] || cmp -s "$unfinished" "$place" || fail "${place#"$root"} already exists"
 prove_certificate "$unfinished"
 sync "$unfinished"
 mv -T "$unfinished" "$place"

@@ -1,5 +1,6 @@
-# keep-kubelet-traces.sh NODE: copies what a restart would wipe out to traces/ in the run's directory: the kubelet's journal of the last hour,
-# and what /proc shows of its process, but neither its environment nor its memory. It appears whole, and is never overwritten.
+# keep-kubelet-traces.sh NODE: saves diagnostics that a restart would destroy to traces/ in the run's directory: the
+# last hour of the kubelet's journal and its state in /proc, but not its environment or memory. The directory is created
+# atomically and never overwritten.
 node=$1
 expect_node "$node"
 lock
@@ -10,13 +11,13 @@ if [ -e "$kept" ]; then say changed no; end ok; fi
 mkdir -p "$recovery" "$run_dir"
 rm -rf "$recovery/.$CPR_RUN".unfinished.*
 free=$(free_bytes "$recovery")
-[ "$free" -gt 67108864 ] || fail "only $free bytes are free under /var/lib/kubelet-recovery, and the traces may need 64 MiB"
+[ "$free" -gt 67108864 ] || fail "only $free bytes are free under /var/lib/kubelet-recovery, and the diagnostics may need 64 MiB"
 unfinished=$(mktemp -d "$recovery/.$CPR_RUN.unfinished.XXXXXX")
 { timeout 20 journalctl -u kubelet --since '1 hour ago' -o short-iso-precise -q --no-pager 2>/dev/null || :; } | tail -c 33554432 >"$unfinished/journal"
 pid=$(systemctl show kubelet -p MainPID --value)
 process=$root/proc/${pid:-0}
 if [ "${pid:-0}" != 0 ] && [ -d "$process" ]; then
-    # It may end meanwhile.
+    # The process may exit in the meantime.
     cat "$process/status" >"$unfinished/status" || :
     for task in "$process/task"/*; do
         printf '%s %s: %s\n' "${task##*/}" "$(awk '/^State:/ { print $2 }' "$task/status")" "$(tr -d '\0' <"$task/wchan")" || :
@@ -28,6 +29,6 @@ sync -f "$unfinished"
 mv -T "$unfinished" "$kept"
 unfinished=''
 sync -f "$recovery"
-note "kept the traces of the kubelet in ${kept#"$root"}"
+note "saved kubelet diagnostics in ${kept#"$root"}"
 say changed yes
 end ok

@@ -1,15 +1,15 @@
-# Before observe-kubelet.sh: what the etcd member on this master answers itself.
+# For observe-kubelet.sh: queries the local etcd member.
 member_questions=(status members alarms read)
 ask_member_later() {
     local as
     find_gateway
     if [ ! -e "$etcd_pair.crt" ] || [ ! -e "$etcd_pair.key" ] || [ ! -e "$etcd_ca" ]; then member_questions=(); return; fi
-    # Longer than the others: what is busy is not dead.
+    # A longer timeout than the other queries, so that a busy member is not reported as down.
     as=("cacert = \"$etcd_ca\"" "cert = \"$etcd_pair.crt\"" "key = \"$etcd_pair.key\"" 'max-time = 4')
     ask_later status "https://localhost:$etcd_port/v3/maintenance/status" "${as[@]}" 'data = "{}"'
     ask_later members "https://localhost:$etcd_port/v3/cluster/member/list" "${as[@]}" 'data = "{\"linearizable\":true}"'
     ask_later alarms "https://localhost:$etcd_port/v3/maintenance/alarm" "${as[@]}" 'data = "{\"action\":\"GET\"}"'
-    # Any key will do, also one that does not exist: a linearizable read waits until a majority has agreed.
+    # Any key works, even a nonexistent one: a linearizable read waits for a quorum.
     ask_later read "https://localhost:$etcd_port/v3/kv/range" "${as[@]}" 'data = "{\"key\":\"aGVhbHRo\",\"keys_only\":true}"'
 }
 say_member() {

@@ -1,6 +1,6 @@
-# Before observe-kubelet.sh: many questions in one curl, since on a busy master each program that is started costs more than a question.
+# For observe-kubelet.sh: batches requests in one curl, because on a busy master a process costs more than a request.
 
-# Sets text to what is in a file, up to 4 MiB; to nothing if it has gone. Unlike $(<…) it starts no other shell.
+# Sets text to the file's contents, up to 4 MiB, or to empty if the file is gone. Unlike $(<…), needs no subshell.
 text_of() { # FILE
     text=''
     IFS= read -rd '' -n 4194304 text <"$1" || :
@@ -16,12 +16,12 @@ say_output() { # KEY FUNCTION
 }
 
 declare -A question=()
-# What curl is to do stands in a file in /run, so that no secret is ever an argument.
+# curl reads its configuration from a file in /run, so secrets never appear in arguments.
 ask_later() { # NAME URL [LINE OF CURL'S CONFIGURATION...]
     printf -v "question[$1]" '%s\n' silent globoff 'noproxy = "*"' 'max-time = 3' "url = \"$2\"" "output = \"$work/$1\"" \
         "write-out = \"$1 %{http_code} %{exitcode}\\n\"" "${@:3}"
 }
-# Adds a line for each to $work/answers: its name, the HTTP status (000: none) and curl's exit code.
+# Appends one line per request to $work/answers: name, HTTP status (000 if none) and curl's exit code.
 ask_together() { # NAME...
     local name all='' said alone=()
     for name; do
@@ -38,7 +38,7 @@ ask_together() { # NAME...
     done
     [ ${#alone[@]} = 0 ] || wait "${alone[@]}"
 }
-# Before 7.75 curl cannot ask several at once, or does not say how each of them ended.
+# Before 7.75, curl cannot run parallel requests or does not report an exit code for each.
 ask_alone() { # NAME
     local said rc=0
     printf %s "${question[$1]}" >"$work/questions.$1"
@@ -46,7 +46,7 @@ ask_alone() { # NAME
     [[ $said =~ ^"$1 "([0-9]{3}) ]] || said=''
     printf '%s %s %s\n' "$1" "${BASH_REMATCH[1]:-000}" "$rc" >>"$work/answers"
 }
-# Sets status and rc to how its newest answer ended, and reply to what was said.
+# Sets status, rc and reply from the latest response to this request.
 answer_of() { # NAME
     local name code end
     status=000 rc=0 reply=''

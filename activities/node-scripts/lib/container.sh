@@ -1,25 +1,26 @@
 # The only code that calls crictl.
 
-# crictl gives up after 2 s unless it is told otherwise. That limit applies to each request, so the whole call needs one too.
+# crictl's default timeout is 2 s. It applies per request, so the whole call needs a timeout too.
 cri() { # SECONDS ARGUMENT...
     local code=0
     timeout "$(($1 + 2))" crictl --timeout "$1s" "${@:2}" || code=$?
     [ "$code" != 124 ] || echo "crictl $2: deadline exceeded after $1 s" >&2
     return "$code"
 }
-# Fails on an empty or malformed answer, which would otherwise read as "nothing is running".
+# Fails on an empty or malformed response, which would otherwise read as "nothing is running".
 cri_list() { # SECONDS containers|pods FILTER [JQ ARGUMENT...]: FILTER receives the array
     local answer field=items request=(pods)
     if [ "$2" = containers ]; then field=containers request=(ps -a); fi
     answer=$(cri "$1" "${request[@]}" -o json) || return
     jq -nrc "${@:4}" "[input.${field}[]] | $3" <<<"$answer" && return
     answer=${answer:0:200}
-    echo "unexpected answer from crictl ${request[0]}: '${answer//$'\n'/ }'" >&2
+    echo "unexpected response from crictl ${request[0]}: '${answer//$'\n'/ }'" >&2
     return 1
 }
 
-# `crictl exec -s` prints both streams on stdout, and discards stdout if the command fails. So this wrapper runs in the container,
-# frames the two streams and the exit code, and always succeeds. Its timeout also ends the command if crictl is killed.
+# `crictl exec -s` prints both streams on stdout, and discards stdout if the command fails. So this wrapper runs in the
+# container, frames the two streams and the exit code, and always succeeds. Its timeout also stops the command if crictl
+# is killed.
 read -r -d '' frame_output <<'SH' || :
 mark=$1
 shift
@@ -32,23 +33,23 @@ $1 == mark { part = $2; code = $3; next }
 part == "stdout" { output = output separator $0; separator = "\n" }
 part == "stderr" && NF { errors = errors $0 "\n" }
 END {
-    if (part != "exit") { print "crictl exec returned an empty or truncated answer" > "/dev/stderr"; exit 125 }
-    # 143 is what BusyBox's timeout leaves.
+    if (part != "exit") { print "crictl exec returned an empty or truncated response" > "/dev/stderr"; exit 125 }
+    # BusyBox's timeout exits with 143.
     if (code == 124 || code == 143) { errors = errors "timed out after " seconds " s\n"; code = 124 }
     printf "%s", output
     printf "%s", errors > "/dev/stderr"
     exit code
 }
 AWK
-# Passes on the command's stdout, stderr and exit code. 124: it timed out. 125: crictl failed, so the outcome is unknown.
+# Forwards the command's stdout, stderr and exit code. 124: timed out. 125: crictl failed, so the outcome is unknown.
 in_container() { # ID SECONDS COMMAND...
     local mark=@@cpr-exec-$CPR_NONCE framed
     framed=$(cri "$(($2 + 3))" exec -s --timeout "$(($2 + 3))" "$1" sh -c "$frame_output" sh "$mark" "${@:2}") || return 125
     awk -v mark="$mark" -v seconds="$2" "$unframe_output" <<<"$framed"
 }
 
-# The kubelet backs off for up to five minutes while it sees a container that has exited. Removing the container also removes its
-# log, so the last line is printed first. A container with a running instance is left alone.
+# The kubelet backs off for up to five minutes while it sees an exited container. Removing the container also removes
+# its log, so the last line is printed first. A container with a running instance is left alone.
 clear_back_off() { # PATTERN: a regular expression for "namespace/container"
     local ids id
     ids=$(cri_list 8 containers 'map(.key = "\(.labels["io.kubernetes.pod.namespace"])/\(.metadata.name)" | select(.key | test($pattern)))
@@ -57,4 +58,4 @@ clear_back_off() { # PATTERN: a regular expression for "namespace/container"
     { cri 5 logs --tail 50 "${ids##*$'\n'}" 2>&1 || :; } | last_error -
     for id in $ids; do cri 15 rm "$id" >/dev/null || :; done
 }
-runtime_failed() { end_with unknown "the container runtime does not answer: $(last_error)"; }
+runtime_failed() { end_with unknown "the container runtime does not respond: $(last_error)"; }

@@ -1,9 +1,9 @@
-# Before the scripts that judge certificates, kubeconfigs and tokens, or ask the API server with them.
+# Inspects certificates, kubeconfigs and tokens, and tests them against the API server.
 bootstrapper=system:serviceaccount:openshift-machine-config-operator:node-bootstrapper
 kubectl=kubectl
 if ! command -v kubectl >/dev/null && command -v oc >/dev/null; then kubectl=oc; fi
 
-# Is the key in this file that of the certificate in it? The hash of the public half goes by its PEM.
+# public_key_hash hashes the public key in PEM form. holds_pair checks that a file's key matches its certificate.
 public_key_hash() { # FILE
     openssl x509 -in "$1" -noout -pubkey >"$work/of-certificate" 2>/dev/null && hash_of "$work/of-certificate"
 }
@@ -11,8 +11,8 @@ holds_pair() { # FILE
     openssl x509 -in "$1" -noout -pubkey >"$work/of-certificate" 2>/dev/null &&
         openssl pkey -in "$1" -pubout >"$work/of-key" 2>/dev/null && cmp -s "$work/of-certificate" "$work/of-key"
 }
-# The kubelet's client certificate becomes this file. It must be a link: a kubelet stores no renewal in the place of a file. What
-# was there is moved aside and never deleted, but for cluster-admin, which is kept nowhere.
+# Makes FILE the kubelet's client certificate. It must be a symlink, because the kubelet cannot rotate a regular file.
+# The previous certificate is quarantined, not deleted, unless it is cluster-admin, which is never kept.
 link_current() { # FILE STEP
     local aside=$run_dir/quarantine/$2
     if [ -L "$current" ] && [ "$(readlink -f "$current")" = "$(readlink -f "$1")" ]; then return 0; fi
@@ -31,8 +31,9 @@ link_current() { # FILE STEP
     note "linked ${current#"$root"} to ${1#"$root"}"
 }
 
-# Is there a certificate with O=system:masters in this file, in PEM or inside a kubeconfig? One that cannot be read counts as
-# one: sets found to what it is. Subjects go through a file: `… | grep -q` under pipefail says no when it found it too early.
+# Does the file contain a certificate with O=system:masters, as PEM or inside a kubeconfig? An unreadable certificate
+# counts as one. Sets found to a description, which callers match on. Subjects go through a file because, under
+# pipefail, `… | grep -q` fails on an early match.
 subjects() { # certificates on standard input
     openssl crl2pkcs7 -nocrl -certfile /dev/stdin 2>/dev/null | openssl pkcs7 -print_certs -noout 2>/dev/null || :
 }
@@ -43,7 +44,7 @@ holds_admin() { # FILE
     subjects <"$1" >"$work/subjects"
     { grep -aoE 'BEGIN (TRUSTED |X509 )?CERTIFICATE-----' "$1" || :; } >"$work/written"
     { grep -aoE 'client-certificate-data"?: *"?[A-Za-z0-9+/=]+' "$1" || :; } | sed 's/.*[" ]//' >"$work/embedded"
-    # Quoted, folded or broken over lines: a value that is not read here may be anybody's.
+    # A quoted, folded or multiline value is not parsed here, so it could be an admin certificate.
     [ "$({ grep -ao 'client-certificate-data' "$1" || :; } | wc -l)" -le "$(count . "$work/embedded")" ] || return 0
     while read -r data; do
         { base64 -d <<<"$data" 2>/dev/null || :; } | subjects >>"$work/subjects"
@@ -54,12 +55,12 @@ holds_admin() { # FILE
     grep -qE '^subject.*[=,/+ ]O ?= ?system:masters([,/+ ]|$)' "$work/subjects"
 }
 
-# The current context of a kubeconfig into the array form, one field a line. The raw values stay in this shell.
+# Reads a kubeconfig's current context into the array form, one field per line. Raw values never leave this shell.
 server=0 ca_data=1 ca_file=2 tls_name=3 cert_file=4 key_file=5 cert_data=6 token=7 token_file=8 other=9
 fields='{.clusters[0].cluster.server}{"\n"}{.clusters[0].cluster.certificate-authority-data}{"\n"}{.clusters[0].cluster.certificate-authority}{"\n"}{.clusters[0].cluster.tls-server-name}{"\n"}{.users[0].user.client-certificate}{"\n"}{.users[0].user.client-key}{"\n"}{.users[0].user.client-certificate-data}{"\n"}{.users[0].user.token}{"\n"}{.users[0].user.tokenFile}{"\n"}{.users[0].user.exec.command}{.users[0].user.username}{.users[0].user.auth-provider.name}{"\n"}.'
-# A kubeconfig as tools write it, with one cluster, one user and one context, is read by the shell itself: each start of kubectl costs a busy
-# master a tenth of a second. Returns 1 for any other, which kubectl has to read.
-plain_form() { # FILE; sets form, and client_key to the key that is embedded in it
+# Parses a typical generated kubeconfig (one cluster, user and context) in the shell, because starting kubectl takes 0.1
+# s on a busy master. Returns 1 for any other file, which kubectl must read.
+plain_form() { # FILE; sets form, and client_key to the embedded key
     local line indent path value section='' depth=0 inner=''
     local -A at=()
     while IFS= read -r line || [ -n "$line" ]; do
@@ -81,7 +82,7 @@ plain_form() { # FILE; sets form, and client_key to the key that is embedded in 
         users.in.client-certificate | users.in.client-key | users.in.client-certificate-data | users.in.client-key-data | users.in.token) ;;
         *) return 1 ;;
         esac
-        # Nothing that YAML may take for anything but this very text.
+        # Accept only values that YAML reads as plain strings.
         case ${value,,} in '') ;;
         ' {}') [ "$path" = preferences ] || return 1 ;;
         ' null' | ' true' | ' false' | ' yes' | ' no' | ' on' | ' off' | ' y' | ' n' | *: | [!\ ]* | \ [!a-z0-9/]* | \ *[!a-z0-9+/=:._@-]*) return 1 ;;
@@ -105,16 +106,16 @@ read_form() { # FILE; sets form, or unreadable to the reason and returns 1
     local rc seconds
     if plain_form "$1"; then return 0; fi
     client_key=''
-    unreadable='a value in it has more than one line'
+    unreadable='a value spans multiple lines'
     for seconds in 5 10; do
         rc=0
         timeout "$seconds" "$kubectl" --kubeconfig="$1" config view --raw --minify -o "jsonpath=$fields" >"$work/form" 2>"$work/why" || rc=$?
         [ "$rc" = 124 ] || break
     done
-    # A node that is short of time has not said what is in the file, and so not that nobody could read it.
+    # A timeout on an overloaded node does not mean that the file is unreadable.
     if [ "$rc" = 124 ]; then
         [ "$BASH_SUBSHELL" = 0 ] || exit 1
-        end_with unknown "kubectl has not said within $seconds s what is in ${1#"$root"}"
+        end_with unknown "kubectl timed out after $seconds s reading ${1#"$root"}"
     fi
     if [ "$rc" != 0 ]; then
         unreadable=$(last_error "$work/why")
@@ -123,7 +124,7 @@ read_form() { # FILE; sets form, or unreadable to the reason and returns 1
     mapfile -t form <"$work/form"
     [ ${#form[@]} = 11 ]
 }
-form_ca() { # the certificate authorities of the form, as they are
+form_ca() { # prints the form's CA bundle unchanged
     if [ -n "${form[ca_data]}" ]; then base64 -d <<<"${form[ca_data]}" 2>/dev/null || :
     elif [ -n "${form[ca_file]}" ]; then cat "$root${form[ca_file]}" 2>/dev/null || :; fi
 }
@@ -132,7 +133,7 @@ form_ca_hash() {
     if [ -s "$work/form-ca" ]; then hash_of "$work/form-ca"; else echo missing; fi
 }
 
-# The payload of a JSON Web Token, or nothing. Never its signature: three parts, and a header that is one.
+# Prints the payload of a JWT, never its signature. Prints nothing unless the token has three parts and a JSON header.
 claims_of() { # TOKEN
     local header payload
     IFS=. read -r header payload _ <<<"$1"
@@ -141,8 +142,8 @@ claims_of() { # TOKEN
     while [ $((${#payload} % 4)) != 0 ]; do payload+='='; done
     base64 -d <<<"$payload" 2>/dev/null || :
 }
-# Strings and numbers only, and of the outermost sort as the API server writes them. No process is started for it: every backup
-# that lies on a node holds a token that is looked at, and on a busy node each process costs.
+# Supports only top-level strings and numbers, as the API server writes them. Starts no process, because every backup on
+# a node has a token to check, and processes are expensive on a busy node.
 claim() { # NAME, claims on standard input
     local text value
     IFS= read -rd '' text || :
@@ -157,7 +158,7 @@ set_claim() { # NAME CLAIMS; sets value
     value=${value%\"}
 }
 
-# Does this kubeconfig hold a token of node-bootstrapper that expires, or has expired?
+# Does this kubeconfig contain a node-bootstrapper token with an expiration time, past or future?
 is_temporary() { # FILE
     local token claims
     { grep -aoE 'eyJ[A-Za-z0-9_-]+\.eyJ[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+' "$1" || :; } >"$work/its-tokens"
@@ -169,8 +170,8 @@ is_temporary() { # FILE
     return 1
 }
 
-# An endpoint may drop a connection now and then. What nobody has answered is asked again, up to three times in three seconds: a
-# question that has hung is not. Sets tries and asked_at before the first, and says whether there is to be another.
+# Endpoints occasionally drop connections, so a request is tried up to three times within three seconds. A request that
+# hung is not retried. first_try resets the counters; once_more succeeds if another attempt is allowed.
 first_try() { tries=1 asked_at=$SECONDS; }
 once_more() {
     [ "$tries" -lt 3 ] && [ $((SECONDS - asked_at)) -lt 3 ] || return 1
@@ -178,7 +179,7 @@ once_more() {
 }
 is_dropped() { [[ $1 =~ onnection|EOF|TLS\ handshake ]]; } # MESSAGE
 
-# What is answered to access_review: sets accepted and accepted_detail, or returns 1 where it is no plain answer.
+# Interprets the response to access_review. Sets accepted and accepted_detail, or returns 1 if it is inconclusive.
 judge_access() { # HTTP-STATUS ANSWER
     case $1:${2//[[:space:]]/} in
     20[01]:*'"allowed":true'*) accepted=yes accepted_detail=yes ;;
@@ -187,7 +188,7 @@ judge_access() { # HTTP-STATUS ANSWER
     *) return 1 ;;
     esac
 }
-# With a token, in the plain form. The token stands in a file in /run, never in an argument.
+# For a plain kubeconfig with a token. The token is passed in a file in /run, never as an argument.
 ask_by_curl() { # FILE
     local status form=('' '' '' '' '' '' '' '' '' '')
     plain_form "$1" && [ -z "${form[tls_name]}${form[cert_file]}${form[cert_data]}" ] && [[ ${form[token]} =~ ^[A-Za-z0-9._-]+$ ]] || return 1
@@ -199,14 +200,14 @@ ask_by_curl() { # FILE
     : >"$work/asked"
     status=$(exec curl -q -K "$work/asking" 2>/dev/null) || {
         [ $? = 28 ] || return 1
-        accepted=unknown accepted_detail='no answer within 4 s'
+        accepted=unknown accepted_detail='no response within 4 s'
         return 0
     }
     judge_access "$status" "$(<"$work/asked")"
 }
 
-# May this kubeconfig create certificate signing requests? Asked with itself. Sets accepted and accepted_detail.
-# A raw post, since `auth can-i` first discovers the whole API and leaves a cache behind.
+# Can this kubeconfig create CSRs? Queries with the kubeconfig itself, and sets accepted and accepted_detail.
+# Uses a raw POST, because `auth can-i` runs API discovery and leaves a cache behind.
 access_reviews=/apis/authorization.k8s.io/v1/selfsubjectaccessreviews
 access_review='{"apiVersion":"authorization.k8s.io/v1","kind":"SelfSubjectAccessReview","spec":{"resourceAttributes":{"group":"certificates.k8s.io","resource":"certificatesigningrequests","verb":"create"}}}'
 ask_with() { # FILE

@@ -1,7 +1,8 @@
-# Can this node's static pods use the data in an older database? Prints only the names of encryption keys, never a key.
+# Can this node's static pods use an older database? Prints only the names of encryption keys, never a key.
 api_manifest=$manifests/kube-apiserver-pod.yaml
 
-# The API server's keys as "provider:name". OpenShift keeps the configuration in the resource directory of the pod's revision.
+# The API server's keys as "provider:name". OpenShift keeps the configuration in the resource directory of the pod's
+# revision.
 configured_keys() {
     local file
     { grep -ohE -- '/etc/kubernetes/static-pod-resources/kube-apiserver-pod[-0-9]*|--encryption-provider-config=[^ "\\]+' "$api_manifest" 2>/dev/null || :; } |
@@ -11,8 +12,8 @@ configured_keys() {
     done | tr -d "\"' " | awk -F: '$1 == "name" { print provider ":" $2; next } { provider = $1 }' | sort -u
 }
 
-# A stored object is its path, three numbers of which the second is its revision, and its value, which begins with the name of its
-# encryption key. The input has one such record per line, as decimal bytes.
+# A stored object consists of its path, three numbers (the second is its revision), and its value, which starts with the
+# name of its encryption key. The input has one such record per line, as decimal bytes.
 read -r -d '' encrypted_awk <<'AWK' || :
 function byte(at) { return $at + 0 }
 {
@@ -26,8 +27,8 @@ function byte(at) { return $at + 0 }
 }
 END { for (path in key) print key[path], newest[path] }
 AWK
-# Prints "key provider:name" for each key that an object needs. Free pages still hold deleted objects, so a match counts only if
-# its revision is in the database's tree.
+# Prints "key provider:name" for each key that an object needs. Free pages still contain deleted objects, so a match
+# counts only if its revision is in the database's tree.
 required_keys() { # DATABASE
     local number='[\x80-\xff]*[\x01-\x7f]'
     { grep -zaF k8s:enc: "$1" || [ $? = 1 ]; } |
@@ -37,8 +38,9 @@ required_keys() { # DATABASE
 }
 
 static_pod_images() { { grep -ohE '[A-Za-z0-9./:_-]+@sha256:[0-9a-f]{64}' "$api_manifest" "$(any_manifest)" 2>/dev/null || :; } | sort -u; }
-# A release is identified by its images: no version on the node is reliable during an upgrade. Data of the same release names every
-# image of these static pods. Data of another release names the same repository with other digests.
+# A release is identified by its images, because no version on the node is reliable during an upgrade. Data from the
+# same release references every image of these static pods. Data from another release has different digests for the same
+# repository.
 release_of() { # DATABASE: same, other or unknown
     local image result=''
     for image in $(static_pod_images); do

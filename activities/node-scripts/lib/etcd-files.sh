@@ -1,12 +1,13 @@
-# Stands before the scripts that must know how far a data directory or a snapshot has come. The files are read as bytes and never opened
-# by etcd's tools, which lock or change them, and which a master has only inside a pod. No key and no value is printed.
+# Determines how recent a data directory or snapshot is. Files are parsed as raw bytes, because etcd's tools lock or
+# modify them and are available only inside a pod. Never prints keys or values.
 read -r -d '' bytes_awk <<'AWK' || :
 BEGIN { for (i = 0; i < 256; i++) value[sprintf("%02X", i)] = i; CONVFMT = OFMT = "%.0f" }
 function little(at, size,    n) { while (size-- > 0) n = n * 256 + byte(at + size); return n }
 function varint(    n, scale, b) { scale = 1; do { b = byte(cursor++); n += b % 128 * scale; scale *= 128 } while (b >= 128); return n }
 AWK
 
-# bbolt: a meta page names the root, whose leaves are buckets. The keys of the bucket `key` begin with their revision, and are sorted.
+# bbolt: a meta page points to the root, whose leaves are buckets. Keys in the `key` bucket are sorted and start with
+# their revision.
 read -r -d '' database_awk <<'AWK' || :
 function byte(at,    block, command) {
     block = int(at / 4096)
@@ -75,11 +76,12 @@ BEGIN {
 }
 END { exit mode == "lookup" && !complete }
 AWK
-# `leaves`: offset and size of the newest leaves. `lookup`: reads lines "name revision", and prints the names whose revision is stored.
+# `leaves`: prints the offset and size of the newest leaves.
+# `lookup`: reads "name revision" lines, and prints the names whose revision is stored.
 read_database() { # FILE facts|leaves|lookup
     FILE=$1 awk -v mode="$2" -v page_size="$(getconf PAGESIZE)" -v file_size="$(stat -Lc %s "$1")" "$bytes_awk"$'\n'"$database_awk"
 }
-# A running etcd reuses pages while they are read, so an incomplete read is repeated if the file changed meanwhile.
+# A running etcd reuses pages while they are being read, so an incomplete read is retried if the file changed.
 read_until() { # WORD FUNCTION FILE [ARGUMENT]: complete output contains WORD
     local modified output
     for _ in {1..10}; do
@@ -89,16 +91,16 @@ read_until() { # WORD FUNCTION FILE [ARGUMENT]: complete output contains WORD
     done
     [ -z "$output" ] || printf '%s\n' "$output"
 }
-database_facts() { [ ! -f "$1" ] || read_until revision read_database "$1" facts; } # FILE: without a line `revision` it cannot be read
+database_facts() { [ ! -f "$1" ] || read_until revision read_database "$1" facts; } # FILE: no `revision` if unreadable
 
-# The write-ahead log: frames of a length and a record, which is whose log it is (1), an entry (2), what is committed (3) or a snapshot (5).
+# The WAL: frames of a length and a record. Record types: metadata (1), entry (2), commit state (3), snapshot (5).
 read -r -d '' log_awk <<'AWK' || :
 function byte(at) {
     while (at >= NR * 4096) if ((getline) <= 0) exit
     return value[substr($0, at % 4096 * 2 + 1, 2)]
 }
 function field(tag) { if (byte(cursor++) != tag) exit; return varint() }
-# As text: 64 bits do not fit into a number of awk.
+# Returns a string, because awk numbers cannot hold 64 bits.
 function id(    b, rest, bits, s) {
     cursor++
     do {
@@ -128,7 +130,7 @@ END {
 AWK
 log_file_facts() { { basenc --base16 -w8192 "$1" || :; } | awk "$bytes_awk"$'\n'"$log_awk"; }
 log_files() { { find "$1/wal" -maxdepth 1 -name '*.wal' 2>/dev/null || :; } | sort -r | awk 'NR <= 2'; }
-# The first line of a name counts: a file that was only just begun tells too little, and the one before it tells the rest.
+# The first occurrence of each fact wins. A new WAL file may lack some facts, which the previous file supplies.
 log_facts() { # DIRECTORY [MASTERS]
     local file facts
     while read -r file; do
@@ -141,9 +143,9 @@ log_facts() { # DIRECTORY [MASTERS]
 }
 fact_of() { awk -v name="$1" -v said="${2:-}" '$1 == name && !seen++ { said = $2 } END { print said }'; } # NAME [DEFAULT]
 
-# The time of a file is that of its last copy or restart. The data has a clock of its own: every ten seconds each kubelet writes the
-# time into its Lease, after its name and the 40 seconds for which that holds. Whatever was acknowledged before is in the data, too.
-heartbeat_in() { # MASTERS, with | between them; the data on standard input
+# File times only reflect the last copy or restart, so the data is dated by kubelet Leases: every ten seconds, each
+# kubelet writes its name, the 40 s lease duration and the time. Every write acknowledged earlier is also in the data.
+heartbeat_in() { # MASTERS, separated by |; the data on standard input
     { grep -zaoP "($1)"'\x10\x28\x22[\x08-\x0c]\x08\K[\x80-\xff]{4}[\x01-\x0f](?=\x10)' || :; } | od -An -v -tu1 -w6 |
         awk '{ n = 0; for (i = 5; i > 0; i--) n = n * 128 + $i % 128; if (n > newest) newest = n }
             END { if (newest) printf "heartbeat %.0f\n", newest }'

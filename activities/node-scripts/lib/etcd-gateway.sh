@@ -1,10 +1,10 @@
-# Reaches etcd's HTTP gateway with this node's peer certificate. It needs no container, and takes a fifth of etcdctl's time.
+# Calls etcd's HTTP gateway with this node's peer certificate. Needs no container, and takes a fifth of etcdctl's time.
 resources=$root/etc/kubernetes/static-pod-resources
 manifest=$root/etc/kubernetes/manifests/etcd-pod.yaml
-# What a restore puts in place of the label name "revision": see lower_pod_revision.
+# A restore substitutes this for the label name "revision": see lower_pod_revision.
 lowered_label='"revision":"[0-9]+","cpr-installed-revision"'
 
-# By time, not by number: after a restore the operator counts on from the snapshot's revision.
+# Sorted by time, not by number: after a restore, the operator resumes numbering from the snapshot's revision.
 installed_manifest() { newest_first "$resources"/etcd-pod-*/etcd-pod.yaml | awk 'NR == 1'; }
 
 find_gateway() { # sets etcd_ca, etcd_pair (without .crt and .key) and etcd_port
@@ -14,7 +14,7 @@ find_gateway() { # sets etcd_ca, etcd_pair (without .crt and .key) and etcd_port
     [ -e "$etcd_ca" ] || etcd_ca=$certificates/configmaps/etcd-serving-ca/ca-bundle.crt
     [ -f "$file" ] || file=$(installed_manifest)
     [ ! -f "$file" ] || IFS= read -rd '' -n 4194304 pod <"$file" || :
-    # etcd may be configured to serve HTTP apart from gRPC.
+    # etcd may be configured to serve HTTP and gRPC on separate ports.
     etcd_port=2379
     if [[ $pod =~ --listen-client-http-urls=[^\ ]*:([0-9]+) ]]; then etcd_port=${BASH_REMATCH[1]}; fi
 }
@@ -23,7 +23,7 @@ ask_etcd() { # HOST SECONDS PATH [BODY]
     curl -q -gsS --fail --noproxy '*' -m "$2" --cacert "$etcd_ca" --cert "$etcd_pair.crt" --key "$etcd_pair.key" ${4:+-d "$4"} \
         "https://$1:$etcd_port/$3"
 }
-# Prints "key mod_revision" for each key below PREFIX. etcd loads the values even for keys_only, so the range is read in pages.
+# Prints "key mod_revision" for each key under PREFIX. Reads in pages, because etcd loads values even for keys_only.
 etcd_keys() { # HOST PREFIX [REVISION]
     local from to page=$work/page.$BASHPID
     from=$(printf %s/ "$2" | base64 -w0) to=$(printf %s0 "$2" | base64 -w0)

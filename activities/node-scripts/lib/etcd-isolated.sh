@@ -1,6 +1,6 @@
-# Runs a temporary etcd on a data directory below $place, which the container sees as $inside. It has no certificates and listens on
-# Unix sockets that only root can reach, so it cannot contact an old member. It stops when $place/running is removed, which also
-# happens when this script exits or the next attempt begins.
+# Runs a temporary etcd on a data directory under $place, which the container sees as $inside. It has no certificates
+# and listens on Unix sockets that only root can reach, so it cannot contact an old member. It stops when $place/running
+# is removed, which also happens when this script exits or the next attempt starts.
 read -r -d '' isolated_etcd <<'SH' || :
 cd "$1" || exit
 shift
@@ -20,13 +20,14 @@ start_isolated() { # WHAT DIRECTORY [ETCD FLAG...]
     : >"$place/running"
     (exec 3>&- 4>&- 9>&-; in_container "$shell" 1500 sh -c "$isolated_etcd" sh "$inside" --data-dir "${@:2}") 2>"$work/isolated" &
     isolated=$!
-    # This request goes through the Raft log, so everything before it is applied. Unlike a read, it works under the CORRUPT alarm.
+    # This request goes through the Raft log, so all earlier entries are applied. Unlike a read, it works under the
+    # CORRUPT alarm.
     until isolated_etcdctl 2 alarm list >/dev/null 2>&1; do
-        kill -0 "$isolated" 2>/dev/null || fail "etcd does not start on $1: $(last_error "$work/isolated")"
+        kill -0 "$isolated" 2>/dev/null || fail "etcd failed to start on $1: $(last_error "$work/isolated")"
         sleep 0.5
     done
 }
-ask_isolated() { # SECONDS ARGUMENT...: the answer is in $work/answer
+ask_isolated() { # SECONDS ARGUMENT...: writes the response to $work/answer
     isolated_etcdctl "$@" >"$work/answer" || fail "etcdctl $2 failed on the temporary etcd: $(last_error)"
 }
 stop_isolated() {

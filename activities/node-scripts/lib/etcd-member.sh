@@ -1,8 +1,8 @@
-# Runs etcdctl in this master's etcd pod. IDs are decimal here, as etcdctl prints them in `fields`: jq would round a 64-bit number.
+# Runs etcdctl in this master's etcd pod. IDs are decimal, from etcdctl's `fields` format: jq would round 64-bit IDs.
 data=$root/var/lib/etcd
 run_dir=$root/var/lib/etcd-recovery/$CPR_RUN
 
-# If so, nothing can be renamed out of it.
+# If true, data cannot be moved out of the directory by renaming.
 data_is_own_mount() { [ -L "$data" ] || mountpoint -q "$data"; }
 is_other_file_system() { [ "$(stat -Lc %d "$data")" != "$(stat -Lc %d "$root/var/lib")" ]; }
 
@@ -19,55 +19,55 @@ etcd_shell() { # the lines of etcd_containers on standard input; prints an ID, o
 find_member() { # NODE: sets shell
     etcd_containers "$1" >"$work/containers" || runtime_failed
     shell=$(etcd_shell <"$work/containers")
-    [ -n "$shell" ] || end_with unknown 'neither of its containers etcdctl and etcd runs, so its member cannot be asked'
+    [ -n "$shell" ] || end_with unknown 'neither the etcdctl nor the etcd container is running, so the local member cannot be queried'
 }
 # The pod sets ETCDCTL_ENDPOINTS, and etcdctl refuses --endpoints in addition to it.
 priority=()
 in_member() { # SECONDS COMMAND...
     in_container "$shell" "$1" env ETCDCTL_ENDPOINTS=https://localhost:2379 "${priority[@]}" "${@:2}"
 }
-# A whole database is read and hashed beside members that must go on writing: whatever is theirs comes first, here and in the
-# container, whose processes are no children of this one.
+# Lowers CPU and I/O priority, so that reading and hashing a whole database does not delay etcd's writes. The container
+# needs its own nice, because its processes are not children of this script.
 gently() {
     renice -n 19 -p $$ >/dev/null 2>&1 || :
     priority=(sh -c 'if command -v nice >/dev/null; then exec nice -n 19 "$@"; fi; exec "$@"' sh)
     read_gently
 }
-# For what is read within a second or two.
+# For reads that take a second or two.
 read_gently() { ionice -c 2 -n 7 -p $$ >/dev/null 2>&1 || :; }
-# Linearizable: without quorum there is no list. Its first lines say which member of which cluster has answered.
+# Linearizable, so it fails without quorum. The first lines identify the responding member and its cluster.
 list_members() { # sets answering_cluster and answering_member; the list is in $work/members
     in_member 10 etcdctl --command-timeout=8s -w fields member list >"$work/members" 2>"$work/list-error" ||
-        end_with unknown "its member does not list the members: $(last_error "$work/list-error")"
+        end_with unknown "could not get the member list from the local member: $(last_error "$work/list-error")"
     answering_cluster=$(sed -n 's/^"ClusterID" : \([0-9]*\)$/\1/p' "$work/members" | head -n1)
     answering_member=$(sed -n 's/^"MemberID" : \([0-9]*\)$/\1/p' "$work/members" | head -n1)
     [[ -n $answering_cluster && -n $answering_member ]] || end_with unknown "etcdctl member list printed no member ID: '$(head -c 200 "$work/members")'"
 }
 expect_member() { # CLUSTER MEMBER
-    [ "$answering_cluster" = "$1" ] || precondition "the member here is of cluster $answering_cluster, not $1"
-    [ "$answering_member" = "$2" ] || precondition "the member here is $answering_member, not $2"
+    [ "$answering_cluster" = "$1" ] || precondition "the local member belongs to cluster $answering_cluster, not $1"
+    [ "$answering_member" = "$2" ] || precondition "the local member is $answering_member, not $2"
 }
-# The peer URLs of one member, sorted, with commas between them; fails where it is not listed. A value is quoted by etcdctl, and
-# no name can hold the end of a line.
+# Prints a member's peer URLs, sorted and comma-separated. Fails if the member is not listed. etcdctl quotes values, so
+# a name cannot contain a newline.
 peers_of() { # MEMBER
     awk -v wanted="$1" '/^"ID" : / { own = ($3 "" == wanted ""); if (own) found = 1 }
         own && /^"PeerURL" : / { gsub(/"/, "", $3); print $3 } END { exit !found }' "$work/members" | sort | paste -sd, -
 }
 sorted() { tr ',' '\n' <<<"$1" | sort | paste -sd, -; }
 
-# The directory of this run. Whoever finds `aborted` in it comes too late.
+# Creates the run's directory. Fails if it contains the `aborted` marker.
 make_run_dir() {
     mkdir -p "${run_dir%/*}" "$run_dir"
     refuse_late
 }
-# Before anything is put back: what was cut off from its worker and comes later finds it and does nothing.
+# Call before a rollback, so that a delayed script that lost its worker finds the marker and does nothing.
 mark_aborted() { # called under the lock
     mkdir -p "${run_dir%/*}" "$run_dir"
     : >"$run_dir/aborted"
     sync "$run_dir/aborted" "$run_dir"
 }
 
-# A file as it is, after a line that says how many bytes follow.
+# Sends a file unchanged, after a line that gives its length.
 stream_file() { # FILE
     local bytes
     bytes=$(stat -c %s "$1")

@@ -1,7 +1,8 @@
 # Shared by the scripts of EtcdQuorumRestore.
 prepared=$aside/restored
-# What a later run and the guard must know outlives quarantine and snapshot, which people delete. `<run>.revision`: where that run's
-# cluster begins. `<run>.started`: it has started etcd here, so nothing of it may be undone.
+# State for later runs and OldMemberGuard, kept apart from the quarantine and snapshot, which users delete.
+# `<run>.revision`: the initial revision of that run's cluster.
+# `<run>.started`: the run has started etcd here, so it must not be rolled back.
 # `<run>.pods`: each node's current and target revision of the etcd pod, according to the restored data.
 restores=$root/var/lib/etcd-recovery/restores
 remember() { # revision|started|pods TEXT
@@ -13,21 +14,22 @@ has_started() { [ -e "$restores/$CPR_RUN.started" ]; }
 any_manifest() {
     if [ -e "$manifest" ]; then echo "$manifest"; elif [ -e "$kept" ]; then echo "$kept"; else installed_manifest; fi
 }
-# A learner remembers its last leader for ever.
+# A learner keeps reporting its last leader indefinitely.
 has_leader() { [ "$(ask_etcd localhost 4 v3/maintenance/status '{}' | jq '(.leader // "0") != "0" and (.isLearner | not)')" = true ]; }
 
-# The operator counts a node as updated once a Ready pod has the wanted revision label. After a restore it reuses numbers, so a pod
-# with a later label would make it restart the next member while this one is still down. observe-etcd.sh reverses this edit.
+# The operator counts a node as updated once a Ready pod has the target revision label. After a restore it reuses
+# numbers, so a pod with a later label would make it restart the next member while this one is still down.
+# observe-etcd.sh reverses this edit.
 lower_pod_revision() { # CURRENT TARGET: of this node in the restored data; may point kept to an edited copy
     local label
     label=$(jq -r '.metadata.labels.revision' "$kept") || fail "${kept#"$root"} is not JSON"
     [[ $label =~ ^[0-9]+$ ]] && [ "$label" -gt "$1" ] && [ "$label" -gt "$2" ] || return 0
     sed -E "s/$lowered_label/\"revision\"/; s/\"revision\"(: *\"[0-9]+\")/\"revision\":\"$1\",\"cpr-installed-revision\"\\1/" "$kept" >"$work/etcd-pod.yaml"
     kept=$work/etcd-pod.yaml
-    note "labelled the etcd pod of revision $label as revision $1"
+    note "labeled the etcd pod of revision $label as revision $1"
 }
 
-# Never over anything. revision.json names the cluster of the data, so it goes with it.
+# Never overwrites anything. revision.json identifies the data's cluster, so it moves with the data.
 set_data_aside() {
     local name
     for name in member revision.json; do
@@ -38,7 +40,7 @@ set_data_aside() {
     sync -f "$data"
 }
 
-# etcd's programs are in its image alone. Where its pod does not run, one with only the container etcdctl does for a moment.
+# etcd's tools exist only in its image. If the etcd pod is down, a temporary pod runs just the etcdctl container.
 tools_manifest=$manifests/cpr-etcd-tools.yaml
 find_tools() { # sets shell
     local tries
@@ -52,7 +54,7 @@ find_tools() { # sets shell
         [ -z "$shell" ] || return 0
         sleep 1
     done
-    fail 'the kubelet starts no container of the image of etcd'
+    fail 'the kubelet did not start a container from the etcd image'
 }
 end_tools() {
     [ -e "$tools_manifest" ] || return 0

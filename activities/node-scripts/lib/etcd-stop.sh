@@ -1,18 +1,18 @@
 # Stops etcd on this master, and moves its manifest and data into the run's quarantine.
 manifests=$root/etc/kubernetes/manifests
 member=$data/member
-# OpenShift's cluster-restore.sh refuses or deletes anything else in /var/lib/etcd, so the quarantine goes beside it. Only a separate
-# file system keeps it inside, because data is renamed and never copied.
+# OpenShift's cluster-restore.sh refuses or deletes anything else in /var/lib/etcd, so the quarantine is a sibling
+# directory. It goes inside only on a separate file system, because data is renamed and never copied.
 aside=$data-quarantine-$CPR_RUN
 if [ ! -d "$aside" ] && { [ -d "$data/quarantine-$CPR_RUN" ] || data_is_own_mount; }; then aside=$data/quarantine-$CPR_RUN; fi
 kept=$aside/etcd-pod.yaml
 
-# Into the quarantine first, and only then out: at each moment there is one of the two.
+# Copies the manifest to quarantine before removing it, so at least one copy always exists.
 take_manifest_out() {
-    # An attempt that was killed has taken it out already: what fails from here on still has to put it back.
-    [ -e "$manifest" ] || { [ -e "$kept" ] && { manifest_out=yes; return 0; }; precondition "there is no ${manifest#"$root"} to take out"; }
+    # A killed attempt may have removed it already. Any later failure must still restore it.
+    [ -e "$manifest" ] || { [ -e "$kept" ] && { manifest_out=yes; return 0; }; precondition "${manifest#"$root"} does not exist, so it cannot be quarantined"; }
     if [ -e "$kept" ] && [ "$(hash_of "$kept")" != "$(hash_of "$manifest")" ]; then
-        # The operator has written another one since: that is the one to put back.
+        # The operator has since written a new manifest, which is the one to restore.
         mv -nT "$kept" "$kept.$(date +%Y%m%dT%H%M%SZ).$CPR_NONCE"
     fi
     if [ ! -e "$kept" ]; then
@@ -22,14 +22,14 @@ take_manifest_out() {
         mv -nT "$aside/.manifest.$CPR_NONCE" "$kept"
         sync "$aside"
     fi
-    [ "$(hash_of "$kept")" = "$(hash_of "$manifest")" ] || fail "the copy of ${manifest#"$root"} is not equal to it"
+    [ "$(hash_of "$kept")" = "$(hash_of "$manifest")" ] || fail "the copy of ${manifest#"$root"} does not match the original"
     manifest_out=yes
     rm -f "$manifest"
     sync "$manifests"
-    note "took ${manifest#"$root"} out, to ${kept#"$root"}"
+    note "moved ${manifest#"$root"} to ${kept#"$root"}"
 }
-# One that somebody else has put there meanwhile stays. A file with a dot before its name is none to the kubelet. Says no where it
-# cannot, and never fails by itself: it is also what is done about a failure.
+# Keeps a manifest that was written in the meantime. The kubelet ignores dotfiles. Returns 1 on error instead of
+# exiting, because the failure handler also calls it.
 place_manifest() {
     local new=$manifests/.etcd-pod.yaml.cpr-$CPR_RUN
     rm -f "$new" || return 1
@@ -40,26 +40,26 @@ place_manifest() {
     ln -T "$new" "$manifest" 2>/dev/null || [ -e "$manifest" ] || return 1
     rm -f "$new" || :
     sync "$manifests" || :
-    note "put ${manifest#"$root"} back"
+    note "restored ${manifest#"$root"}"
 }
 put_manifest_back() {
     [ -e "$kept" ] || return 0
-    place_manifest || fail "${manifest#"$root"} cannot be put back"
+    place_manifest || fail "${manifest#"$root"} could not be restored"
     manifest_out=no
 }
-# Whatever fails while it is out, etcd must not stay stopped until a person has read of it.
+# Any failure restores the manifest, so that etcd does not stay stopped until a person notices.
 manifest_out=no
 before_failing() {
     [ "$manifest_out" = yes ] || return 0
     manifest_out=no
-    if place_manifest; then afterword='; the manifest of etcd is back in place'
-    else afterword="; THE MANIFEST OF ETCD IS OUT and cannot be put back: it lies in ${kept#"$root"}"; fi
+    if place_manifest; then afterword='; the etcd manifest is back in place'
+    else afterword="; THE ETCD MANIFEST IS NOT IN PLACE and could not be restored: it is saved at ${kept#"$root"}"; fi
 }
 # If ss fails, etcd counts as listening.
 is_listening() { [ -n "$(ss -Hltn 'sport = :2380' || echo unknown)" ]; }
 
-# Call this once the manifest is gone. A kubelet that was started without the API stops no static pod, so the pod is removed here. It
-# must stay away for five seconds, because a kubelet that has not noticed yet creates it again.
+# Call this once the manifest is gone. A kubelet that started without the API does not stop static pods, so the pod is
+# removed here. It must stay gone for five seconds, because a kubelet that has not noticed yet recreates it.
 end_pod() { # NAME, without `etcd-`
     local pods pod quiet=0 until=$((SECONDS + 150))
     while [ "$SECONDS" -lt "$until" ]; do
@@ -69,16 +69,16 @@ end_pod() { # NAME, without `etcd-`
         for pod in $pods; do if cri 45 stopp "$pod"; then cri 30 rmp "$pod" || :; fi; done >/dev/null
         sleep 0.5
     done 2>"$work/stopping"
-    fail "the pod etcd-$1 did not end: $(last_error "$work/stopping")"
+    fail "the pod etcd-$1 did not stop: $(last_error "$work/stopping")"
 }
 stop_etcd() {
     mkdir -p "$aside"
     [ ! -e "$manifest" ] || take_manifest_out
     end_pod "$node"
-    [ ! -e "$manifest" ] || end_with unknown "${manifest#"$root"} was put there meanwhile: nothing was moved"
-    ! is_listening || precondition 'an etcd that is not of the pod listens on port 2380: stop it'
+    [ ! -e "$manifest" ] || end_with unknown "${manifest#"$root"} was recreated in the meantime: no data was moved"
+    ! is_listening || precondition 'an etcd process outside the pod is listening on port 2380: stop it'
 }
 must_move_whole() {
-    ! mountpoint -q "$member" || precondition "${member#"$root"} is a file system of its own and cannot be moved"
-    [ ! -L "$member" ] || precondition "${member#"$root"} is a link: what it leads to is not moved"
+    ! mountpoint -q "$member" || precondition "${member#"$root"} is a separate file system and cannot be moved"
+    [ ! -L "$member" ] || precondition "${member#"$root"} is a symlink: its target will not be moved"
 }

@@ -1,15 +1,16 @@
-# Before observe-kubelet.sh: every certificate in the kubelet's directories through openssl at once. A kubelet keeps all that it has ever had, so
-# one by one they would cost a master more each month. Only where one is of system:masters, or cannot be read, does `scan` ask which.
+# For observe-kubelet.sh: parses all certificates in the kubelet's directories with one openssl call, because the
+# kubelet keeps every old certificate. `scan` checks individual files only if one is system:masters or unreadable.
 
-# By file: when the first certificate in it ends, as 20261122203108.
+# By file: the expiration time of its first certificate, as 20261122203108.
 declare -A ends=()
-# Sets admins to `none` if it is certain that there is none, else to `unknown`; and with_token to the files that hold a token.
+# Sets admins to `none` if there is certainly no admin certificate, otherwise to `unknown`. Sets with_token to the files
+# that contain a token.
 look_at_certificates() {
     local what file data
     admins=unknown with_token=()
-    # What a link leads to may lie anywhere.
+    # A symlink's target may be outside the scanned directories.
     if [ -L "$kubeconfig" ] || [ -L "$bootstrap" ]; then return 0; fi
-    # Certificates go to standard output, each behind the name of its file; all else that is found to standard error.
+    # Certificates go to standard output, each after its file name. Other matches go to standard error.
     candidates -exec awk '
         FNR == 1 { within = 0 }
         /eyJ[A-Za-z0-9_-]+\.eyJ/ && !told[FILENAME]++ { print "token " FILENAME >"/dev/stderr" }
@@ -17,7 +18,7 @@ look_at_certificates() {
         within { print }
         /END (TRUSTED |X509 )?CERTIFICATE-----/ { within = 0 }
         {
-            # Each one counts, not each line: a kubeconfig may be one line of JSON.
+            # Count occurrences, not lines: a kubeconfig may be a single line of JSON.
             rest = $0
             while ((at = index(rest, "client-certificate-data")) > 0) {
                 rest = substr(rest, at + 23)
@@ -34,7 +35,7 @@ look_at_certificates() {
         esac
     done <"$work/beside"
     { openssl storeutl -noout -text -certs "$work/certificates" 2>/dev/null | awk -v written="$work/certificates" '
-        # After each name one certificate is expected at least.
+        # At least one certificate is expected after each file name.
         BEGIN {
             while ((getline line <written) > 0) {
                 if (line ~ /^@/) { file[count++] = substr(line, 2); first = 1 }
@@ -52,7 +53,7 @@ look_at_certificates() {
     while read -r what file; do if [ "$what" = none ]; then admins=none; else ends[$file]=$what; fi; done <"$work/ends"
 }
 
-# Sets pem to the first certificate in a file, without any process; returns 1 if there is none.
+# Sets pem to the first certificate in a file without starting a process. Returns 1 if there is none.
 first_pem() { # FILE
     local line
     pem=''
@@ -60,7 +61,7 @@ first_pem() { # FILE
         case $line in
         '-----BEGIN CERTIFICATE-----') pem=$line ;;
         '-----END CERTIFICATE-----') [ -z "$pem" ] || { pem+=$'\n'$line; return 0; } ;;
-        # The certificate was cut off, and what begins here may be a key.
+        # The certificate is truncated, and the next block may be a key.
         -----*) pem='' ;;
         *) [ -z "$pem" ] || pem+=$'\n'$line ;;
         esac
@@ -69,7 +70,7 @@ first_pem() { # FILE
     return 1
 }
 
-# All hashes in one go, too.
+# Hashes are also computed in one batch.
 declare -A sums=()
 add_sums() { # FILE...
     local sum file
@@ -78,11 +79,11 @@ add_sums() { # FILE...
 say_hash() { # KEY FILE
     say "$1" "${sums[$2]:-$(hash_of "$2")}"
 }
-# The files that may hold a credential.
+# The files that may contain a credential.
 candidates() { # ACTION OF FIND...
     local places=("$root/var/lib/kubelet" "$root/etc/kubernetes") kubelet=$root/var/lib/kubelet
     if [ -d "$recovery" ]; then places+=("$recovery"); fi
-    # Each of them may itself be a link to another disk.
+    # Each directory may itself be a symlink to another disk.
     find -H "${places[@]}" -xdev \( -path "$kubelet/pods" -o -path "$kubelet/plugins*" -o -path "$kubelet/device-plugins" \
         -o -path "$root/etc/kubernetes/*" -type d \) -prune -o -type f -size -1024k "$@"
 }
