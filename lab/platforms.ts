@@ -1,10 +1,10 @@
 /**
- * What surrounds the control plane: nothing, or OpenShift's objects and stand-ins for its operators. In 4.16 the etcd
- * operator's quorum guard holds back everything it does, on its main branch only new revisions.
+ * The platform around the control plane: none, or OpenShift's objects with stand-in operators. The etcd operator's
+ * quorum guard blocks all of its operations in 4.16, and only new revisions on the main branch.
  */
 export const PLATFORMS = ['none', '4.16', 'main'] as const;
 export type Platform = (typeof PLATFORMS)[number];
 
-/** Who plays cluster-etcd-operator on a platform. `none`: nobody, so that a real one can take over. */
+/** The cluster-etcd-operator implementation. `none` runs no operator, so that a real one can take over. */
 export const ETCD_OPERATORS = ['stand-in', 'none'] as const;
 export type EtcdOperator = (typeof ETCD_OPERATORS)[number];

@@ -2,15 +2,15 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { cacheDir } from './host/cache.ts';
 
-/** Where a lab lives on this machine, and the names by which its parts are found after a crash. */
+/** The lab's location on this machine, and the names used to find its resources after a crash. */
 export interface LabSettings {
   name: string;
-  /** Everything that belongs to this lab alone; `lab down` removes it. */
+  /** Contains all of this lab's state. `lab down` removes it. */
   dir: string;
   /** Prefix of its cgroups and network namespaces. */
   prefix: string;
   bridge: string;
-  /** First three bytes of its /24: the host is .1, masters are .11 .12 .13, infra is .14, the worker is .15. */
+  /** First three octets of its /24: the host is .1, masters are .11 .12 .13, infra is .14, the worker node is .15. */
   subnet: string;
   /** Policy routing table, and the preference of its rule, that keep the lab's packets inside the lab. */
   routingTable: number;
@@ -21,18 +21,18 @@ const DEFAULT_SUBNET = '10.78.0';
 const FIRST_TABLE = 7000;
 
 export const MASTERS = ['master-0', 'master-1', 'master-2'] as const;
-/** Holds the API endpoint; not a cluster node. */
+/** Hosts the API endpoint. Not a cluster node. */
 export const INFRA = 'infra';
-/** What every lab has. */
+/** The nodes that every lab has. */
 export const NODES = [...MASTERS, INFRA] as const;
-/** Only after `lab up --worker`; its name, address and ssh key are known to every lab. */
+/** Exists only after `lab up --worker`, but every lab reserves its name, address and SSH key. */
 export const WORKER = 'worker-0';
 /** In the order of their addresses. */
 export const KNOWN_NODES = [...NODES, WORKER] as const;
 /** The login user of OpenShift's nodes. */
 export const LOGIN_USER = 'core';
 
-/** `CPR_LAB_NAME` and `CPR_LAB_SUBNET` make a second lab beside the first; both have a default. */
+/** Set `CPR_LAB_NAME` and `CPR_LAB_SUBNET` to run a second lab next to the first. */
 export function labSettings(env: NodeJS.ProcessEnv = process.env): LabSettings {
   const name = checkedName(env['CPR_LAB_NAME'] || 'lab');
   return {
@@ -48,8 +48,7 @@ export function labSettings(env: NodeJS.ProcessEnv = process.env): LabSettings {
 
 export function addressOf(settings: LabSettings, node: string): string {
   const index = (KNOWN_NODES as readonly string[]).indexOf(node);
-  if (index < 0)
-    throw new Error(`There is no node ${node} in the lab; its nodes are ${KNOWN_NODES.join(', ')}.`);
+  if (index < 0) throw new Error(`The lab has no node ${node}. Its nodes are ${KNOWN_NODES.join(', ')}.`);
   return `${settings.subnet}.${11 + index}`;
 }
 
@@ -61,11 +60,11 @@ export function nodeDir(settings: LabSettings, node: string): string {
   return join(settings.dir, 'nodes', node);
 }
 
-/** It becomes part of the name of a network interface, which may have 15 characters. */
+/** The name becomes part of a network interface name, which is limited to 15 characters. */
 function checkedName(text: string): string {
   if (/^[a-z][a-z0-9]{0,8}$/.test(text)) return text;
   throw new Error(
-    `CPR_LAB_NAME: expected a lower-case letter and up to 8 more letters and digits, got ${text}.`,
+    `CPR_LAB_NAME: expected a lowercase letter and up to 8 more letters and digits, got ${text}.`,
   );
 }
 
@@ -78,9 +77,9 @@ function checkedSubnet(text: string): string {
   const ok = parts.length === 3 && parts.every((part) => /^\d{1,3}$/.test(part) && Number(part) < 256);
   if (ok) return text;
   throw new Error(
-    `CPR_LAB_SUBNET: expected the first three bytes of a private /24, such as 10.78.0, got ${text}.`,
+    `CPR_LAB_SUBNET: expected the first three octets of a private /24, such as 10.78.0, got ${text}.`,
   );
 }
 
-/** etcdctl and etcdutl on a node, for the lab's own use. Not on the PATH of ssh sessions or node scripts. */
+/** etcdctl and etcdutl on a node, for the lab's own use. Not on the PATH of SSH sessions or node scripts. */
 export const ETCD_TOOLS = '/opt/lab/images/bin';

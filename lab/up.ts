@@ -28,26 +28,26 @@ import { withWorker } from './worker.ts';
 
 export interface UpOptions {
   progress: Progress;
-  /** Aborted (Ctrl-C): what was started is taken down again before the promise rejects. */
+  /** On abort (Ctrl-C), the partial lab is torn down before the promise rejects. */
   signal?: AbortSignal | undefined;
-  /** What to put around the control plane. Default: what is there already, and nothing in a new lab. */
+  /** Default: the running lab's platform, or `none` for a new lab. */
   platform?: Platform | undefined;
-  /** Who plays the etcd operator on the platform. Default: who does already, and the stand-in in a new lab. */
+  /** Default: the running lab's etcd operator, or the stand-in for a new lab. */
   etcdOperator?: EtcdOperator | undefined;
-  /** With a worker beside the masters; added to a lab that is up. Default: as it is. */
+  /** Adds a worker node, including to a running lab. Default: unchanged. */
   worker?: boolean | undefined;
-  /** Asked when there is no Kubernetes yet. Default: conda-forge, or a build. */
+  /** Called if Kubernetes is not cached. Default: conda-forge, or a build. */
   chooseSource?: ChooseSource | undefined;
 }
 
-/** Containerd's images and etcd's log on three masters, with room to grow. */
+/** Space for containerd's images and etcd's log on three masters, plus headroom. */
 const DISK_BYTES = 3e9;
 
 const OVERLAYFS_MAGIC = 0x79_4c_76_30;
 
 /**
- * Brings up three Ready masters behind one endpoint, in about a minute once the foundations are built. A lab that is
- * already up is returned as it is; a half-up one is removed first.
+ * Starts three Ready masters behind one endpoint, which takes about a minute once the artifacts are cached. Returns a
+ * running lab unchanged, and removes a partially started lab first.
  */
 export async function labUp({
   progress,
@@ -72,7 +72,7 @@ export async function labUp({
     }
     requireOwnName(settings);
     if (isAnythingLeft(settings)) {
-      const what = 'a half-up earlier lab removed';
+      const what = 'partially started lab removed';
       await during(progress, what, () => clean(settings));
     }
     const foundations = await ensureFoundations({ progress, signal, chooseSource, platform });
@@ -92,12 +92,12 @@ function requireOwnName(settings: LabSettings): void {
   const other = foreignLab(settings);
   if (other === undefined) return;
   throw new Error(
-    `A lab of the same name is already running from ${other}. Take it down there, or give this one its own name and ` +
-      'addresses: CPR_LAB_NAME=second CPR_LAB_SUBNET=10.79.0',
+    `A lab with the same name is already running from ${other}. Run cpr lab down there, or give this lab a different name and ` +
+      'subnet: CPR_LAB_NAME=second CPR_LAB_SUBNET=10.79.0',
   );
 }
 
-/** A running lab cannot change its platform: the objects of the first one would stay. */
+/** A running lab cannot change its platform, because the old platform's objects would remain. */
 function requirePlatform(lab: Lab, wanted: Platform | undefined): void {
   if (wanted === undefined || wanted === lab.platform) return;
   throw new Error(
@@ -112,7 +112,7 @@ function requireOperator(lab: Lab, wanted: EtcdOperator | undefined): void {
   );
 }
 
-/** A lab with a node that is off, or with an API that does not answer, is built again. */
+/** A lab with a powered-off node or an unresponsive API is rebuilt. */
 async function isWhole(lab: Lab): Promise<boolean> {
   const { nodes } = await labStatus(lab.settings);
   if (nodes.some(({ running }) => !running)) return false;
@@ -133,8 +133,8 @@ async function start(
   await requireSpace('the lab', settings.dir, DISK_BYTES);
   writeState(settings, state);
   try {
-    await during(progress, 'certificates and files of four nodes', () => makeNodes(settings, state));
-    await during(progress, 'nodes booted, ssh answers', () => boot(settings, signal), { usually: '5 s' });
+    await during(progress, 'certificates and files for four nodes', () => makeNodes(settings, state));
+    await during(progress, 'nodes booted, SSH reachable', () => boot(settings, signal), { usually: '5 s' });
     const lab = labOf(settings, state);
     await install(lab, progress, signal);
     await installPlatform(lab, progress, signal);
@@ -143,11 +143,11 @@ async function start(
     await untilOperatorSettled(lab, progress, signal);
     return lab;
   } catch (error) {
-    // An interrupted command fails in its own words; only the signal says that a person interrupted it.
-    if (signal?.aborted) await during(progress, 'the lab taken down again', () => clean(settings));
+    // An interrupted command can fail with any error. Only the signal shows that the user interrupted it.
+    if (signal?.aborted) await during(progress, 'lab removed', () => clean(settings));
     else
       progress.say(
-        `What was built is left in ${settings.dir} for you to inspect; the next lab up or lab down removes it.`,
+        `The partial lab is kept in ${settings.dir} for inspection; the next lab up or lab down removes it.`,
       );
     throw error;
   }
@@ -173,7 +173,7 @@ async function boot(settings: LabSettings, signal: AbortSignal | undefined): Pro
   saveAndRaiseLimits(settings);
   await networkUp(settings);
   for (const node of NODES) await startNode(settings, node);
-  // A supervisor needs a moment before it can be asked for its node.
+  // A supervisor needs a moment before its node can be queried.
   await sleep(500, undefined, { signal });
   await Promise.all(NODES.map((node) => waitForSsh(settings, node, signal)));
 }

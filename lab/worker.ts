@@ -14,7 +14,7 @@ import { annotateNode } from './platform/install.ts';
 import { workerMachine } from './platform/objects/machines.ts';
 import { nodeDir, WORKER } from './settings.ts';
 
-/** Its container images. */
+/** Space for the worker node's container images. */
 const DISK_BYTES = 1e9;
 const JOINED_MS = 3 * 60_000;
 
@@ -24,20 +24,19 @@ interface Joining {
 }
 
 /**
- * The lab with a worker, which is added if there is none. An interrupted command takes it away again and leaves the
- * masters as they are; what a killed one has left is removed first.
+ * Adds a worker node to the lab if it has none. On interruption, removes the node again and leaves the masters
+ * unchanged. Leftovers from a killed command are removed first.
  */
 export async function withWorker(lab: Lab, { progress, signal }: Joining): Promise<Lab> {
   const { settings } = lab;
   const state = readState(settings);
   if (!state || state.worker) return lab;
   if (existsSync(nodeDir(settings, WORKER))) await destroyNode(settings, WORKER);
-  await requireSpace('the worker', settings.dir, DISK_BYTES);
+  await requireSpace('the worker node', settings.dir, DISK_BYTES);
   try {
     await addWorker(lab, state, { progress, signal });
   } catch (error) {
-    if (signal?.aborted)
-      await during(progress, `${WORKER} taken down again`, () => destroyNode(settings, WORKER));
+    if (signal?.aborted) await during(progress, `${WORKER} removed`, () => destroyNode(settings, WORKER));
     throw error;
   }
   const complete = { ...state, worker: true };
@@ -47,7 +46,7 @@ export async function withWorker(lab: Lab, { progress, signal }: Joining): Promi
 
 async function addWorker(lab: Lab, state: LabState, { progress, signal }: Joining): Promise<void> {
   const { settings } = lab;
-  await during(progress, `${WORKER} booted, ssh answers`, async () => {
+  await during(progress, `${WORKER} booted, SSH reachable`, async () => {
     await makeSshFiles(settings);
     const { foundations, platform } = state;
     const input = { settings, images: foundations, platform };
@@ -56,10 +55,10 @@ async function addWorker(lab: Lab, state: LabState, { progress, signal }: Joinin
     await waitForSsh(settings, WORKER, signal);
   });
   const options = { withinMs: JOINED_MS, signal, usually: '20 s' };
-  await showWaiting(progress, `${WORKER} Ready, and serves`, () => joined(lab), options);
+  await showWaiting(progress, `${WORKER} Ready and serving`, () => joined(lab), options);
 }
 
-/** As the masters during installation: its requests are approved, and afterwards no more. */
+/** As for masters during installation, the node's CSRs are approved only while it joins. */
 async function joined(lab: Lab): Promise<true | string> {
   const { api, settings } = lab;
   await approvePending(api, { clientsOf: [WORKER] });

@@ -6,12 +6,12 @@ import type { Platform } from '../platforms.ts';
 import type { LabSettings } from '../settings.ts';
 
 const MAIN = join(import.meta.dirname, `main${extname(import.meta.filename)}`);
-/** Its cgroup, beside the nodes': by this the process is found after the command that started it has ended. */
+/** The process's cgroup, next to the nodes'. It identifies the process after the starting command has exited. */
 const GROUP = 'platform';
 
 /**
- * Starts the process with the stand-ins for the platform's controllers, unless it runs or the lab has no platform. It
- * outlives the command that starts it, and ends with `lab down`.
+ * Starts the stand-in controller process, unless it is already running or the lab has no platform. The process
+ * outlives the command that starts it, and stops with `lab down`.
  */
 export async function startPlatform({
   settings,
@@ -25,7 +25,7 @@ export async function startPlatform({
   const groups = hierarchies().map(({ mountPoint }) =>
     join(mountPoint, settings.prefix, GROUP, 'cgroup.procs'),
   );
-  // Joins the cgroup first, so that `lab down` finds it at any moment.
+  // Join the cgroup first, so that `lab down` can always find the process.
   const enter = 'n=$1; main=$2; shift 2; for f; do echo $$ > "$f" || exit 1; done; exec "$n" "$main"';
   const log = openSync(join(settings.dir, 'platform.log'), 'a');
   const env = { ...process.env, CPR_LAB_NAME: settings.name, CPR_LAB_SUBNET: settings.subnet };
@@ -40,7 +40,7 @@ export async function startPlatform({
   child.unref();
 }
 
-/** Ends it, running or not. */
+/** Stops the process if it is running. */
 export async function stopPlatform(settings: LabSettings): Promise<void> {
   await killCgroups(hierarchies(), settings.prefix, GROUP);
   await removeCgroups(hierarchies(), settings.prefix, GROUP);

@@ -13,8 +13,8 @@ import { operatorObjects, OTHER_STATIC_POD_OPERATORS } from './objects/operators
 const INERTIA_MS = 2 * 60_000;
 
 /**
- * Stands in for the operators of kube-apiserver, kube-controller-manager and kube-scheduler. Reports what a recovery reads:
- * nodes that are not Ready, and missing operands. Installs nothing, so the revision never changes.
+ * Stands in for the kube-apiserver, kube-controller-manager and kube-scheduler operators. Reports only what a recovery
+ * reads: nodes that are not Ready, and missing operands. Installs nothing, so the revision never changes.
  */
 export function staticPodOperatorsFollower(): Loop {
   return {
@@ -43,7 +43,7 @@ export function staticPodOperatorsFollower(): Loop {
 
 /** Conditions of an operator's own resource, from its masters and the mirror pods of its operand. */
 export function verdicts(masters: readonly Master[], operands: readonly MirrorPod[]): Verdict[] {
-  // Operands of a node that is not Ready are not missed: an anonymous kubelet shows only in the node's condition.
+  // Ignore missing operands on nodes that are not Ready: an anonymous kubelet shows only in the node condition.
   const ready = masters.filter((master) => master.ready);
   const active = operands.filter((operand) => operand.ready).length;
   const atRevision = `${masters.length} nodes are at revision 1`;
@@ -77,7 +77,7 @@ const QUIET = [
   'StaticPodsDegraded',
 ];
 
-/** Writes conditions that have changed, and resolves to all of them with their times. */
+/** Writes the conditions if any changed, and resolves to all conditions with their transition times. */
 async function report(
   api: Api,
   path: string,

@@ -4,13 +4,13 @@ import type { Loop } from './loops.ts';
 
 const NODES = '/api/v1/nodes';
 const WORKER = 'node-role.kubernetes.io/worker';
-/** Marks the Nodes without a machine: a real worker has a kubelet of its own. */
+/** Labels fake Nodes, which have no machine or kubelet. */
 const PLAYED = 'lab.test/played';
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
-/** Of a kubelet, in seconds. */
+/** A kubelet's lease duration. */
 const LEASE_SECONDS = 40;
 
-/** A worker as the API has it. There is no machine behind it: `workerLeases` plays its kubelet. */
+/** Creates a fake worker node that exists only in the API. `workerLeases` renews its lease in place of a kubelet. */
 export async function makeCordonedWorker(api: Api, name: string): Promise<void> {
   await create(api, NODES, {
     apiVersion: 'v1',
@@ -35,7 +35,7 @@ export async function removeWorker(api: Api, name: string): Promise<void> {
   await remove(api, `${LEASES}/${name}`);
 }
 
-/** Renews the lease of every worker without a machine, so that its Node stays Ready. */
+/** Renews the lease of every fake worker node, so that its Node stays Ready. */
 export function workerLeases(): Loop {
   return {
     name: 'workers',
@@ -46,7 +46,7 @@ export function workerLeases(): Loop {
       );
       for (const { metadata } of items) {
         const { name } = metadata;
-        // Leases have microseconds.
+        // Lease timestamps have microsecond precision.
         const renewTime = now.toISOString().replace('Z', '000Z');
         const spec = { holderIdentity: name, leaseDurationSeconds: LEASE_SECONDS, renewTime };
         await create(api, LEASES, {

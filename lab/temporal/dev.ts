@@ -12,7 +12,7 @@ import { isFree } from './ports.ts';
 import { keepClosedRuns } from './retention.ts';
 import { startTemporalServer, type TemporalServer } from './server.ts';
 
-/** Every client's default. */
+/** The default ports of every Temporal client. */
 const usualPorts = { grpc: 7233, ui: 8233 };
 
 export interface DevOptions {
@@ -21,11 +21,11 @@ export interface DevOptions {
   progress: Progress;
   /** For the worker. */
   logger: Logger;
-  /** Keeps runs across restarts. Absent: `temporal/dev.db` in the cache. */
+  /** Persists runs across restarts. Default: `temporal/dev.db` in the cache. */
   dbFile?: string;
-  /** Absent: Temporal's usual ports if both are free, otherwise others. */
+  /** Default: Temporal's default ports if both are free, otherwise any free ports. */
   ports?: { grpc: number; ui: number };
-  /** Ends worker, then server. */
+  /** Stops the worker, then the server. */
   signal: AbortSignal;
   /** Called once, when runs can be started. */
   onReady?: (dev: DevPlace) => void;
@@ -40,23 +40,25 @@ export interface DevPlace {
 }
 
 /**
- * Runs a Temporal server and a worker for the inventory until the signal aborts. Resolves when both have ended; when one ends
- * by itself, ends the other and throws.
+ * Runs a Temporal server and a worker for the inventory until the signal aborts. Resolves once both have stopped.
+ * If either exits unexpectedly, stops the other and throws.
  */
 export async function runDev(options: DevOptions): Promise<void> {
   const dbFile = options.dbFile ?? join(cacheDir(), 'temporal', 'dev.db');
   await alone(dbFile, () => serve({ ...options, dbFile }));
 }
 
-/** What a person needs to continue in another terminal. */
+/** Connection details for use in another terminal. */
 export function describeDev({ address, uiUrl, inventory }: DevPlace): string {
   const usual = address.endsWith(`:${usualPorts.grpc}`) && uiUrl.endsWith(`:${usualPorts.ui}`);
   return [
     `Temporal   ${address}`,
     `Web UI     ${uiUrl}`,
     `Inventory  ${inventory.file} (${Object.keys(inventory.clusters).join(', ')})`,
-    ...(usual ? [] : [`In other terminals first: export TEMPORAL_ADDRESS=${address} CPR_WEB_UI=${uiUrl}`]),
-    'Ctrl-C stops everything; runs are kept and continue next time.',
+    ...(usual
+      ? []
+      : [`In other terminals, first run: export TEMPORAL_ADDRESS=${address} CPR_WEB_UI=${uiUrl}`]),
+    'Ctrl-C stops everything; runs are saved and resume at the next start.',
   ].join('\n');
 }
 
@@ -67,11 +69,11 @@ async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
   const server = await during(progress, 'Starting Temporal', () =>
     startTemporalServer({ binary, dbFile, durable: true, signal, ...(ports ? { ports } : {}) }),
   );
-  // The signal ends only the worker, which must still hand its work back to the server.
+  // The signal stops only the worker, which needs the server to shut down cleanly.
   const worker = new AbortController();
   signal.addEventListener('abort', () => worker.abort(signal.reason), { once: true });
   const lost = server.ended.then((how) => {
-    worker.abort(new Error('the server has ended'));
+    worker.abort(new Error('the server exited'));
     throw new Error(`The Temporal server ${how}; its log is ${server.logFile}`);
   });
   const held = { what: 'the dev server', progress: silentProgress() };
@@ -106,13 +108,15 @@ async function usualIfFree(): Promise<{ grpc: number; ui: number } | undefined> 
   return free.every(Boolean) ? usualPorts : undefined;
 }
 
-/** Two servers would spoil a database: the second one fails at once and names the first, instead of waiting. */
+/** Two servers would corrupt the database, so a second server fails immediately and reports the first one's PID. */
 function alone(dbFile: string, run: () => Promise<void>): Promise<void> {
   const other = new AbortController();
   const say = (text: string) => {
-    const holder = /Process (\d+)/.exec(text)?.[1] ?? 'another';
+    const holder = /Process (\d+)/.exec(text)?.[1] ?? 'unknown';
     other.abort(
-      new Error(`A dev server with ${dbFile} runs already, as process ${holder}. Use that one, or end it.`),
+      new Error(
+        `A dev server is already running with ${dbFile} (process ${holder}). Use that server, or stop it.`,
+      ),
     );
   };
   const progress: Progress = { ...silentProgress(), say };

@@ -6,8 +6,8 @@ import { registerSearchAttributes } from '../../worker/search-attributes.ts';
 const pollMs = 50;
 
 /**
- * Returns once the server answers, its namespace has our search attributes, and the Web UI shows its page. After `timeoutMs`
- * throws what was still missing.
+ * Returns once the server responds, its namespace has cpr's search attributes, and the Web UI is up. After
+ * `timeoutMs`, throws with the last error as the cause.
  */
 export async function untilHealthy(
   server: { address: string; uiUrl: string },
@@ -27,7 +27,7 @@ export async function untilHealthy(
       missing = error;
     }
     if (Date.now() > deadline) {
-      throw new Error(`The Temporal server at ${server.address} did not serve within ${timeoutMs / 1000} s`, {
+      throw new Error(`The Temporal server at ${server.address} was not ready within ${timeoutMs / 1000} s`, {
         cause: missing,
       });
     }
@@ -35,7 +35,7 @@ export async function untilHealthy(
   }
 }
 
-/** A gRPC client repeats a refused connection only after a second; a plain socket need not wait. */
+/** A gRPC client waits a second before it retries a refused connection. A plain socket can poll faster. */
 function listening(address: string): Promise<void> {
   const [host, port] = address.split(':');
   return new Promise((resolve, reject) => {
@@ -60,5 +60,5 @@ async function serving(address: string): Promise<void> {
 async function showsPage(uiUrl: string): Promise<void> {
   const response = await fetch(uiUrl, { signal: AbortSignal.timeout(2_000) });
   await response.body?.cancel();
-  if (!response.ok) throw new Error(`the Web UI at ${uiUrl} answers ${response.status}`);
+  if (!response.ok) throw new Error(`the Web UI at ${uiUrl} returned ${response.status}`);
 }

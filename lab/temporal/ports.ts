@@ -1,9 +1,9 @@
 import { type AddressInfo, createServer, type Server } from 'node:net';
 
-/** The only address that is listened on, since a dev server has no authorization. */
+/** The only listen address, because a dev server has no authorization. */
 export const loopback = '127.0.0.1';
 
-/** Another process may take one of them before the caller does: be ready to ask again. */
+/** Another process may take a port before the caller binds it, so be prepared to retry. */
 export async function freePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(Array.from({ length: count }, () => listen(0)));
   const ports = servers.map((server) => (server.address() as AddressInfo).port);

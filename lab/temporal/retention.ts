@@ -2,7 +2,7 @@ import { Connection } from '@temporalio/client';
 
 const KEPT_DAYS = 90;
 
-/** A dev server forgets closed runs after a day, and with them their reports and which plans were turned down. */
+/** By default a dev server deletes closed runs after a day, including their reports and the record of rejected plans. */
 export async function keepClosedRuns(address: string, namespace = 'default'): Promise<void> {
   const connection = await Connection.connect({ address });
   try {

@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 const lastLines = 5;
 
 /**
- * True when a server ended because a port was taken. Searches the whole log, since the server (1.29) then crashes and adds a
- * stack trace of two hundred lines.
+ * True if the server exited because a port was in use. Searches the whole log, because the server (1.29) then crashes
+ * and appends a 200-line stack trace.
  */
 export async function portWasTaken(logFile: string): Promise<boolean> {
   return (await linesOf(logFile)).some((line) => line.includes('address already in use'));
@@ -16,7 +16,7 @@ export async function startFailure(logFile: string, how: string): Promise<string
   const complaint = lines.find((line) => /level=ERROR|^(Error|panic):/.test(line));
   const end = lines.slice(-lastLines);
   const shown = complaint === undefined || end.includes(complaint) ? end : [complaint, '…', ...end];
-  return [`The Temporal server ${how} before it served; its log ${logFile} ends with:`, ...shown].join(
+  return [`The Temporal server ${how} before it was ready; its log ${logFile} ends with:`, ...shown].join(
     '\n    ',
   );
 }

@@ -15,15 +15,15 @@ const attempts = 3;
 export interface TemporalServerOptions {
   /** The `temporal` command, from `resolveTemporalBinary`. */
   binary: string;
-  /** Keeps the runs; the server's log is beside it, with `.log` added. */
+  /** The database that stores the runs. The server's log has the same path with `.log` appended. */
   dbFile: string;
-  /** Must be free. Absent: any free ones. */
+  /** Must be free. Default: any free ports. */
   ports?: { grpc: number; ui: number };
   /** False only for tests: twice as fast, but a power failure may lose runs. */
   durable: boolean;
-  /** More of the server's dynamic configuration, as `name=value`. */
+  /** Additional dynamic configuration, as `name=value`. */
   settings?: readonly string[];
-  /** Interrupts only the start. Afterwards `stop()` ends the server, once its users have finished. */
+  /** Aborts only the startup. After that, call `stop()` once the server's clients have finished. */
   signal?: AbortSignal | undefined;
 }
 
@@ -34,15 +34,15 @@ export interface TemporalServer {
   uiUrl: string;
   pid: number;
   logFile: string;
-  /** Resolves when the server has ended, with the reason in words. */
+  /** Resolves with a description of the exit once the server has exited. */
   ended: Promise<string>;
-  /** May be repeated. */
+  /** Idempotent. */
   stop(): Promise<void>;
 }
 
 /**
- * Starts a Temporal dev server with its Web UI on loopback, and returns once it serves. It ends with `stop()` or with this
- * process, however that dies. Throws an error with the port, or with the last lines of the log.
+ * Starts a Temporal dev server and its Web UI on loopback, and returns once it is ready. The server stops with `stop()`
+ * or when this process dies. Errors include the conflicting port or the last lines of the log.
  */
 export async function startTemporalServer(options: TemporalServerOptions): Promise<TemporalServer> {
   await mkdir(dirname(options.dbFile), { recursive: true });
@@ -82,7 +82,7 @@ async function launch(
   options.signal?.throwIfAborted();
   const logFile = `${options.dbFile}.log`;
   const log = await open(logFile, 'w');
-  // Detached, so that Ctrl-C in the terminal does not end it before the worker, which still needs it.
+  // Detached, so that Ctrl-C in the terminal does not stop the server before the worker, which still needs it.
   const child = spawn(
     'sh',
     [join(import.meta.dirname, 'while-starter-lives.sh'), ...command(options, ports)],
@@ -95,7 +95,7 @@ async function launch(
   const ended = endOf(child);
   const pid = child.pid ?? 0;
   const stop = () => end(child, ended, options.durable);
-  // This process may end without `stop()`, and the server then ends, too.
+  // This process may exit without calling `stop()`. The server then exits too.
   child.unref();
   const address = `${loopback}:${ports.grpc}`;
   return { address, uiUrl: `http://${loopback}:${ports.ui}`, pid, logFile, ended, stop };
@@ -105,7 +105,7 @@ function command(options: TemporalServerOptions, ports: { grpc: number; ui: numb
   const settings = [
     'frontend.enableServerVersionCheck=false',
     'system.forceSearchAttributesCacheRefreshOnRead=true',
-    // Keep schedules like older servers: the new way needs a table that exists only in new databases.
+    // Use the legacy scheduler: the new scheduler needs a table that exists only in new databases.
     'history.enableCHASMSchedulerCreation=false',
     'history.enableCHASMSchedulerRouting=false',
     'history.enableCHASMSchedulerSentinels=false',
@@ -130,15 +130,15 @@ function endOf(child: ChildProcess): Promise<string> {
   return new Promise((resolve) => {
     child.once('error', (error) => resolve(`cannot be started: ${error.message}`));
     child.once('exit', (code, killedBy) => {
-      // Ends the watcher in while-starter-lives.sh.
+      // Stops the watcher in while-starter-lives.sh.
       child.stdin?.destroy();
-      resolve(killedBy ? `was ended by ${killedBy}` : `ended with exit code ${code}`);
+      resolve(killedBy ? `was killed by ${killedBy}` : `exited with code ${code}`);
     });
     child.stdin?.on('error', () => {});
   });
 }
 
-/** A graceful end takes 2.3 s and saves nothing that is not in the database: tests do without. */
+/** A graceful stop takes 2.3 s and saves nothing that is not already in the database, so tests skip it. */
 async function end(child: ChildProcess, ended: Promise<string>, gracefully: boolean): Promise<void> {
   child.ref();
   if (gracefully) {
@@ -156,7 +156,7 @@ async function requireFree({ grpc, ui }: { grpc: number; ui: number }): Promise<
   ] as const) {
     if (await isFree(port)) continue;
     throw new Error(
-      `Port ${port} on ${loopback}, wanted for Temporal's ${what}, is taken. End what listens there, or choose another port.`,
+      `Port ${port} on ${loopback}, needed for the Temporal ${what}, is in use. Stop the process that listens on it, or choose another port.`,
     );
   }
 }

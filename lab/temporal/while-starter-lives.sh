@@ -1,6 +1,6 @@
 #!/bin/sh
-# Becomes the given command, which then does not outlive its starter. The starter holds the other end of our standard
-# input and never writes to it: end of file means that it has gone, be it by `kill -9`, and no handler of its own ran.
+# Execs the given command and stops it when the parent process dies. The parent holds the other end of standard input
+# and never writes to it, so end of file means that the parent is gone, even after `kill -9`.
 exec 3<&0 </dev/null
 (
 	cat <&3 >/dev/null

@@ -10,9 +10,9 @@ const OPERATOR = 'openshift-etcd-operator';
 const AUTH = 'auth.openshift.io';
 
 /**
- * What an installation leaves to the etcd operator: the signers of the members that run, with the annotations by which it
- * knows that they are valid, its own way into etcd, and word that the installation is over. Without any of them a real
- * operator would make new signers, or wait.
+ * The objects that an installation leaves for the etcd operator: the running members' signers with their validity
+ * annotations, the operator's client certificate, and the bootstrap-complete marker. If any is missing, a real operator
+ * would generate new signers or wait.
  */
 export function etcdInstallation(pki: ClusterPki): PlatformObject[] {
   const ca = pki.read('etcd-signer.crt');

@@ -11,15 +11,15 @@ const ROLE = 'machine.openshift.io/cluster-api-machine-role';
 const MASTER_ROLE = { [ROLE]: 'master' };
 
 /**
- * A Machine per master, with the hook by which the etcd operator keeps it from being drained: without the hook, or
- * with another address in its status, the operator adds no member for its node.
+ * One Machine per master, with the etcd operator's preDrain hook. If the hook is missing or the status has a different
+ * address, the operator does not add a member for the node.
  */
 export function machines(settings: LabSettings, nodeUids: Record<string, string>): PlatformObject[] {
   const lifecycleHooks = { preDrain: [{ name: 'EtcdQuorumOperator', owner: 'clusteroperator/etcd' }] };
   return MASTERS.map((node) => machineOf(settings, node, nodeUids[node] ?? '', 'master', { lifecycleHooks }));
 }
 
-/** machine-approver approves the worker's serving certificates by it. */
+/** machine-approver needs this Machine to approve the worker node's serving CSRs. */
 export function workerMachine(settings: LabSettings, nodeUid: string): PlatformObject {
   return machineOf(settings, WORKER, nodeUid, 'worker', {});
 }
@@ -55,14 +55,14 @@ function machineOf(
   };
 }
 
-/** Not the node's name: whoever takes one for the other is wrong on most providers. */
+/** Deliberately differs from the node name, as it does on most providers. */
 export function machineName(settings: LabSettings, node: string): string {
   return `${infrastructureName(settings)}-${node}`;
 }
 
 /**
- * The two that would replace or reboot a master in the middle of a recovery, and are paused meanwhile: an annotation
- * on the one, `pauseRequests` on the other. Nothing acts on them here.
+ * The two remediators that could replace or reboot a master during a recovery. A recovery pauses the MachineHealthCheck
+ * with an annotation and the NodeHealthCheck with `pauseRequests`. No controller acts on them in the lab.
  */
 export function remediators(): PlatformObject[] {
   return [
@@ -106,12 +106,12 @@ export function remediators(): PlatformObject[] {
   ];
 }
 
-/** The configuration that a pool's nodes carry, by name. */
+/** Name of the rendered configuration of a pool's nodes. */
 export function renderedConfig(pool: string): string {
   return `rendered-${pool}-5d8f3b7c1e0a9264`;
 }
 
-/** Pools that have rolled out everything they have: a recovery waits while one is Updating. */
+/** Fully updated pools. A recovery waits while a pool is Updating. */
 export function machineConfigPools(now: Date): PlatformObject[] {
   return [
     { name: 'master', count: MASTERS.length },

@@ -1,4 +1,4 @@
-/** An object with its status; `path` is that of its collection. */
+/** An object with its status. `path` is its collection's path. */
 export interface PlatformObject {
   path: string;
   body: {
@@ -7,13 +7,13 @@ export interface PlatformObject {
     metadata: { name: string } & Record<string, unknown>;
     spec?: unknown;
     status?: unknown;
-    /** Of Secrets and ConfigMaps. */
+    /** For Secrets and ConfigMaps. */
     type?: string;
     data?: Record<string, string>;
   };
 }
 
-/** A collection of custom objects. */
+/** API path of a custom resource collection. */
 export function collection(group: string, version: string, plural: string, namespace?: string): string {
   const scope = namespace === undefined ? '' : `namespaces/${namespace}/`;
   return `/apis/${group}/${version}/${scope}${plural}`;

@@ -4,7 +4,7 @@ import { collection, type PlatformObject } from './object.ts';
 export interface StaticPodOperator {
   kind: string;
   plural: string;
-  /** Of the operand; the operator's own ends with `-operator`. */
+  /** The operand's namespace. The operator's namespace adds the suffix `-operator`. */
   namespace: string;
   /** Static pods are named `<operand>-<node>`, guard pods `<guard>-guard-<node>`. */
   operand: string;
