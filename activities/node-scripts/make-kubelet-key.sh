@@ -1,5 +1,5 @@
-# make-kubelet-key.sh NODE: makes a key for this node's kubelet, and a request that is signed with it. The key stays where it is made,
-# for root alone, until its certificate is put in place; a second call finds both. Says the request, and the hash of its public key.
+# make-kubelet-key.sh NODE: generates a key and a CSR for the kubelet. The key stays on the node, readable only by root,
+# until its certificate is installed. A second call reuses both. Returns the CSR and the hash of its public key.
 node=$1
 expect_node "$node"
 lock
@@ -16,7 +16,7 @@ if [ ! -e "$own/request.pem" ]; then
     sync "$own/key.pem" "$own/request.new"
     mv "$own/request.new" "$own/request.pem"
     sync "$own" "$run_dir"
-    note 'made a key for the kubelet'
+    note 'generated a key for the kubelet'
     changed=yes
 fi
 openssl req -in "$own/request.pem" -noout -pubkey >"$work/public"

@@ -1,17 +1,17 @@
-# measure-etcd.sh NODE [objects SECONDS]: how full the database of this master's etcd is, and whether its member answers; with `objects`
-# what those of each kind take, as far as it is known after so many seconds. Changes nothing, takes no lock.
+# measure-etcd.sh NODE [objects SECONDS]: reports the local member's database usage and whether it responds. With
+# `objects`, reports the size of each resource type, as far as measured within SECONDS. Read-only, takes no lock.
 # uses: container etcd-gateway etcd-member etcd-space weigh-objects
 node=$1 also=${2:-} seconds=${3:-90}
 expect_node "$node"
 if [ "$also" = objects ]; then
     gently
-    [[ $seconds =~ ^[0-9]{1,3}$ ]] || fail "'$seconds' is no number of seconds"
+    [[ $seconds =~ ^[0-9]{1,3}$ ]] || fail "'$seconds' is not a valid number of seconds"
     weigh_objects "$seconds"
     say kinds "$(cat "$work/kinds")"
     say unweighed "$unweighed"
     end ok
 fi
-# Linearizable: a majority has to agree. Any key will do, also one that does not exist.
+# Linearizable, so it needs a quorum. Any key works, even a nonexistent one.
 ask_etcd localhost 8 v3/kv/range '{"key":"aGVhbHRo","keys_only":true}' >"$work/read" 3>&- 4>&- & reading=$!
 ask_etcd localhost 8 v3/maintenance/alarm '{"action":"GET"}' >"$work/alarms" 3>&- 4>&- & listing=$!
 measure

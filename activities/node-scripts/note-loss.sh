@@ -1,5 +1,5 @@
-# note-loss.sh NODE SINCE: what this master tells of changes since that time, which the restored data may lack: writes in the audit log of
-# its API server, and pods that its kubelet has started. Names and times, no content. The whole list stays in the directory of this run.
+# note-loss.sh NODE SINCE: lists changes since SINCE that the restored data may lack: writes in this master's audit
+# logs, and pods that its kubelet started. Names and times only. The full list stays in the run's directory.
 # uses: container etcd-member
 node=$1 since=$2
 expect_node "$node"
@@ -14,7 +14,7 @@ fromjson? | select(.stageTimestamp[:19] >= $since[:19] and (.responseStatus.code
 JQ
 whole=yes
 [ -e "$root/var/log/kube-apiserver/audit.log" ] || whole=no
-# The API is down meanwhile, so there is half a minute for it, the newest logs first.
+# The API is down while this runs, so it is limited to 30 s and reads the newest logs first.
 { find "$root"/var/log/{kube,openshift,oauth}-apiserver -name 'audit*.log' -newermt "$since" 2>/dev/null || :; } | xargs -r ls -t |
     { xargs -r grep -ahE '"verb":"(create|update|patch|delete|deletecollection)"' || :; } |
     timeout 30 jq -Rr --arg since "$since" "$writes" >"$list" || whole=no

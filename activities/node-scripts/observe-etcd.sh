@@ -1,13 +1,12 @@
-# observe-etcd.sh NODE [member]: what one look at this master shows of its etcd member: what the member says itself, and what lies on
-# the disk; with `member` the former alone. Changes nothing, takes no lock. Sends addresses, ids, dates, hashes and counts; never a key,
-# and nothing of the data.
+# observe-etcd.sh NODE [member]: reports the local etcd member's responses and its files on disk; with `member`, only
+# the responses. Read-only, takes no lock. Returns addresses, IDs, dates, hashes and counts, never a key or any data.
 # uses: container etcd-gateway etcd-member
 node=$1 only=${2:-}
 expect_node "$node"
 certificates=$resources/etcd-certs/secrets/etcd-all-certs
 
-# All at once, since without quorum every one but the first waits for its time to be over. Four seconds, for what is busy is not dead.
-# An answer is written whole: what is as short as these is never torn by another one in a pipe, and half an answer is none.
+# The queries run in parallel, because without quorum all but the first time out. Four seconds allow for a busy member.
+# Each response is printed in one short write, so responses do not interleave in the pipe. Partial ones are ignored.
 read -r -d '' questions <<'SH' || :
 ask() {
     name=$1
@@ -27,16 +26,16 @@ wait
 SH
 ask_member() {
     local shell
-    # Its container etcdctl stays when etcd does not, and would wait for it: eight seconds, for answers that nobody believes.
+    # The etcdctl container keeps running when etcd is down, and would wait eight seconds for no usable result.
     grep -q $'^etcd\tCONTAINER_RUNNING\t' "$work/containers" || return 0
     shell=$(etcd_shell <"$work/containers")
-    if [ -z "$shell" ]; then echo 'neither of its containers etcdctl and etcd runs' >"$work/member-error"; return; fi
+    if [ -z "$shell" ]; then echo 'neither the etcdctl nor the etcd container is running' >"$work/member-error"; return; fi
     in_member 13 sh -c "$questions" >"$work/member" 2>"$work/member-error" || :
-    # One that has no quorum reaches nobody, and who asks it waits.
+    # Without quorum the member reaches no peers, and the query would only time out.
     if grep -q '^@@end read 0 ' "$work/member"; then ask_reach "$shell"; fi
 }
-# Whom does it reach? Whoever asks a member waits four seconds for one that is silent, since it may only be busy. One that refuses a
-# connection twice is not waited for: nobody listens there.
+# Checks which members are reachable. An unresponsive member gets four seconds, since it may only be busy. A member that
+# refuses two connections is skipped, because nothing is listening.
 ask_reach() { # CONTAINER
     local url alive code=0 said
     { sed -n '/^@@ask members$/{n;p}' "$work/member" | jq -r '.members[].clientURLs // [] | .[]' |
@@ -62,7 +61,7 @@ refuses() { # URL
     host=${place%:*}
     for try in 1 2; do
         [ $try = 1 ] || sleep 0.5
-        # Its own process: a connection that nobody answers would be waited for here.
+        # A separate process, so that a connection that hangs can be timed out.
         said=$(timeout 1 bash -c 'exec 5<>"/dev/tcp/$0/$1"' "${host//[][]/}" "${place##*:}" 2>&1) && return 1
         [[ $said == *': Connection refused' ]] || return 1
     done
@@ -87,7 +86,7 @@ if [ "$only" = member ]; then say_member; fi
 say nodeName "$node"
 say nodeTime "$(date -u +%FT%T.%3NZ)"
 
-# Where something would be written that does not exist yet: the directory above it that does.
+# Uses the nearest existing parent if the directory does not exist yet.
 free_below() { # DIRECTORY
     local directory=$1
     while [ ! -d "${directory:-/}" ]; do directory=${directory%/*}; done
@@ -106,7 +105,7 @@ look_at_data() {
     say data.free "$(free_below "$data")"
     say data.writable "$([ -d "$data" ] && [ -w "$data" ] && echo yes || echo no)"
     say data.ownMount "$(data_is_own_mount && echo yes || echo no)"
-    # The two pages from which the database is opened, one of which must be whole: counts and checksums, no content.
+    # The two meta pages, one of which must be intact. They contain counts and checksums, no data.
     if [ -f "$member/snap/db" ]; then
         say data.database "$(bytes_at "$member/snap/db" 0 80) $(bytes_at "$member/snap/db" "$(getconf PAGESIZE)" 80)"
     else
@@ -121,13 +120,13 @@ say room "$(free_below "$root/var/lib/etcd-recovery")"
 if [ -f "$manifest" ]; then
     sed -E "s/$lowered_label/\"revision\"/" "$manifest" >"$work/manifest"
     say manifest.sha256 "$(hash_of "$work/manifest")"
-    # Which revision it claims to be stands in the file alone. It is read by the worker and goes no further.
+    # The revision label is only in the file itself. The worker parses the body and does not pass it on.
     say manifest.body "$(head -c 262144 "$work/manifest")"
 fi
 hashes_of_copies() {
     local copies=("$resources"/etcd-pod-*/etcd-pod.yaml) sum path
     [ -e "${copies[0]}" ] || return 0
-    # One that is pruned meanwhile is none.
+    # Ignore copies that are pruned in the meantime.
     { sha256sum -- "${copies[@]}" 2>/dev/null || :; } | while read -r sum path; do
         path=${path%/*}
         printf '%s %s\n' "${path##*-}" "$sum"
@@ -138,7 +137,7 @@ say manifest.copies "$(hashes_of_copies)"
 certificate() { # NAME
     local certificate=$certificates/$1.crt key=$certificates/$1.key said public expired=no
     if [ ! -f "$certificate" ] || [ ! -f "$key" ]; then echo missing; return; fi
-    # Its public key, and whether it has expired, in one go: each start of openssl costs more than all that it does.
+    # Reads the public key and checks expiration in one call, because starting openssl is the main cost.
     said=$(openssl x509 -in "$certificate" -noout -pubkey -checkend 0 2>/dev/null) || expired=yes
     if [[ $said != *'-----END PUBLIC KEY-----'* ]]; then echo unparsable
     elif ! public=$(openssl pkey -in "$key" -pubout 2>/dev/null) || [ -z "$public" ]; then echo unparsable
@@ -148,21 +147,21 @@ certificate() { # NAME
 }
 say certificates "$(for kind in etcd-peer etcd-serving; do echo "$(certificate "$kind-$node") $kind-$node"; done)"
 
-# What it said before it gave up stands at the end. Two of etcd: the newest may have only just begun.
+# The cause of a crash is at the end of the log. Reads two etcd containers, because the newest may have just started.
 last_words() {
     local id
     awk -F'\t' '($1 == "etcd" && ++etcd <= 2) || ($1 == "etcd-ensure-env-vars" && !init++) { print $3 }' "$work/containers" |
         while read -r id; do cri 5 logs --tail 100 "$id" 2>&1 || :; done
 }
-# At its start a member compares its data with that of its peers, and gives up if one has other data. Whose is the wrong one, only
-# a majority of others shows: of how many masters, its manifest says.
+# At startup, a member compares its data with its peers' and exits on a mismatch. Its own data is the corrupt copy only
+# if a majority disagrees with it. The number of masters comes from the manifest.
 majority() {
     local masters
     masters=$({ grep -oE 'NODE_[A-Za-z0-9_]+_ETCD_NAME' "$manifest" 2>/dev/null || :; } | sort -u | wc -l)
     echo $((masters < 3 ? 99 : masters / 2 + 1))
 }
-# What etcd 3.5 and 3.6, and bbolt within them, say about data that they cannot read. A file that is only locked, forbidden or late is
-# not corrupt.
+# The messages that etcd 3.5, 3.6 and bbolt log for unreadable data. Lock, permission and timeout errors are not
+# corruption.
 signs() {
     head -c 4194304 | awk -v majority="$(majority)" '
         /already locked|permission denied|"error":"timeout"|no space left on device|too many open files/ { outside = 1 }

@@ -1,16 +1,16 @@
-# observe-kubelet.sh NODE WINDOW_MINUTES [RUN]: what one look at this master shows of its kubelet, its etcd and its API server; with `health`
-# instead of the minutes only how the latter two are.
-# Changes nothing, takes no lock. Sends certificates, hashes, dates and counts; never a key, a token or a kubeconfig.
+# observe-kubelet.sh NODE WINDOW_MINUTES [RUN]: reports the state of this master's kubelet, etcd member and API server.
+# With `health` instead of the minutes, reports only the health of etcd and the API server.
+# Read-only, takes no lock. Returns certificates, hashes, dates and counts, never a key, a token or a kubeconfig.
 #
-# Every look costs each master what its programs cost to start. So the shell reads what it can itself, openssl, sha256sum and curl are started
-# once for all there is, and only what is out of the ordinary is asked one by one.
+# Starting processes is the main cost of an observation. So the shell reads what it can, openssl, sha256sum and curl
+# each run once in a batch, and only anomalies are checked individually.
 # uses: container etcd-gateway credentials ask-api ask-together ask-member kubelet-certificates kubelet-credentials kubelet-leftovers kubelet-log
 node=$1 window=$2 own_run=${3:-}
 expect_node "$node"
 
 ask_later api https://localhost:6443/readyz insecure
 ask_later etcd https://127.0.0.1:9980/readyz insecure      # OpenShift's readyz container
-ask_later metrics http://127.0.0.1:9978/health             # etcd itself, where its metrics are plain
+ask_later metrics http://127.0.0.1:9978/health             # etcd itself, if its metrics use plain HTTP
 say_health() { # NAME...
     local name
     for name; do
@@ -25,7 +25,7 @@ if [ "$window" = health ]; then
     end ok
 fi
 
-# A container runtime that hangs keeps nobody waiting but this.
+# Runs in the background, so that a hung container runtime delays nothing else.
 pods() {
     cri_list 5 pods 'map(select(.annotations["kubernetes.io/config.source"] == "file")
         | {namespace: .metadata.namespace, name: .metadata.name, state, createdAt, hash: .annotations["kubernetes.io/config.hash"]})' \
@@ -39,11 +39,11 @@ find_client_files
 add_sums "$kubeconfig" "$bootstrap" "${clients[@]}" "${manifests[@]}" "$admin_kubeconfigs"/*.kubeconfig
 look_at_certificates
 
-# All that is asked, in one go. A dead one is waited for beside everything else.
+# All requests go out in one batch, so a timeout overlaps with the remaining work.
 ask_later kubelet http://127.0.0.1:10248/healthz
 ask_member_later
 together=(api etcd metrics kubelet "${member_questions[@]}")
-# named: whether the kubelet's kubeconfig names its current certificate, and that is there.
+# named: whether the kubelet's kubeconfig references its current certificate, and that file exists.
 named=no api_servers=() form=()
 kubeconfig_form kubeconfig "$kubeconfig"
 if [ ${#form[@]} != 0 ]; then
@@ -70,7 +70,7 @@ say unit "$unit"
 say disk "$free"
 if [ -w "$root/var/lib/kubelet" ]; then say diskWritable yes; else say diskWritable no; fi
 
-# What was counted before it was cut is still true, but nothing is not known to be absent any more.
+# If the journal was cut off, the counts are still valid, but zero no longer means that a pattern is absent.
 counted=yes
 log_counts "$window" "${api_servers[@]}" >"$work/journal" || counted="exit code $?"
 say_file journal "$work/journal"
@@ -78,7 +78,7 @@ say journalCounted "$counted"
 say faultsCounted yes
 say journalWindow "$window"
 
-# Where OpenShift's manual has people write their backups of etcd, and ours.
+# The etcd backup locations from the OpenShift documentation, and cpr's own.
 newest=''
 for file in "$root"/home/core/{assets/,}backup/snapshot_*.db "$root"/var/lib/etcd-recovery/*/snapshot*.db; do
     if [ -s "$file" ] && { [ -z "$newest" ] || [ "$file" -nt "$newest" ]; }; then newest=$file; fi
@@ -92,7 +92,7 @@ for number in "${!manifests[@]}"; do
     say "manifest.$number.file" "${file##*/}"
     say_hash "manifest.$number.sha256" "$file"
     say "manifest.$number.changed" "${changed[$file]:-$(stat -Lc %Y "$file")}"
-    # What a static pod is called stands in the file alone. It is read by the worker and goes no further.
+    # A static pod's name is only in the file itself. The worker parses the body and does not pass it on.
     text_of "$file"
     say "manifest.$number.body" "${text:0:262144}"
 done
@@ -101,13 +101,13 @@ present=${sums[$bootstrap]:-missing}
 say_output runs runs
 say_output halfWritten half_written
 say_output etcdKept kept_of_etcd
-# Somebody works here just now, or a script of ours hangs. Let go of at once: it is only a question.
+# A held lock means that another run is active or a script is hung. This probe releases the lock immediately.
 if [ -e "$run_state/lock" ] && ! flock -n -s 8 8<"$run_state/lock"; then say lockHeld yes; else say lockHeld no; fi
 scan
 say_file admin "$work/admin"
 if [ -s "$work/temporary" ]; then say temporary "$(sort -u "$work/temporary")"; else say temporary ''; fi
 
-# Without it nobody gets logs or a shell of this node's pods. A kubelet that signs its own, as on plain Kubernetes, keeps it elsewhere.
+# Pod logs and exec need the serving certificate. A self-signed one, as on plain Kubernetes, is stored elsewhere.
 if [ -e "$pki/kubelet-server-current.pem" ]; then first_pem "$pki/kubelet-server-current.pem" || pem=unreadable; say servingPem "$pem"
 elif [ ! -e "$pki/kubelet.crt" ]; then say servingPem missing; fi
 
@@ -125,7 +125,7 @@ credentials() {
     admin_kubeconfig localhost-recovery admin.1
     admin_kubeconfig lb-int admin.2
 }
-# Beside all else where the API server has no plain answer yet: whoever asks it again may have to wait.
+# Runs in the background if the API server has not responded yet, because retries may be slow.
 apart() {
     work=$work/credentials
     mkdir "$work"
@@ -138,23 +138,23 @@ bootstrap_accepted
 say accepted "$accepted"
 say acceptedDetail "$accepted_detail"
 answer_of api
-# With --anonymous-auth=false it tells nobody how it is but whom it knows: this kubelet, if it has a certificate.
+# With --anonymous-auth=false, /readyz requires authentication, so use the kubelet's certificate if there is one.
 if [[ $status = 40[13] ]] && [ -e "$current" ] && ! may_be_admin "$current"; then
     ask_later api https://localhost:6443/readyz insecure "cert = \"$current\"" "key = \"$current\""
     ask_together api
 fi
-# A kubelet that hangs does so twice; one that was only busy does not.
+# Retry once to distinguish a hung kubelet from a busy one.
 answer_of kubelet
 if [ "$rc" = 28 ]; then ask_together kubelet; fi
 
 if [ -n "$asking" ]; then
-    wait "$asking" || fail 'the credentials of the kubelet could not be looked at'
+    wait "$asking" || fail 'could not inspect the kubelet credentials'
     cat "$work/credentials/values" >>"$work/values"
 fi
 wait
 say_health api etcd metrics kubelet
 say_member
-# Said or not at all: "no sandbox" is a finding, "could not be asked" is none.
+# Reported only if the query succeeded: "no sandbox" is a finding, but a failed query is not.
 if [ -s "$work/pods" ]; then say_file pods "$work/pods"
 elif [ -e "$work/pods.failed" ]; then say_file podsFailed "$work/pods.failed"; fi
 end ok

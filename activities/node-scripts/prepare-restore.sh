@@ -1,6 +1,7 @@
-# prepare-restore.sh NODE survivor|copy|database|snapshot PATH IDENTITY REVISION RAISED PEER_URL [CORRUPT]: takes a snapshot, restores it
-# beside the old data, and verifies that the result accepts writes. Nothing is stopped. IDENTITY: the source's cluster ID, a member that a
-# database lists, or a snapshot's trailer. CORRUPT: the approvers have accepted data with that alarm.
+# prepare-restore.sh NODE survivor|copy|database|snapshot PATH IDENTITY REVISION RAISED PEER_URL [CORRUPT]: takes a
+# snapshot, restores it next to the old data, and verifies that the result accepts writes. Nothing is stopped.
+# IDENTITY: the source's cluster ID, a member that a database lists, or a snapshot's trailer.
+# CORRUPT: the approvers have accepted data with that alarm.
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-files etcd-snapshot etcd-compatibility etcd-isolated
 node=$1 way=$2 source=$root$3 identity=$4 at_least=$5 raised=$6 peer_url=$7 accepted_alarm=${8:-}
 expect_node "$node"
@@ -16,7 +17,7 @@ report() { # CHANGED
     end ok
 }
 if grep -qsxF "of $*" "$prepared/record"; then report no; fi
-! has_started || precondition 'this run has restored other data here already'
+! has_started || precondition 'this run has already restored different data on this node'
 
 rm -rf "$prepared" "$run_dir/.snapshot.new" "$data/.cpr-snapshot-$CPR_RUN".*
 find_tools
@@ -27,16 +28,16 @@ snapshot=$place/snapshot.db
 
 from_survivor() {
     local cluster
-    # One that was restarted meanwhile answers nobody, and `snapshot save` would wait for ever.
-    cluster=$(ask_etcd localhost 4 v3/maintenance/status '{}' | jq -r .header.cluster_id) || precondition 'its member does not answer any more'
-    [ "$(printf %x "$cluster")" = "$identity" ] || precondition "its member is not of cluster $identity"
-    in_member 600 etcdctl snapshot save "$inside/snapshot.db" >/dev/null || end_with unknown "etcdctl took no snapshot: $(last_error)"
+    # A member that was restarted in the meantime does not respond, and `snapshot save` would wait indefinitely.
+    cluster=$(ask_etcd localhost 4 v3/maintenance/status '{}' | jq -r .header.cluster_id) || precondition 'the local member no longer responds'
+    [ "$(printf %x "$cluster")" = "$identity" ] || precondition "the local member does not belong to cluster $identity"
+    in_member 600 etcdctl snapshot save "$inside/snapshot.db" >/dev/null || end_with unknown "etcdctl snapshot save failed: $(last_error)"
 }
-# The database lacks the newest writes of the WAL, so etcd replays a copy.
+# The database lacks the latest writes in the WAL, so etcd replays a copy.
 from_copy() {
     mkdir "$place/copy"
     cp -aLT --reflink=auto "$source" "$place/copy/member"
-    [ "$(log_facts "$place/copy/member" | fact_of cluster)" = "$identity" ] || precondition "${source#"$root"} is not of cluster $identity"
+    [ "$(log_facts "$place/copy/member" | fact_of cluster)" = "$identity" ] || precondition "${source#"$root"} does not belong to cluster $identity"
     start_isolated "a copy of ${source#"$root"}" copy --force-new-cluster
     ask_isolated 600 snapshot save snapshot.db
     stop_isolated
@@ -51,20 +52,20 @@ from_database() {
 }
 from_snapshot() {
     cp -L --reflink=auto "$source" "$snapshot"
-    [ "$(trailer_of "$snapshot")" = "$identity" ] || precondition "${source#"$root"} is not the snapshot that was approved"
+    [ "$(trailer_of "$snapshot")" = "$identity" ] || precondition "${source#"$root"} is not the approved snapshot"
 }
 case $way in
 survivor) from_survivor ;;
 copy) from_copy ;;
 database) from_database ;;
 snapshot) from_snapshot ;;
-*) fail "'$way' is no way to a snapshot" ;;
+*) fail "'$way' is not a valid restore source" ;;
 esac
 
 verify_snapshot "$snapshot" "$inside/snapshot.db"
 [ "$trailer" = yes ] || fail 'the integrity trailer of the snapshot does not match'
-[ "$pages" = yes ] || fail "a page of the snapshot fails its check: $(last_error "$work/pages-error")"
-[ "$revision" -ge "$at_least" ] || precondition "the snapshot has revision $revision, and the plan has promised $at_least"
+[ "$pages" = yes ] || fail "the snapshot failed the page integrity check: $(last_error "$work/pages-error")"
+[ "$revision" -ge "$at_least" ] || precondition "the snapshot is at revision $revision, but the plan requires at least $at_least"
 alarms=$(database_facts "$snapshot" | sed -n 's/^alarm //p' | sort -u | paste -sd, -)
 [[ $alarms != *CORRUPT* || $accepted_alarm = CORRUPT ]] || precondition 'the data has the CORRUPT alarm, which the plan did not mention'
 # The member's own directory is what the API servers last used. An arbiter has no API server to compare with.
@@ -72,22 +73,22 @@ if [ "$source" != "$member" ] && [ -e "$api_manifest" ]; then
     required_keys "$snapshot" | cut -d' ' -f2 | sort >"$work/required"
     missing=$(configured_keys | comm -13 - "$work/required" | paste -sd' ' -)
     [ -z "$missing" ] || precondition "the data is encrypted with keys that the API server does not have: $missing"
-    [ "$(release_of "$snapshot")" != other ] || precondition 'the data is from another release than the static pods of this master'
+    [ "$(release_of "$snapshot")" != other ] || precondition 'the data is from a different release than the static pods of this master'
 fi
 
 # etcd counts from the newest key, which may be older than the newest compaction.
 in_member 900 etcdutl snapshot restore "$inside/snapshot.db" --data-dir "$inside/restored" --name "$node" \
     --initial-cluster "$node=$peer_url" --initial-advertise-peer-urls "$peer_url" --initial-cluster-token "cpr-$CPR_RUN-$CPR_NONCE" \
-    --bump-revision $((raised - newest_key)) --mark-compacted >/dev/null || fail "etcdutl restored nothing: $(last_error)"
+    --bump-revision $((raised - newest_key)) --mark-compacted >/dev/null || fail "etcdutl snapshot restore failed: $(last_error)"
 database=$place/restored/member/snap/db
-[ "$(database_facts "$database" | fact_of revision 0)" -ge "$raised" ] || fail 'etcdutl has not raised the revision'
+[ "$(database_facts "$database" | fact_of revision 0)" -ge "$raised" ] || fail 'etcdutl did not bump the revision'
 if [ "$way" = snapshot ]; then rm "$snapshot"
 else
     mv -fT "$snapshot" "$run_dir/.snapshot.new"
     sync "$run_dir/.snapshot.new"
 fi
 
-# Alarms are stored in the database and survive a restore. Without writes, the operator could never add the other members.
+# Alarms are stored in the database and survive a restore. Without writes, the operator could never add other members.
 field_of() { sed -n "s/^\"$1\" : //p" "$work/answer" | awk 'NR == 1'; }
 quota=$(jq -r '.spec.containers[] | select(.name == "etcd") | .env[] | select(.name == "ETCD_QUOTA_BACKEND_BYTES") | .value' "$(any_manifest)" || :)
 fills_quota() { [ -n "$quota" ] && [ "$1" -ge $((quota * $2 / 100)) ]; } # BYTES PERCENT
@@ -103,7 +104,7 @@ free_space() {
     ask_isolated 840 defrag
     ask_isolated 10 endpoint status -w fields
     ! fills_quota "$(field_of DBSize)" 95 ||
-        fail "objects alone take $(field_of DBSize) bytes of the $quota byte quota. Raise ETCD_QUOTA_BACKEND_BYTES in ${manifest#"$root"} on every master, then retry"
+        fail "live objects alone use $(field_of DBSize) bytes of the $quota byte quota. Raise ETCD_QUOTA_BACKEND_BYTES in ${manifest#"$root"} on every master, then retry"
 }
 start_isolated 'the restored data' restored --name "$node"
 [ -z "$alarms" ] || ask_isolated 10 alarm disarm

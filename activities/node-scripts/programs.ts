@@ -10,7 +10,7 @@ const optional = new Set(['chcon', 'ionice', 'logger', 'renice', 'restorecon']);
 /** Commands that run another command, and how many operands come before it. */
 const wrappers: Record<string, number> = { exec: 0, xargs: 0, timeout: 1 };
 
-/** The programs that a node must have. Left out: kubectl or oc, which the scripts choose at run time. */
+/** The programs that a node must have, except kubectl or oc, which the scripts choose at run time. */
 export function requiredPrograms(): string[] {
   return [...new Set(nodeScripts.flatMap((name) => programsIn(codeOf(name))))].toSorted();
 }

@@ -1,10 +1,11 @@
-# promote-learner.sh NODE SECONDS AWAITED PEER_URL...: lists the members until there is a voter at the peer URL AWAITED, for SECONDS at
-# most. A learner at a PEER_URL is promoted as soon as etcd agrees: API servers that ask a learner fail, and the operator needs them.
+# promote-learner.sh NODE SECONDS AWAITED PEER_URL...: polls the member list for up to SECONDS, until the peer URL
+# AWAITED has a voting member. A learner at a PEER_URL is promoted as soon as etcd allows, because API servers that
+# connect to a learner fail, and the operator needs them.
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum
 node=$1 until=$((SECONDS + $2)) awaited=$3
 shift 3
 expect_node "$node"
-has_started || precondition 'this run has restored nothing here'
+has_started || precondition 'this run has not restored etcd on this node'
 members=''
 while :; do
     if listed=$(ask_etcd localhost 4 v3/cluster/member/list '{}'); then
@@ -18,7 +19,7 @@ while :; do
     [ "$SECONDS" -lt "$until" ] || break
     sleep 1
 done
-[ -n "$members" ] || end_with unknown "its member does not list the members: $(last_error)"
+[ -n "$members" ] || end_with unknown "could not get the member list from the local member: $(last_error)"
 say members "$members"
 [ ! -e "$restores/$CPR_RUN.pods" ] || say podRevisions "$(<"$restores/$CPR_RUN.pods")"
 # The etcd revision at which the operator last renewed its leader lease.

@@ -1,5 +1,5 @@
-# quarantine-etcd.sh NODE: stops etcd on this master and sets its data aside, in a directory of this run. Each part looks first
-# whether it is done, so that one that was killed anywhere is taken up again.
+# quarantine-etcd.sh NODE: stops etcd on this master and moves its data to this run's quarantine. Each step is
+# idempotent, so the script can resume after being killed at any point.
 # uses: container etcd-gateway etcd-member etcd-stop
 node=$1
 expect_node "$node"
@@ -18,7 +18,7 @@ if [ -e "$aside/done" ]; then
 fi
 mkdir -p "$aside"
 sync "${aside%/*}"
-# Data that was moved is not looked for again: what lies there now was written since.
+# If the data was already moved, anything now in the data directory is new and must stay.
 if [ ! -e "$aside/member" ]; then
     take_manifest_out
     stop_etcd

@@ -1,24 +1,25 @@
-# read-bootstrap.sh NODE [SOURCE]: what a new bootstrap file is made from, and whether one of this run is already there.
-# Server and CA are the node's own, from the kubelet's kubeconfig or, where that is gone or has to go, from SOURCE; the API is asked on the node with exactly these two. Changes nothing, takes no lock.
+# read-bootstrap.sh NODE [SOURCE]: returns the inputs for a new bootstrap kubeconfig, and whether this run has already
+# installed one. The server and CA come from the kubelet's kubeconfig or, if that is missing or must be removed, from
+# SOURCE. Exactly this pair is tested against the API from the node. Read-only, takes no lock.
 # uses: credentials bootstrap-origin
 node=$1 source=$root${2:-/var/lib/kubelet/kubeconfig}
 expect_node "$node"
 case $source in
 "$kubeconfig" | "$bootstrap") ;;
-"$admin_kubeconfigs"/*.kubeconfig) [[ ${source#"$admin_kubeconfigs"/} != */* ]] || fail "'$2' is no place to take a server from" ;;
-*) fail "'$2' is no place to take a server from" ;;
+"$admin_kubeconfigs"/*.kubeconfig) [[ ${source#"$admin_kubeconfigs"/} != */* ]] || fail "'$2' is not a valid source for the server address" ;;
+*) fail "'$2' is not a valid source for the server address" ;;
 esac
-[ -e "$source" ] || precondition "there is no ${source#"$root"} to take the server and its CA from"
+[ -e "$source" ] || precondition "cannot read the server and its CA: ${source#"$root"} does not exist"
 read_form "$source" || precondition "${source#"$root"} cannot be read: $unreadable"
 form_ca >"$work/ca"
-[ -s "$work/ca" ] || precondition "${source#"$root"} names no CA"
+[ -s "$work/ca" ] || precondition "${source#"$root"} specifies no CA"
 say server "${form[server]}"
 say tlsServerName "${form[tls_name]}"
 say ca "$(base64 -w0 <"$work/ca")"
 say caSha256 "$(hash_of "$work/ca")"
 
-# Proved, not believed: this server answers with a certificate that this CA vouches for.
-# The user is nobody's, but without one kubectl asks for a name.
+# Verify that the server presents a certificate signed by this CA.
+# The user is a placeholder: without one, kubectl prompts for a name.
 cat >"$work/kubeconfig" <<YAML
 apiVersion: v1
 kind: Config
@@ -29,12 +30,12 @@ users: [{name: nobody, user: {username: nobody, password: none}}]
 YAML
 proved=yes
 timeout 8 "$kubectl" --kubeconfig="$work/kubeconfig" --request-timeout=6s get --raw /readyz >"$work/readyz" 2>&1 || proved=no
-# Who refuses has proved itself first: with --anonymous-auth=false it says no more than that to nobody.
+# A rejection (--anonymous-auth=false) still shows that TLS verification succeeded.
 if [ "$proved" = no ] && grep -qE '\((Unauthorized|Forbidden)\)' "$work/readyz"; then proved=yes; fi
 say proved "$proved"
 say proofDetail "$(last_error "$work/readyz")"
 
-# When the API gets a new authority, the machine-config operator writes it here as well. One of those from before stays among them.
+# When the API's CA rotates, the machine-config operator updates this file too. The bundle keeps an earlier CA.
 authorities() { awk '/BEGIN CERTIFICATE/ { text = "" } { text = text $0 } /END CERTIFICATE/ { print text }' "$1"; }
 case $source in "$bootstrap") before=$run_dir/bootstrap-kubeconfig ;; *) before=$run_dir/kubeconfig ;; esac
 if [ -e "$before" ] && read_form "$before"; then
@@ -47,7 +48,7 @@ fi
 present=$(hash_of "$bootstrap")
 say sha256 "$present"
 if is_ours "$bootstrap"; then say ours yes; else say ours no; fi
-# Of the backup, if only its authorities have changed since.
+# The backup's hash, if at most the CA bundle has changed since.
 if is_as_found; then say foundSha256 "$(hash_of "$kept_bootstrap")"; fi
 if [ -e "$bootstrap" ] && read_form "$bootstrap"; then
     claims=$(claims_of "${form[token]}")
@@ -57,7 +58,7 @@ if [ -e "$bootstrap" ] && read_form "$bootstrap"; then
     say durable "$([ -n "$claims" ] && [ -z "$expires" ] && echo yes || echo no)"
     say bootstrapServer "${form[server]}"
     say bootstrapCaSha256 "$(form_ca_hash)"
-    # Only a token can be what a run wants to keep; and with anything else it would be asked as whoever that is, cluster-admin too.
+    # A run only ever keeps a token. Any other credential is not tested, because it might be cluster-admin.
     accepted=unknown
     [ -z "$claims" ] || ask_with "$bootstrap"
     say accepted "$accepted"

@@ -1,5 +1,6 @@
-# release-etcd.sh NODE [CURRENT TARGET]: gives a fenced master its manifest back, and ends the kubelet's back-off for etcd, which has no data
-# and waits for the operator to add it as a learner. CURRENT and TARGET: the node's pod revisions in the restored data.
+# release-etcd.sh NODE [CURRENT TARGET]: restores a fenced master's manifest and clears the kubelet's back-off for etcd,
+# which has no data and waits for the operator to add it as a learner. CURRENT and TARGET: the node's pod revisions in
+# the restored data.
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum
 node=$1
 expect_node "$node"
@@ -7,7 +8,7 @@ lock
 refuse_late
 changed=no
 if [ ! -e "$manifest" ] && [ ! -e "$aside/released" ]; then
-    [ ! -e "$member" ] || precondition "somebody has put data into ${member#"$root"} since it was fenced: move it away"
+    [ ! -e "$member" ] || precondition "data has appeared in ${member#"$root"} since the node was fenced: move it elsewhere"
 fi
 if [ -d "$aside" ]; then : >"$aside/released"; sync "$aside"; fi
 if [ ! -e "$manifest" ] && [ -e "$kept" ]; then
@@ -16,7 +17,7 @@ if [ ! -e "$manifest" ] && [ -e "$kept" ]; then
     changed=yes
 fi
 flock -u 9
-# From 4.18 on, the first start always fails: a sidecar has yet to write revision.json.
+# Since OpenShift 4.18, the first start always fails, because a sidecar has not written revision.json yet.
 say lastError "$(clear_back_off openshift-etcd/etcd || :)"
 say changed $changed
 end ok

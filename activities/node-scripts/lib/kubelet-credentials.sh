@@ -1,10 +1,10 @@
-# Before observe-kubelet.sh: with what the kubelet could be somebody, and whom the API server takes it for. A look is no occasion to
-# speak as cluster-admin: what holds its credential, or one that cannot be read, is told by its form, and nothing is asked with it.
-may_be_admin() { # FILE; sets not_asked to why nothing is asked with it
+# For observe-kubelet.sh: the kubelet's credentials, and the identity that the API server gives them. Observations never
+# authenticate as cluster-admin: a file with an admin or unreadable credential is described but never used.
+may_be_admin() { # FILE; sets not_asked to the reason why it is not used
     [ -f "$1" ] && holds_admin "$1" || return 1
-    not_asked="it holds ${found/a credential of system:masters/cluster-admin}, and no look asks with that"
+    not_asked="it contains ${found/a credential of system:masters/cluster-admin}, which is never used for checks"
 }
-may_speak_as_admin() { # KUBECONFIG; the same, also for the certificate that it names
+may_speak_as_admin() { # KUBECONFIG; the same, including the certificate that it references
     local certificate
     if may_be_admin "$1"; then return 0; fi
     [ -f "$1" ] || return 1
@@ -14,19 +14,19 @@ may_speak_as_admin() { # KUBECONFIG; the same, also for the certificate that it 
     may_be_admin "$certificate"
 }
 
-# Asked together with all else, where curl can ask as this kubeconfig would and it is certain that nobody is cluster-admin. Whatever has no
-# plain answer is asked again below, by kubectl.
+# Adds the request to the batch if curl can reproduce this kubeconfig and no credential can be cluster-admin.
+# Inconclusive requests are retried below with kubectl.
 ask_as_form_later() { # NAME PATH JSON, the form
     local credential
     [ "$admins" = none ] && [ -z "${form[tls_name]}${form[token_file]}${form[other]}" ] || return 0
     [[ ${form[server]} != *[\"\\]* ]] || return 0
     if [ -n "${form[cert_data]}" ] && [ -n "$client_key" ] && [ -z "${form[cert_file]}${form[token]}" ]; then
-        # kubeconfig_form has just written down the certificate.
+        # kubeconfig_form has just written the certificate to this file.
         text_of "$work/embedded"
         { printf '%s\n' "$text"; base64 -d <<<"$client_key" || return 0; } >"$work/$1.pem"
         credential=("cert = \"$work/$1.pem\"" "key = \"$work/$1.pem\"")
     elif [ -n "${form[cert_file]}" ] && [ -z "${form[cert_data]}${form[token]}" ]; then
-        # The certificate is among those that were looked at.
+        # The certificate must be one of those already scanned.
         [ "$named" = yes ] && [ "${form[key_file]}" = "${form[cert_file]}" ] && [ -n "${ends[${current_file:-none}]:-}" ] || return 0
         credential=("cert = \"$current\"" "key = \"$current\"")
     elif [ -z "${form[cert_file]}${form[cert_data]}" ] && [[ ${form[token]} =~ ^[A-Za-z0-9._-]+$ ]]; then credential=("header = \"Authorization: Bearer ${form[token]}\"")
@@ -36,7 +36,7 @@ ask_as_form_later() { # NAME PATH JSON, the form
     ask_later "$1" "${form[server]%/}$2" "cacert = \"$ca\"" "${credential[@]}" 'max-time = 4' 'header = "Content-Type: application/json"' "data = \"${3//\"/\\\"}\""
     together+=("$1")
 }
-# The authorities of the form: sets ca to a file with them, and ca_sum to its hash. Both kubeconfigs mostly have the same.
+# Sets ca to a file with the form's CA bundle, and ca_sum to its hash. Both kubeconfigs usually have the same bundle.
 declare -A ca_sums=()
 authorities() {
     local key="${form[ca_data]} ${form[ca_file]}"
@@ -50,8 +50,8 @@ authorities() {
     ca_sum=${ca_sums[$key]%% *} ca=${ca_sums[$key]#* }
 }
 
-# Whom does the API server take the kubelet's kubeconfig for, by the answer to `who`? Sets who (yes, rejected, unknown), who_detail, who_name
-# and who_groups.
+# The identity of the kubelet's kubeconfig, from the response to `who`. Sets who (yes, rejected, unknown), who_detail,
+# who_name and who_groups.
 identity() {
     local name='"username": *"([^"\\]+)"' groups='"groups": *\[([^]\\]*)\]'
     who=unknown who_detail='' who_name='' who_groups=''
@@ -61,7 +61,7 @@ identity() {
         if [[ $reply =~ $name ]]; then who_name=${BASH_REMATCH[1]}; fi
         if [ "$who_name" = "system:node:$node" ]; then who=yes who_detail=yes; return; fi ;;
     '401 0') who=rejected who_detail=Unauthorized; return ;;
-    '000 28') who_detail='no answer within 4 s'; return ;;
+    '000 28') who_detail='no response within 4 s'; return ;;
     esac
     if [ "$named" = missing ]; then who_detail="unable to read client-cert ${current#"$root"}"
     elif may_speak_as_admin "$kubeconfig"; then who_detail=$not_asked who_name='' who_groups=''
@@ -85,31 +85,31 @@ who_with() { # FILE
     if grep -qE 'Unauthorized|must be logged in' "$work/why"; then who=rejected who_detail=Unauthorized; fi
 }
 
-# May the bootstrap file create certificate signing requests? Sets accepted and accepted_detail.
+# Can the bootstrap kubeconfig create CSRs? Sets accepted and accepted_detail.
 bootstrap_accepted() {
-    accepted=unknown accepted_detail='there is no file to ask with'
+    accepted=unknown accepted_detail='the file does not exist'
     [ -e "$bootstrap" ] || return 0
     answer_of may
     if [ "$rc" = 0 ] && judge_access "$status" "$reply"; then return 0; fi
-    if [ "$rc" = 28 ]; then accepted_detail='no answer within 4 s'; return 0; fi
+    if [ "$rc" = 28 ]; then accepted_detail='no response within 4 s'; return 0; fi
     if may_speak_as_admin "$bootstrap"; then accepted_detail=$not_asked; else ask_with "$bootstrap"; fi
 }
 
-# The kubelet's client certificate. One that the API server has just taken for this node is as it should be.
+# The kubelet's client certificate. Needs no further checks if the API server has just accepted it as this node.
 certificate() {
     if [ ! -e "$current" ] && [ ! -L "$current" ]; then say certState missing; return; fi
     if [ ! -e "$current" ]; then say certState dangling; say certLink "$(readlink "$current")"; return; fi
     if [ -L "$current" ]; then say certLink "$current_file"; fi
     if [ "$named $who" = 'yes yes' ] && first_pem "$current"; then say certState present; say certPem "$pem"; return; fi
-    if ! openssl x509 -in "$current" -outform PEM >"$work/cert" 2>/dev/null; then say certState corrupt; say certDetail 'no certificate in it'; return; fi
-    if ! openssl pkey -in "$current" -pubout >"$work/key" 2>/dev/null; then say certState corrupt; say certDetail 'no private key in it'; return; fi
+    if ! openssl x509 -in "$current" -outform PEM >"$work/cert" 2>/dev/null; then say certState corrupt; say certDetail 'no certificate in the file'; return; fi
+    if ! openssl pkey -in "$current" -pubout >"$work/key" 2>/dev/null; then say certState corrupt; say certDetail 'no private key in the file'; return; fi
     openssl x509 -in "$current" -noout -pubkey >"$work/certkey"
-    if ! cmp -s "$work/key" "$work/certkey"; then say certState corrupt; say certDetail 'the private key is not that of the certificate'; return; fi
+    if ! cmp -s "$work/key" "$work/certkey"; then say certState corrupt; say certDetail 'the private key does not match the certificate'; return; fi
     say certState present
     say certPem "$(<"$work/cert")"
 }
 
-# The files that the kubelet has had its certificates in, newest first: one that still works can be linked again.
+# The kubelet's certificate files, newest first. One that is still valid can be relinked.
 find_client_files() { # sets clients, and current_file to the current one
     local file number
     clients=() current_file=''
@@ -136,12 +136,12 @@ client_files() {
 client_file() { # PREFIX FILE
     local accepted=unknown matches=no is_named=no now
     printf -v now '%(%Y%m%d%H%M%S)T' -1
-    # The one that the kubelet's kubeconfig names has been asked with already.
+    # The certificate that the kubelet's kubeconfig references has already been tested.
     if [ "$named" = yes ] && [ "$2" = "$current_file" ]; then is_named=yes accepted=$who; fi
     if [ "$is_named $who" = 'yes yes' ] && first_pem "$2"; then
         say "$1.pem" "$pem"
         matches=yes
-    # An expired one is of no use, with or without its key.
+    # An expired certificate is unusable, so its key is not checked.
     elif [ -n "${ends[$2]:-}" ] && [[ ${ends[$2]} < $now ]] && first_pem "$2"; then say "$1.pem" "$pem"
     elif openssl x509 -in "$2" -outform PEM >"$work/one" 2>/dev/null; then
         say "$1.pem" "$(<"$work/one")"
@@ -150,7 +150,7 @@ client_file() { # PREFIX FILE
         if [ "$accepted $matches" = 'unknown yes' ] && [ "$asked" -lt 3 ] && is_own_and_valid "$work/one"; then
             [ -n "${api_url+set}" ] || server_of "$kubeconfig" "$bootstrap"
             if [ -n "$api_url" ]; then asked=$((asked + 1)) accepted=$(accepts "$2"); fi
-            # Nobody answers: the next one would be waited for as long.
+            # No response: testing the next certificate would time out too.
             if [ "$accepted" = unknown ]; then asked=3; fi
         fi
     fi
@@ -158,8 +158,8 @@ client_file() { # PREFIX FILE
     say "$1.accepted" "$accepted"
 }
 
-# The administrator's kubeconfigs that the platform keeps on every master: told only where the kubelet has lost its own identity.
-# Whether one works is asked by the step that lends it, directly before.
+# The admin kubeconfigs that the platform keeps on every master. Reported only if the kubelet has lost its own identity.
+# The step that installs one tests it immediately beforehand.
 admin_kubeconfig() { # NAME PREFIX
     local file=$admin_kubeconfigs/$1.kubeconfig
     [ -e "$file" ] || return 0
@@ -167,7 +167,7 @@ admin_kubeconfig() { # NAME PREFIX
     say "$2.path" "${file#"$root"}"
 }
 
-# What a kubeconfig looks like; never what it says.
+# Reports a kubeconfig's structure, never its secrets.
 kubeconfig_form() { # PREFIX FILE
     local claims value
     if [ ! -e "$2" ]; then say "$1.state" missing; return; fi

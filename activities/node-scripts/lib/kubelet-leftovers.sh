@@ -1,7 +1,7 @@
-# Before observe-kubelet.sh: what runs have left on this node, and what must not be left.
+# For observe-kubelet.sh: files that runs have left on this node, including credentials that must not remain.
 
-# What earlier runs have left here, told with the shell's own means: a node that was mended often has many of these. A
-# directory that says how its run ended is a backup and nothing more.
+# Lists the directories of earlier runs with shell builtins only, because a node may have many. A directory that records
+# its run's outcome is only a backup.
 runs() {
     local directory name word file restarts quarantined
     for directory in "$recovery"/*/; do
@@ -15,7 +15,7 @@ runs() {
             "$(holds_present "$directory/installed" && echo yes || echo no)" "$restarts" "$quarantined"
     done
 }
-holds_present() { # FILE; present is the hash of the bootstrap file that is there now
+holds_present() { # FILE; present is the hash of the current bootstrap kubeconfig
     local line
     [ -e "$1" ] || return 1
     while read -r line; do [ "$line" != "$present" ] || return 0; done <"$1"
@@ -32,7 +32,7 @@ half_written() {
         name=${file%/*}
         if [ -e "$file" ]; then printf '%s\t%s\n' "${name##*/}" "${file#"$root"}"; fi
     done
-    # Snapshots of etcd: beside its data, whose disk they fill, and on their way from there.
+    # Partial etcd snapshots: in the data directory, where they fill etcd's disk, and in the recovery directory.
     for file in "$root"/var/lib/etcd/.cpr-snapshot-*; do
         name=${file##*/.cpr-snapshot-}
         if [ -e "$file" ]; then printf '%s\t%s\n' "${name%.*}" "${file#"$root"}"; fi
@@ -42,8 +42,8 @@ half_written() {
         if [ -e "$file" ]; then printf '%s\t%s\n' "${name##*/}" "${file#"$root"}"; fi
     done
 }
-# What recoveries of etcd keep here on purpose: kind, run, path, bytes, time of its last change, whether it has the only copy of
-# etcd's manifest, and whether it holds any data.
+# Lists what etcd recoveries keep on purpose: kind, run, path, bytes, modification time, whether it has the only copy of
+# the etcd manifest, and whether it contains any data.
 kept_of_etcd() {
     local path kind run manifest content bytes at archives=0
     for path in "$root"/var/lib/etcd{-,/}quarantine-* "$root"/var/lib/etcd/member-removed-archive-* "$root"/var/lib/etcd-recovery/*; do
@@ -54,40 +54,41 @@ kept_of_etcd() {
             kind=quarantine run=${path##*/etcd[-/]quarantine-}
             compgen -G "$path/member*/*" >/dev/null || [ -d "$path/restored/member" ] || content=empty
             [ ! -e "$path/etcd-pod.yaml" ] || [ -e "$root/etc/kubernetes/manifests/etcd-pod.yaml" ] || manifest=out ;;
-        # The operator's pod sets aside what a removed member leaves; one that cannot join does so again and again.
+        # The operator's pod archives a removed member's data, repeatedly if the member cannot join.
         */member-removed-archive-*)
             archives=$((archives + 1)) kind=archive run=none
             [ "$archives" -le 20 ] || continue ;;
-        # Older than an hour, a snapshot was set aside for a newer one. Where there is none, it holds a mark, or what is half-written.
+        # Includes snapshots that were superseded after an hour. A directory without one has only markers or partial
+        # files.
         *) compgen -G "$path/snapshot*.db" >/dev/null || continue ;;
         esac
         [[ $run =~ ^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$ ]] || continue
         bytes=$(du -sxB1 --apparent-size "$path" 2>/dev/null || :) at=$(stat -c %Y "$path" 2>/dev/null || :)
-        # It was deleted just now.
+        # The directory was just deleted.
         [ -n "$bytes" ] && [ -n "$at" ] || continue
         printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$kind" "$run" "${path#"$root"}" "${bytes%%$'\t'*}" "$at" "$manifest" "$content"
     done
 }
 
-# What must not be left behind: a certificate of system:masters anywhere below the kubelet's directories, our backups or in the
-# bootstrap file; and a token of node-bootstrapper that still expires in a file other than the bootstrap file, which is judged
-# by itself. Other tokens are other people's. The backup that RUN made of the old bootstrap file is not what it left behind.
-# Writes to $work/admin and $work/temporary what must not be left behind.
+# Writes credentials that must not be left behind to $work/admin and $work/temporary: system:masters certificates under
+# the kubelet's directories, in backups or in the bootstrap kubeconfig; and unexpired temporary node-bootstrapper tokens
+# outside the bootstrap kubeconfig, which is checked separately. Other tokens are ignored, as is RUN's own backup of the
+# old bootstrap kubeconfig.
 scan() {
     local file note seen=0
     : >"$work/admin"; : >"$work/temporary"
-    # An unfinished file of ours, whatever is in it.
+    # A partial file from cpr always counts, whatever it contains.
     for file in "$bootstrap".cpr-*; do [ ! -e "$file" ] || printf '%s\n' "${file//[^[:print:]]/?}" >>"$work/temporary"; done
     if [ "$admins" = none ]; then
         for file in "${with_token[@]}"; do find_temporary "$file"; done
         return
     fi
     { candidates -print0 | xargs -0r grep -lZaE 'BEGIN (TRUSTED |X509 )?CERTIFICATE|client-certificate-data|eyJ[A-Za-z0-9_-]+\.eyJ'; } >"$work/found" 2>"$work/unread" || :
-    # What went away meanwhile is no left-over; what cannot be read may be one.
-    if grep -qv 'No such file or directory' "$work/unread"; then echo 'some files could not be read, so not all were looked at' >>"$work/admin"; fi
+    # A file that has disappeared is not a leftover, but an unreadable file may be.
+    if grep -qv 'No such file or directory' "$work/unread"; then echo 'some files could not be read, so not all were checked' >>"$work/admin"; fi
     while IFS= read -rd '' file; do
         seen=$((seen + 1))
-        if [ "$seen" -gt 300 ]; then echo "more than 300 files with certificates: not all were looked at" >>"$work/admin"; break; fi
+        if [ "$seen" -gt 300 ]; then echo "more than 300 files with certificates: not all were checked" >>"$work/admin"; break; fi
         if holds_admin "$file"; then
             case $found in *read) note=' (a certificate that cannot be read)' ;; *) note='' ;; esac
             printf '%s%s\n' "${file//[^[:print:]]/?}" "$note" >>"$work/admin"

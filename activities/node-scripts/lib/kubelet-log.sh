@@ -1,8 +1,8 @@
-# Before observe-kubelet.sh: how often the kubelet's log says what tells one fault from another. Over several starts, since a kubelet whose
-# credential is rejected exits every five minutes. In the wordings of all releases from 1.20 on; klog escapes quotes inside an error.
+# For observe-kubelet.sh: counts the kubelet log patterns that distinguish faults. Spans restarts, because a kubelet
+# with a rejected credential exits every five minutes. Covers all releases from 1.20; klog escapes quotes in errors.
 
-# A failed image pull, or a container's own probe, says nothing about the API server: only lines count that name its address, or are about
-# a call that the kubelet itself makes.
+# Failed image pulls and container probes are unrelated to the API server. A line counts only if it contains the
+# server's address or concerns one of the kubelet's own API calls.
 log_counts() { # MINUTES [URL OF THE API SERVER...]
     timeout 5 journalctl -u kubelet --since "$1 minutes ago" -o cat -q --no-pager 2>/dev/null | head -c 33554432 | api_servers="${*:2}" awk '
         BEGIN {

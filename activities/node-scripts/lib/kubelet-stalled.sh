@@ -1,12 +1,13 @@
-# Before the scripts that look at a kubelet which says nothing, or restart it: do it and its container runtime answer, and the API server it?
+# For the scripts that examine or restart an unresponsive kubelet: checks the kubelet, the container runtime and the
+# kubelet's access to the API server.
 
-# An abort of this runbook puts nothing back, and only writes down that the run is over.
+# Aborting this runbook rolls nothing back. It only records that the run has finished.
 refuse_over() { # called under the lock
     refuse_late
-    [ "$(cat "$run_dir/concluded" 2>/dev/null || :)" != 'put back' ] || precondition 'this run was aborted on this node, and nothing is changed any more'
+    [ "$(cat "$run_dir/concluded" 2>/dev/null || :)" != 'put back' ] || precondition 'this run was aborted on this node, so no further changes are made'
 }
 
-# Directly before the restart: if this script is killed, the next one knows by the mark which process was to be ended.
+# Call immediately before the restart. If this script is killed, the marker identifies the process to the next attempt.
 begin() {
     [ ! -e "$mark" ] || return 0
     unbegun=''
@@ -26,7 +27,7 @@ look_at_unit() { # UNIT; sets is, by property
 }
 is_stopped() { case ${is[ActiveState]:-} in inactive | failed) return 0 ;; *) return 1 ;; esac; }
 
-# Sets runtime_unit: to the one of the two that is there. Where both are, the kubelet's unit says after which it starts.
+# Sets runtime_unit to the installed runtime. If both are installed, the kubelet unit's After= decides.
 find_runtime() {
     local name after there=()
     runtime_unit=''
@@ -42,11 +43,11 @@ find_runtime() {
     [ "$runtime_unit" != criocontainerd ] || runtime_unit=''
 }
 
-# Each says answers, refused, silent, or what else it was. Whatever port 10248 answers, its kubelet does not hang.
+# Each prints answers, refused, silent, or an error message. Any response on port 10248 means the kubelet is not hung.
 ask_kubelet() {
     local rc=0
     curl -q -s --noproxy '*' -m 3 -o /dev/null http://127.0.0.1:10248/healthz || rc=$?
-    case $rc in 0) echo answers ;; 7) echo refused ;; 28) echo silent ;; *) echo "curl ended with exit code $rc" ;; esac
+    case $rc in 0) echo answers ;; 7) echo refused ;; 28) echo silent ;; *) echo "curl exited with code $rc" ;; esac
 }
 ask_runtime() {
     local rc=0
@@ -55,11 +56,11 @@ ask_runtime() {
     0:*) echo answers ;;
     124:* | *DeadlineExceeded* | *'deadline exceeded'*) echo silent ;;
     *'connect: connection refused'* | *'connect: no such file or directory'*) echo refused ;;
-    *) echo "crictl ended with exit code $rc: $(last_error "$work/runtime-said")" ;;
+    *) echo "crictl exited with code $rc: $(last_error "$work/runtime-said")" ;;
     esac
 }
 
-# The threads that the kernel does not let go, each with where it waits.
+# Prints the threads in uninterruptible sleep, each with its kernel stack.
 stuck_threads() { # PID
     local task line state
     for task in "$root/proc/$1/task"/*; do
@@ -71,8 +72,8 @@ stuck_threads() { # PID
     done
 }
 
-# Sets kubelet and runtime to what they answer, and stuck to where threads of the kubelet hang. Whoever does not answer is asked again ten
-# seconds later: one that was only busy does then, and a thread that only waited for the disk has gone on.
+# Sets kubelet and runtime to their states, and stuck to the stacks of hung kubelet threads. An unresponsive component
+# is rechecked after ten seconds, to rule out high load and brief disk waits.
 look_twice() {
     local pid before first_kubelet first_runtime
     stuck=''
@@ -87,8 +88,8 @@ look_twice() {
     ask_both
     if [ "$first_kubelet" = answers ]; then kubelet=answers; fi
     if [ "$first_runtime" = answers ]; then runtime=answers; fi
-    # Another process, or another way of not answering: it is only just starting.
-    if [ "$kubelet" != answers ] && [ "$first_kubelet ${is[MainPID]:-0}" != "$kubelet $pid" ]; then kubelet='it was started only just now'; fi
+    # A different PID or failure mode means that the kubelet is still starting.
+    if [ "$kubelet" != answers ] && [ "$first_kubelet ${is[MainPID]:-0}" != "$kubelet $pid" ]; then kubelet='it has only just started'; fi
     stuck=$(comm -12 <(sort <<<"$before") <(stuck_threads "$pid" | sort) | cut -d' ' -f2- | sort -u)
 }
 ask_both() {
@@ -98,15 +99,15 @@ ask_both() {
     runtime=$(<"$work/runtime")
 }
 
-# Would the API server take this kubelet for its node? Asked where it asks, with its own certificate. Sets accepted (yes, rejected, unknown),
-# fault (one of those that its log is searched for) and detail.
+# Would the API server accept this kubelet as its node? Uses the kubelet's server and certificate. Sets accepted (yes,
+# rejected, unknown), fault (a category from kubelet-log.sh) and detail.
 ask_as_kubelet() {
     local status rc
     accepted=unknown fault='' detail=''
-    if [ ! -e "$current" ]; then detail='it has no client certificate'; return 0; fi
-    if holds_admin "$current"; then detail="its client certificate is $found, and no look asks with that"; return 0; fi
+    if [ ! -e "$current" ]; then detail='the kubelet has no client certificate'; return 0; fi
+    if holds_admin "$current"; then detail="the kubelet's client certificate is $found, which is never used for checks"; return 0; fi
     server_of "$kubeconfig" "$bootstrap"
-    if [ -z "$api_url" ]; then detail='no kubeconfig names the API server'; return 0; fi
+    if [ -z "$api_url" ]; then detail='no kubeconfig specifies the API server'; return 0; fi
     first_try
     while :; do
         rc=0
@@ -119,7 +120,7 @@ ask_as_kubelet() {
         if is_own_and_valid "$current"; then accepted=yes; else accepted=rejected; fi
         return 0 ;;
     0:401 | 0:403) accepted=rejected; return 0 ;;
-    0:*) detail="the API server answers HTTP $status"; return 0 ;;
+    0:*) detail="the API server returned HTTP $status"; return 0 ;;
     esac
     detail=$(tail -n1 "$work/why" | cut -c1-200)
     case $rc:$detail in

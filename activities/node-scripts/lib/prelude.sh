@@ -1,8 +1,8 @@
-# Stands in front of every node script; both are sent to `bash -s` inside one { … }, which bash reads to its end before it
-# runs any of it: a connection cut half-way through the text runs nothing at all.
+# Prepended to every node script. Both are sent to `bash -s` inside one { … }, which bash reads completely before
+# running it, so a connection that drops midway runs nothing.
 #
-# Before it come CPR_RUN, CPR_STEP, CPR_NONCE (what the marker lines say), CPR_INPUT (a secret, in base64; never exported,
-# so no child's environment shows it) and the arguments. CPR_ROOT and CPR_BIN exist for tests; sudo lets neither through.
+# Set beforehand: CPR_RUN, CPR_STEP and CPR_NONCE (for the marker lines), CPR_INPUT (a base64 secret; never exported, so
+# child processes do not inherit it) and the arguments. CPR_ROOT and CPR_BIN are for tests; sudo strips both.
 set -eEu -o pipefail
 umask 077
 export LC_ALL=C TZ=UTC PATH="${CPR_BIN:+$CPR_BIN:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -16,72 +16,72 @@ admin_kubeconfigs=$root/etc/kubernetes/static-pod-resources/kube-apiserver-certs
 run_dir=$recovery/$CPR_RUN
 run_state=$root/run/control-plane-recovery
 
-# Only marker lines may reach standard output; nothing reads the rest of our own text as its input.
+# Only marker lines may reach standard output, and no command may consume the script itself as its input.
 exec 3>&1 1>&2 </dev/null
 printf '@@cpr-begin %s %s %s\n' "$CPR_RUN" "$CPR_STEP" "$CPR_NONCE" >&3
 
-# What is said is collected as key=value, each ended by a NUL, which no value can hold, and sent as one base64 word.
+# Results are collected as NUL-terminated key=value pairs (a value cannot contain NUL) and sent as one base64 word.
 say() { printf '%s=%s\0' "$1" "$2" >>"$work/values"; }
 end() { # VERDICT
     trap - ERR
     printf '@@cpr-result %s %s %s %s %s\n' "$CPR_RUN" "$CPR_STEP" "$CPR_NONCE" "$1" "$(exec base64 -w0 <"$work/values")" >&3
     exit 0
 }
-# With unbegun the run is told that no attempt of this act has changed anything, so that it may still be aborted.
+# unbegun reports that no attempt of this action has changed anything, so the run can still be aborted.
 unbegun=''
-# A script that has stopped something puts it back here before it says that it failed, and says in afterword what became of that.
+# A script that has stopped something restores it in before_failing, and describes the result in afterword.
 afterword=''
 before_failing() { :; }
 end_with() { before_failing; printf 'error=%s\0' "$2$afterword" >"$work/values"; [ -z "$unbegun" ] || say unbegun yes; end "$1"; }
 fail() { end_with failed "$1"; }
 precondition() { end_with precondition "$1"; }
-died() { # a command failed that nobody expected to: a full disk, a read-only file system
+died() { # an unexpected command failure, such as a full disk or a read-only file system
     [ "$BASH_SUBSHELL" = 0 ] || exit 1
     end_with failed "line $1: '$2' failed: $(last_error "${work:-}/stderr" 2>/dev/null || :)"
 }
 trap 'died $LINENO "$BASH_COMMAND"' ERR
 
 [ -d "$run_state" ] || mkdir -p "$run_state"
-# One that was killed could not tidy up, and may have held a kubeconfig.
+# A killed script could not clean up its work directory, which may contain a kubeconfig.
 for old in "$run_state"/work.*; do
     pid=${old##*/work.}
     [ ! -d "$old" ] || [ -d "/proc/${pid%%.*}" ] || rm -rf "$old"
 done
-# With a trap set, bash starts a shell for each $(…) and a process for the command in it: exec makes one of the two.
+# With a trap set, bash forks a subshell for each $(…) and another process for its command. exec saves one fork.
 work=$(exec mktemp -d "$run_state/work.$$.XXXXXX")
 : >"$work/values"
 unfinished=''
 exec 4>&2 2>"$work/stderr"
 trap '[ ! -s "$work/stderr" ] || tail -c 2000 "$work/stderr" >&4; rm -rf "$work" ${unfinished:+"$unfinished"}' EXIT
 
-# One changing script at a time on a node: an attempt whose worker died may still be running when the next one begins.
+# One mutating script at a time per node: an attempt whose worker died may still be running when the next one starts.
 lock() {
     exec 9>"$run_state/lock"
-    flock -w 20 9 || end_with busy "another script of ours has held the lock of this node for 20 s"
+    flock -w 20 9 || end_with busy "another cpr script has held the lock on this node for 20 s"
 }
 
-# A script that was cut off from its worker may still wait for the lock when the run has moved on: it comes too late.
+# A script that lost its worker may get the lock only after the run was aborted. It must then change nothing.
 refuse_late() { # called under the lock
-    [ ! -e "$run_dir/aborted" ] || precondition 'this run was aborted on this node: what it had changed is put back, and nothing is changed again'
+    [ ! -e "$run_dir/aborted" ] || precondition 'this run was aborted on this node: its changes are rolled back, and no further changes are made'
 }
 
 require_backup() { # called under the lock
-    [ -e "$run_dir/manifest.sha256" ] || precondition "there is no backup of this run in ${run_dir#"$root"}"
+    [ -e "$run_dir/manifest.sha256" ] || precondition "this run has no backup in ${run_dir#"$root"}"
 }
 
-# The inventory's address may belong to another machine by now; nothing is read or changed under a wrong name.
-own_name() { # sets name, and unit to what systemd says of the kubelet's
+# The inventory's address may now belong to another machine. Nothing is read or changed unless the node name matches.
+own_name() { # sets name, and unit to the kubelet unit's systemd properties
     local line word pid=0
     name='' unit=''
     while IFS= read -r line; do
         case $line in
         MainPID=*) pid=${line#*=} ;;
-        # It may hold the password of a proxy, and goes no further.
+        # The environment may contain a proxy password, so it is not passed on.
         Environment=*) for word in ${line#*=}; do case $word in KUBELET_NODE_NAME=*) name=${word#*=} ;; esac; done ;;
         *) unit+=$line$'\n' ;;
         esac
     done < <(exec systemctl show kubelet -p MainPID,Environment,LoadState,ActiveState,SubState,Result,NRestarts,ExecMainStartTimestamp,InvocationID 2>/dev/null)
-    # On some clouds the unit reads the name from a file, and that counts more.
+    # On some clouds the unit reads the name from a file, which takes precedence.
     if [ -r "$root/etc/kubernetes/node.env" ]; then
         while IFS= read -r line || [ -n "$line" ]; do
             case $line in KUBELET_NODE_NAME=*) name=${line#*=} name=${name//[\"\']/} ;; esac
@@ -106,7 +106,7 @@ hash_of() { # FILE
     if [ -e "$1" ]; then read -r sum _ < <(exec sha256sum <"$1"); fi
     echo "$sum"
 }
-# The bytes are on the disk under the new name or the old file is untouched; nothing in between.
+# Atomic: either the new content is on disk or the old file is unchanged.
 write_file() { # FILE CONTENT
     unfinished="$1.cpr-$CPR_RUN"
     rm -f "$unfinished"
@@ -123,8 +123,8 @@ put_in_place() { # FROM TO
 }
 note() { logger -t control-plane-recovery -- "run $CPR_RUN: $1" 2>/dev/null || :; }
 
-# Why a tool failed, in one line: a panic if there is one, otherwise the last line that is not a logged warning. A Go error has its
-# cause at the end, so a long line loses its middle.
+# Why a tool failed, in one line: a panic if there is one, otherwise the last line that is not a logged warning. A Go
+# error has its cause at the end, so long lines are shortened in the middle.
 last_error() { # [FILE]: by default, this script's stderr
     awk '!crash && /^panic: |"level":"(panic|fatal)"/ { crash = $0 } NF { last = $0 } NF && !/^[{]"level":"(info|warn)"/ { error = $0 }
         END {
