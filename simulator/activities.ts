@@ -24,7 +24,7 @@ import { simulatedNodeCertificate } from './node-certificates.ts';
 import { evidenceOf, observationOf } from './observe.ts';
 import type { SimulatedCluster } from './state.ts';
 
-/** Everything that touches a cluster. Policy and approvers come from the real activities. */
+/** All activities that access a cluster. Policy and approvers come from the real activities. */
 export type SimulatedActivities = Omit<ObserveActivities, 'readPolicy'> &
   KubeletActs &
   LeaseActivities &
@@ -36,7 +36,7 @@ export type SimulatedActivities = Omit<ObserveActivities, 'readPolicy'> &
   EtcdSpaceActs &
   QuorumActs;
 
-/** The activities on the model of one cluster, with the same contract as the real ones. */
+/** Activities for one simulated cluster, with the same contract as the real ones. */
 export function activitiesOn(
   cluster: SimulatedCluster,
   clock: () => Date = () => new Date(),
@@ -77,13 +77,13 @@ function simulatedObservation(
   };
 }
 
-/** One look is enough: nothing changes by itself in the model. */
+/** One observation is enough, because the model never changes on its own. */
 function verify(cluster: SimulatedCluster, input: VerifyInput, now: Date): VerifyResult {
   const { node: name, server, since, stage, bootstrapOwed = false, etcdWasUnhealthy } = input;
   const master = masterOf(observationOf(cluster, now), name);
   const { kubelet, node, mirrorPods, etcd, apiServer } = master;
   if (!kubelet.known || !node.known || !mirrorPods.known || !etcd.known || !apiServer.known)
-    throw failure('NotYetHealthy', `${name} cannot be seen`);
+    throw failure('NotYetHealthy', `${name} could not be observed`);
   const prove = { graduated: proveGraduated, recovered: proveRecovered, serving: proveServing }[stage];
   const seen = {
     kubelet: kubelet.value,

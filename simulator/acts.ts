@@ -7,14 +7,14 @@ import type { NodeRef } from '../domain/run/acts.ts';
 import { kubeletCsr } from './looks/control-plane.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 
-/** The acts of KubeletAuthRecovery on the model. Like the real ones they look first, so that repeating them is safe. */
+/** Simulated KubeletAuthRecovery actions. Like the real ones, they check first, so they are idempotent. */
 export function simulatedActs(cluster: SimulatedCluster, clock: () => Date) {
   return {
     backUpKubelet: async (input) => {
       const { node: name, runId } = input;
       const node = approvedNode(cluster, input);
       const backup = { directory: `/var/lib/kubelet-recovery/${runId}`, manifestSha256: 'cc'.repeat(32) };
-      if (node.backups[runId]) return { ...unchanged(`The backup of ${name} exists already.`), ...backup };
+      if (node.backups[runId]) return { ...unchanged(`The backup of ${name} already exists.`), ...backup };
       node.backups[runId] = { ...node.bootstrap };
       return { ...change(cluster, `back up ${name}`, `Backed up the credentials of ${name}.`), ...backup };
     },
@@ -25,11 +25,18 @@ export function simulatedActs(cluster: SimulatedCluster, clock: () => Date) {
       const expiresAt = new Date(clock().getTime() + 3_600_000).toISOString();
       const { kind, by, sha256 } = node.bootstrap;
       if (kind === 'temporary' && by === runId)
-        return { ...unchanged(`${name} has a bootstrap credential of this run already.`), sha256, expiresAt };
+        return {
+          ...unchanged(`${name} already has a bootstrap credential from this run.`),
+          sha256,
+          expiresAt,
+        };
       if (sha256 !== expectedBootstrapSha256)
-        throw failure('PreconditionFailed', `the bootstrap file of ${name} is not the one that was approved`);
+        throw failure(
+          'PreconditionFailed',
+          `the bootstrap kubeconfig on ${name} changed since its replacement was approved`,
+        );
       node.bootstrap = { sha256: '0a'.repeat(32), kind: 'temporary', by: runId };
-      const sentence = `Wrote a bootstrap credential for one hour to ${name}.`;
+      const sentence = `Wrote a one-hour bootstrap credential to ${name}.`;
       const done = change(cluster, `install bootstrap ${name}`, sentence);
       return { ...done, sha256: node.bootstrap.sha256, expiresAt };
     },
@@ -44,30 +51,30 @@ export function simulatedActs(cluster: SimulatedCluster, clock: () => Date) {
       const node = approvedNode(cluster, input);
       const restart = `${runId}/${attempt}`;
       if (node.restarts.includes(restart)) {
-        const sentence = `The kubelet of ${name} was restarted already.`;
+        const sentence = `The kubelet on ${name} was already restarted.`;
         return { ...unchanged(sentence), startedAt: node.startedAt };
       }
       node.restarts.push(restart);
       startKubelet(cluster, name, clock());
-      const done = change(cluster, `restart ${name}`, `Restarted the kubelet of ${name}.`);
+      const done = change(cluster, `restart ${name}`, `Restarted the kubelet on ${name}.`);
       return { ...done, startedAt: node.startedAt };
     },
 
     approveKubeletCsr: async ({ node: name, ...approval }) => {
       if (reachNode(cluster, name).certificate === 'present')
-        return { ...unchanged(`${name} has a certificate of its own already.`), name: '', uid: '' };
+        return { ...unchanged(`${name} already has its own certificate.`), name: '', uid: '' };
       const found = matchCsr(cluster.csrs, approval);
-      if (found.match === 'none') throw failure('CsrNotYetThere', `no request of ${name} since the restart`);
+      if (found.match === 'none') throw failure('CsrNotYetThere', `no CSR from ${name} since the restart`);
       if (found.match === 'several') {
         const names = found.csrs.map((csr) => csr.name).join(', ');
-        throw failure('TwoMatchingCsrs', `${found.csrs.length} requests match: ${names}`);
+        throw failure('TwoMatchingCsrs', `${found.csrs.length} CSRs match: ${names}`);
       }
-      if (!cluster.signerAlive) throw failure('CsrNotIssued', 'the request is approved but not signed');
+      if (!cluster.signerAlive) throw failure('CsrNotIssued', 'the CSR is approved but not issued');
       const { csr } = found;
       const request = { name: csr.name, uid: csr.uid };
-      if (csr.state === 'Approved') return { ...unchanged(`${csr.name} was approved already.`), ...request };
+      if (csr.state === 'Approved') return { ...unchanged(`${csr.name} was already approved.`), ...request };
       Object.assign(csr, { state: 'Approved', issued: true });
-      // A kubelet holds the key of its newest request only, and cannot use the certificate of any other.
+      // A kubelet has the key for its newest CSR only, so it cannot use a certificate issued for any other.
       const newest = cluster.csrs.findLast(({ commonName }) => commonName === csr.commonName);
       if (newest === csr) authenticate(cluster, name, clock());
       return { ...change(cluster, `approve ${csr.uid}`, `Approved ${csr.name}.`), ...request };
@@ -78,12 +85,15 @@ export function simulatedActs(cluster: SimulatedCluster, clock: () => Date) {
       const node = approvedNode(cluster, input);
       const sha256 = 'd0'.repeat(32);
       if (node.bootstrap.kind === 'durable')
-        return { ...unchanged(`${name} has a durable bootstrap file already.`), sha256 };
+        return { ...unchanged(`${name} already has a long-lived bootstrap kubeconfig.`), sha256 };
       if (node.bootstrap.by !== runId && node.bootstrap.sha256 !== expectedBootstrapSha256)
-        throw failure('PreconditionFailed', `the bootstrap file of ${name} is not that of run ${runId}`);
+        throw failure(
+          'PreconditionFailed',
+          `the bootstrap kubeconfig on ${name} was not written by run ${runId}`,
+        );
       node.bootstrap = { sha256, kind: 'durable', by: runId };
       return {
-        ...change(cluster, `graduate ${name}`, `Wrote the durable bootstrap file to ${name}.`),
+        ...change(cluster, `graduate ${name}`, `Wrote the long-lived bootstrap kubeconfig to ${name}.`),
         sha256,
       };
     },
@@ -92,13 +102,12 @@ export function simulatedActs(cluster: SimulatedCluster, clock: () => Date) {
       const { node: name, runId } = input;
       const node = approvedNode(cluster, input);
       const backup = node.backups[runId];
-      if (!backup)
-        return unchanged(`Run ${runId} has no backup on ${name}, so it has changed nothing there.`);
+      if (!backup) return unchanged(`Run ${runId} has no backup on ${name}, so it changed nothing there.`);
       node.concluded[runId] = 'put back';
       if (node.bootstrap.sha256 === backup.sha256)
-        return unchanged(`The bootstrap file of ${name} was not changed.`);
+        return unchanged(`The bootstrap kubeconfig on ${name} was not changed.`);
       node.bootstrap = { ...backup };
-      return change(cluster, `restore ${name}`, `Put the bootstrap file of ${name} back.`);
+      return change(cluster, `restore ${name}`, `Restored the bootstrap kubeconfig on ${name}.`);
     },
 
     concludeRun: async (input) => {
@@ -107,10 +116,10 @@ export function simulatedActs(cluster: SimulatedCluster, clock: () => Date) {
       if (node.bootstrap.kind === 'temporary' && node.bootstrap.by === runId)
         throw failure('PreconditionFailed', `the temporary credential of run ${runId} is still on ${name}`);
       if (node.concluded[runId] !== undefined && !node.halfWritten[runId])
-        return unchanged(`Run ${runId} had ended already.`);
+        return unchanged(`Run ${runId} had already finished.`);
       if (node.backups[runId]) node.concluded[runId] ??= how;
       delete node.halfWritten[runId];
-      // This concerns only the run itself, so it is no effect on the control plane.
+      // Not recorded as an effect, because it does not change the control plane.
       return { changed: true, sentence: `Run ${runId} is marked as "${how}".` };
     },
   } satisfies Partial<KubeletActs>;
@@ -122,24 +131,24 @@ export function reachNode(cluster: SimulatedCluster, name: string): SimulatedNod
   return node;
 }
 
-/** For acts that run scripts on the node: they refuse when the worker does not have the approved ones. */
+/** For actions that run node scripts. Refuses if the worker does not have the approved scripts. */
 export function approvedNode(
   cluster: SimulatedCluster,
   { node: name, scripts }: NodeRef & { scripts?: Record<string, string> },
 ): SimulatedNode {
   const node = reachNode(cluster, name);
   if (isDeepStrictEqual(scripts, cluster.scripts) || areKept(scripts)) return node;
-  const sentence = `${name}: this worker does not have the node scripts that were approved; start a worker of the approved version, then retry`;
+  const sentence = `${name}: this worker does not have the approved node scripts; start a worker of the approved version, then retry`;
   throw failure('PreconditionFailed', sentence);
 }
 
-/** After an upgrade of the worker the approved scripts may be earlier ones. */
+/** After a worker upgrade, the approved scripts may be from an earlier release. */
 function areKept(approved: Record<string, string> = {}): boolean {
   const names = nodeScripts.filter((name) => approved[name] !== undefined);
   return names.length > 0 && names.every((name) => codeWithHash(name, approved[name]) !== undefined);
 }
 
-/** A kubelet with a certificate just runs. Without one it files a request, if its bootstrap credential is accepted. */
+/** A kubelet with a certificate just runs. Without one, it submits a CSR if its bootstrap credential is accepted. */
 export function startKubelet(cluster: SimulatedCluster, name: string, now: Date): void {
   const node = nodeIn(cluster, name);
   node.kubeletActive = true;
@@ -151,7 +160,7 @@ export function startKubelet(cluster: SimulatedCluster, name: string, now: Date)
     node.runsAsAdmin = true;
     node.mirrorPodsSince = now.toISOString();
   } else if (node.bootstrap.kind === 'admin') {
-    // The controller manager itself approves requests of cluster-admin.
+    // The controller manager automatically approves CSRs from cluster-admin.
     if (cluster.signerAlive) authenticate(cluster, name, now);
   } else if (node.bootstrap.kind !== 'rejected') cluster.csrs.push(newCsr(cluster, name, now));
 }

@@ -14,7 +14,7 @@ import { serving } from './etcd/operator.ts';
 import type { EtcdModel } from './etcd/state.ts';
 import type { SimulatedCluster } from './state.ts';
 
-/** The closer look and the acts of EtcdSpace on the model. Like the real ones they look first, so that repeating them is safe. */
+/** Simulated EtcdSpace activities. Like the real ones, they check first, so they are idempotent. */
 export function simulatedEtcdSpace(
   cluster: SimulatedCluster,
 ): Pick<CloserLooks, 'measureEtcdSpace'> & EtcdSpaceActs {
@@ -37,28 +37,28 @@ export function simulatedEtcdSpace(
       const { model } = askAll(cluster, pins);
       const taken = { path: `${snapshotDirectory(pins.runId)}/snapshot.db`, revision: 80_050 };
       if (model.snapshots.includes(pins.runId))
-        return { ...unchanged(`${taken.path} exists already.`), ...taken };
+        return { ...unchanged(`${taken.path} already exists.`), ...taken };
       model.snapshots.push(pins.runId);
       return {
-        ...change(cluster, `snapshot through ${pins.executor.node}`, `Took ${taken.path}.`),
+        ...change(cluster, `snapshot through ${pins.executor.node}`, `Saved ${taken.path}.`),
         ...taken,
       };
     },
 
     compactEtcd: async ({ pins }) => {
       const { database } = askAll(cluster, pins).model;
-      if (!database || database.historyBytes === 0) return unchanged('There is no history to remove.');
+      if (!database || database.historyBytes === 0) return unchanged('There is no history to compact.');
       database.historyBytes = 0;
-      return change(cluster, 'compact', 'Removed the history of all objects.');
+      return change(cluster, 'compact', 'Compacted the history of all objects.');
     },
 
     proveObjectsFit: async ({ pins }) => {
       const { model } = askAll(cluster, pins);
       const space = spaceOn(model, pins.executor.node);
       const { inUseBytes, quotaBytes } = space;
-      const filled = `${sizeOf(inUseBytes)} of ${sizeOf(quotaBytes)} are in use without history`;
+      const filled = `${sizeOf(inUseBytes)} of the ${sizeOf(quotaBytes)} quota is in use after compaction`;
       if (isFilledBy(inUseBytes, space))
-        throw failure('LiveObjectsFill', `${filled}, the most by ${largestOf(kindsIn(model))}`);
+        throw failure('LiveObjectsFill', `${filled}. Largest resource types: ${largestOf(kindsIn(model))}`);
       return unchanged(`${filled}.`);
     },
 
@@ -67,36 +67,37 @@ export function simulatedEtcdSpace(
       const { database } = etcd.model;
       const [next, ...others] = toDefragment(etcd, pins);
       if (!database || next === undefined)
-        return { ...unchanged('No file is larger than what it holds.'), done: true };
+        return { ...unchanged('No member needs defragmentation.'), done: true };
       const space = spaceOn(etcd.model, next);
       if (database.defragmenting !== undefined)
         throw failure(
           'PreconditionFailed',
-          `somebody defragments etcd on ${database.defragmenting} just now`,
+          `etcd on ${database.defragmenting} is currently being defragmented`,
         );
       if (space.freeBytes < roomForCopy(space))
         throw failure(
           'PreconditionFailed',
-          `${next} has no room for the copy: ${sizeOf(space.freeBytes)} are free`,
+          `${next} does not have enough space for defragmentation: ${sizeOf(space.freeBytes)} free`,
         );
       database.fileBytes[next] = space.inUseBytes;
-      const sentence = `Defragmented ${next}: ${sizeOf(space.fileBytes)} became ${sizeOf(space.inUseBytes)}.`;
+      const sentence = `Defragmented ${next} from ${sizeOf(space.fileBytes)} to ${sizeOf(space.inUseBytes)}.`;
       return { ...change(cluster, `defragment ${next}`, sentence), done: others.length === 0 };
     },
 
     disarmNoSpace: async ({ pins }) => {
       const { model } = askAll(cluster, pins);
-      if (model.alarms === undefined) return unchanged('There is no alarm.');
+      if (model.alarms === undefined) return unchanged('No NOSPACE alarm is active.');
       const full = pins.members.find(({ node }) => isFull(model, node));
-      if (full) throw failure('PreconditionFailed', `the file on ${full.node} has reached its quota again`);
+      if (full)
+        throw failure('PreconditionFailed', `the database on ${full.node} has reached its quota again`);
       model.alarms = undefined;
-      return change(cluster, 'disarm', 'Disarmed the alarm NOSPACE.');
+      return change(cluster, 'disarm', 'Disarmed the NOSPACE alarm.');
     },
 
     proveSpace: async ({ pins }) => {
       const { model } = askAll(cluster, pins);
-      if (model.alarms) throw failure('NotYetHealthy', `the alarm ${model.alarms} is raised`);
-      const proofs = ['no member lists an alarm', 'etcd commits writes', 'all members have the same hash'];
+      if (model.alarms) throw failure('NotYetHealthy', `the ${model.alarms} alarm is active`);
+      const proofs = ['no member reports an alarm', 'etcd commits writes', 'all members have the same hash'];
       const space = spaceOn(model, pins.executor.node);
       const outlook = outlookOf({ space, kinds: kindsIn(model), isOpenShift: true });
       return { changed: false, sentence: `${proofs.join('; ')}.`, proofs, outlook };
@@ -104,17 +105,17 @@ export function simulatedEtcdSpace(
   };
 }
 
-/** Every act needs all members of the plan: none is touched while another one does not answer. */
+/** Every action requires all members in the plan to respond. */
 function askAll(cluster: SimulatedCluster, { members }: EtcdSpacePins): EtcdModel {
   if (!('model' in cluster)) throw failure('PreconditionFailed', `${cluster.name} has no alarm`);
   const etcd = cluster as EtcdModel;
   const silent = members.find(({ node, memberId }) => serving(etcd, node)?.id !== memberId);
   if (!silent) return etcd;
-  const because = `the member ${silent.memberId} on ${silent.node} does not answer, so no other one is touched`;
+  const because = `member ${silent.memberId} on ${silent.node} does not respond, so no other member is changed`;
   throw failure('PreconditionFailed', because);
 }
 
-/** The leader last. */
+/** The leader goes last. */
 function toDefragment(etcd: EtcdModel, { members }: EtcdSpacePins): string[] {
   const due = members.filter(({ node }) => {
     const { fileBytes, inUseBytes } = spaceOn(etcd.model, node);

@@ -1,7 +1,8 @@
-# restart-kubelet.sh NODE ATTEMPT UNUSABLE MEANS: restarts the kubelet, once per attempt however often this is run. UNUSABLE is the
-# hash of a client certificate that can be read and must not be started with (of another node, or of an unknown authority), or `none`.
-# MEANS is what it is to go on with, proved with the API server directly before: `certificate`, `bootstrap`, or `none`.
-# The InvocationID from before is written down first: another one means that it was restarted since.
+# restart-kubelet.sh NODE ATTEMPT UNUSABLE MEANS: restarts the kubelet, at most once per ATTEMPT.
+# UNUSABLE: the hash of a readable client certificate that must not be used (wrong node or unknown CA), or `none`.
+# MEANS: the credential that the kubelet will use, verified with the API server immediately beforehand: `certificate`,
+# `bootstrap` or `none`.
+# The InvocationID is recorded first. A different one means that the kubelet has been restarted since.
 # uses: credentials ask-api
 node=$1 attempt=$2 unusable=$3 means=$4
 expect_node "$node"
@@ -18,9 +19,9 @@ look_at_unit() { # sets is, by property
         <(systemctl show kubelet -p LoadState,ActiveState,SubState,Result,ExecMainStartTimestamp,InvocationID)
 }
 look_at_unit
-[ "${is[LoadState]:-}" = loaded ] || precondition 'there is no unit kubelet.service on this node'
+[ "${is[LoadState]:-}" = loaded ] || precondition 'kubelet.service does not exist on this node'
 since() { look_at_unit; [ "${is[ActiveState]}" = "$1" ] && [ "${is[InvocationID]}" != "$(<"$mark")" ]; }
-# One that takes longer than this script may wait is waited for again, not begun again: it would never get there.
+# A retry keeps waiting for a slow start instead of restarting again, or the kubelet might never come up.
 await_start() { # CHANGED
     local pause
     for pause in $(printf '0.05 %.0s' {1..40}) $(printf '0.25 %.0s' {1..232}); do
@@ -47,14 +48,14 @@ if [ ! -e "$mark" ]; then
     sync "$run_dir"
 fi
 
-# A kubelet that finds a damaged pem exits instead of asking for a new one. Moved aside, never deleted; a certificate that can
-# still be used stays where it is, and kubelet-server* is none of our business: without it serving needs another approval.
+# A kubelet with a damaged PEM file exits instead of requesting a new certificate, so the file is quarantined, never
+# deleted. A usable certificate stays. So does kubelet-server*, because replacing it needs another CSR approval.
 usable() { [ -e "$current" ] && [ "$(hash_of "$current")" != "$unusable" ] && holds_pair "$current"; }
 if { [ -e "$current" ] || [ -L "$current" ]; } && ! usable; then
     aside=$run_dir/quarantine/restart-$attempt
     mkdir -p "$aside"
     target=$(readlink -f "$current" || :)
-    # Cluster-admin is not kept anywhere.
+    # A cluster-admin credential is never kept.
     if [ -f "$target" ] && holds_admin "$target" && [ "$found" = 'a credential of system:masters' ]; then rm -f "$target"; fi
     case $target in
     "$(readlink -f "$pki")"/kubelet-client-*) if [ -e "$target" ]; then mv -n "$target" "$aside/"; fi ;;
@@ -62,7 +63,7 @@ if { [ -e "$current" ] || [ -L "$current" ]; } && ! usable; then
     if [ -e "$current" ] || [ -L "$current" ]; then mv -n "$current" "$aside/"; fi
     note "moved an unusable client certificate to ${aside#"$root"}"
 fi
-# systemd refuses the sixth start within ten seconds, and whoever was here before us may have used up the other five.
+# systemd refuses a sixth start within ten seconds, and earlier restarts may have used up the other five.
 systemctl reset-failed kubelet || :
 systemctl restart --no-block kubelet
 note 'restarted the kubelet'

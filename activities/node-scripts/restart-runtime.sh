@@ -1,5 +1,5 @@
-# restart-runtime.sh NODE ATTEMPT OTHERS: restarts the container runtime if it hangs, or starts it, once per attempt however often this is run.
-# OTHERS is `well`, or why this node must be left alone just now. Its containers go on, or nothing is done.
+# restart-runtime.sh NODE ATTEMPT OTHERS: restarts a hung container runtime or starts a stopped one, at most once per
+# ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now. Refuses if containers would be killed.
 # uses: container credentials ask-api kubelet-stalled
 node=$1 attempt=$2 others=$3
 expect_node "$node"
@@ -9,7 +9,7 @@ refuse_over
 mark=$run_dir/restart-runtime-$attempt
 [ -e "$mark" ] || unbegun=yes
 find_runtime
-[ -n "$runtime_unit" ] || precondition 'it is not certain which unit is the container runtime of this node'
+[ -n "$runtime_unit" ] || precondition 'could not determine the container runtime unit on this node'
 say unit "$runtime_unit"
 since() { look_at_unit "$runtime_unit"; [ "${is[ActiveState]}" = "$1" ] && [ "${is[InvocationID]}" != "$(<"$mark")" ]; }
 await_start() { # CHANGED
@@ -23,31 +23,31 @@ await_start() { # CHANGED
     done
     [ "${is[ActiveState]}" != deactivating ] ||
         end_with unknown "$runtime_unit is still stopping; systemd kills it after ${is[TimeoutStopUSec]:-its stop timeout}"
-    end_with unknown "$runtime_unit did not answer 45 s after its restart: it is ${is[ActiveState]}, ${is[SubState]}"
+    end_with unknown "$runtime_unit was still unresponsive 45 s after its restart: it is ${is[ActiveState]}, ${is[SubState]}"
 }
 if [ -e "$mark" ]; then
-    # CRI-O closes its socket at once, then waits for open calls until systemd kills it.
+    # CRI-O closes its socket immediately, then waits for open calls until systemd kills it.
     if since active || since activating || [ "${is[ActiveState]}" = deactivating ]; then await_start no; fi
 fi
 look_at_unit "$runtime_unit"
-[ "${is[LoadState]}" != masked ] || precondition "$runtime_unit.service is masked: somebody does not want it to run"
+[ "${is[LoadState]}" != masked ] || precondition "$runtime_unit.service is masked: it was disabled on purpose"
 if ! is_stopped; then
     look_twice
     look_at_unit "$runtime_unit"
     case $runtime in
     answers) say changed no; end ok ;;
     silent) ;;
-    *) precondition "$runtime_unit is neither stopped nor does it hang: $runtime" ;;
+    *) precondition "$runtime_unit is neither stopped nor hung: $runtime" ;;
     esac
-    # With another KillMode systemd ends all that is in the unit's group, and the processes that hold containers may be there.
+    # With any other KillMode, systemd kills the unit's whole cgroup, which may include the container shims.
     if [ "${is[KillMode]}" != process ]; then
         group=$root/sys/fs/cgroup${is[ControlGroup]}
         [ -d "$group" ] || group=$root/sys/fs/cgroup/systemd${is[ControlGroup]}
         find "$group" -name cgroup.procs -exec cat {} + >"$work/processes"
-        [ -s "$work/processes" ] || precondition "whether a restart of $runtime_unit would end its containers is not certain: no process is listed in ${group#"$root"}"
+        [ -s "$work/processes" ] || precondition "could not determine whether restarting $runtime_unit would kill its containers: no process is listed in ${group#"$root"}"
         while read -r pid; do
             read -r name 2>/dev/null <"$root/proc/$pid/comm" || continue
-            case $name in containerd-shim* | conmon*) precondition "a restart of $runtime_unit would end its containers: its KillMode is ${is[KillMode]}" ;; esac
+            case $name in containerd-shim* | conmon*) precondition "restarting $runtime_unit would kill its containers: its KillMode is ${is[KillMode]}" ;; esac
         done <"$work/processes"
     fi
 fi

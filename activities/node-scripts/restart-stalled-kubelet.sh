@@ -1,6 +1,6 @@
-# restart-stalled-kubelet.sh NODE ATTEMPT OTHERS: starts a kubelet that is stopped, or restarts one that hangs, once per attempt however often
-# this is run. OTHERS is `well`, or why this node must be left alone just now. The InvocationID from before is written down first:
-# another one means that it was started since.
+# restart-stalled-kubelet.sh NODE ATTEMPT OTHERS: starts a stopped kubelet or restarts a hung one, at most once per
+# ATTEMPT. OTHERS is `well`, or the reason why this node must not be touched now.
+# The InvocationID is recorded first. A different one means that the kubelet has been started since.
 # uses: container credentials ask-api kubelet-stalled
 node=$1 attempt=$2 others=$3
 expect_node "$node"
@@ -21,18 +21,18 @@ await_start() { # CHANGED STACKS
         fi
         sleep "$pause"
     done
-    # One that does not take the signal to end is killed by systemd after a while.
-    [ "${is[ActiveState]}" != deactivating ] || end_with unknown 'systemd still waits for the old kubelet to end'
+    # systemd eventually kills a kubelet that ignores the stop signal.
+    [ "${is[ActiveState]}" != deactivating ] || end_with unknown 'systemd is still waiting for the old kubelet to exit'
     fail "the kubelet was not active 40 s after its start: it is ${is[ActiveState]}, ${is[SubState]}, result ${is[Result]}"
 }
 
 look_at_unit kubelet
-[ "${is[LoadState]:-}" != masked ] || precondition 'kubelet.service is masked: somebody does not want it to run'
-[ "${is[LoadState]:-}" = loaded ] || precondition 'there is no unit kubelet.service on this node'
+[ "${is[LoadState]:-}" != masked ] || precondition 'kubelet.service is masked: it was disabled on purpose'
+[ "${is[LoadState]:-}" = loaded ] || precondition 'kubelet.service does not exist on this node'
 if [ -e "$mark" ]; then
     if since active || since activating; then await_start no unknown; fi
 fi
-# What an attempt that was killed has already ended is only started, whatever has become of the others since.
+# If a killed attempt has already stopped the kubelet, start it regardless of the state of the other nodes.
 ended=no
 if [ -e "$mark" ] && [ "${is[ActiveState]}" != active ]; then ended=yes; fi
 if [ $ended = no ]; then
@@ -40,7 +40,7 @@ if [ $ended = no ]; then
     ask_as_kubelet
     case $accepted in
     yes) ;;
-    rejected) precondition "the API server does not take this kubelet for $node, so a restart would not help" ;;
+    rejected) precondition "the API server does not accept this kubelet as $node, so a restart would not help" ;;
     *) precondition "a restart would not help: $detail" ;;
     esac
 fi
@@ -49,24 +49,24 @@ if [ $ended = yes ] || is_stopped; then hangs=no
 else
     hangs=yes
     look_twice
-    # Somebody has restarted it by hand, or it came back with its runtime.
+    # The kubelet was restarted manually, or recovered with its runtime.
     if [ "$kubelet" = answers ]; then
         say changed no
         say stacks no
         say started "${is[ExecMainStartTimestamp]}"
         end ok
     fi
-    [ "$kubelet" = silent ] || precondition "the kubelet is neither stopped nor does it hang: $kubelet"
-    [ -z "$stuck" ] || precondition "threads of the kubelet hang in the kernel, and no signal ends them: ${stuck//$'\n'/; }"
+    [ "$kubelet" = silent ] || precondition "the kubelet is neither stopped nor hung: $kubelet"
+    [ -z "$stuck" ] || precondition "kubelet threads are blocked in the kernel and cannot be killed: ${stuck//$'\n'/; }"
 fi
 begin
 
-# SIGQUIT makes a Go program write all its stacks to its log, and ends it. It comes first, so that one that was only stopped by a signal does
-# not work on for a moment. One that does not even answer to that is ended by systemd.
+# SIGQUIT makes a Go program log all its stacks and exit. It precedes SIGCONT, so that a suspended kubelet does not
+# briefly resume work. If the kubelet does not react, systemd kills it.
 write_stacks() { # sets stacks
     local pid=${is[MainPID]} pause
     stacks=no
-    # Somebody was faster.
+    # The kubelet has already been restarted.
     ! since active || return 0
     systemctl kill --kill-who=main --signal=SIGQUIT kubelet || return 0
     systemctl kill --kill-who=main --signal=SIGCONT kubelet || :
@@ -86,9 +86,9 @@ has_stacks() { # PID
 }
 stacks=no
 if [ "$hangs" = yes ]; then write_stacks; fi
-# systemd refuses the sixth start within ten seconds.
+# systemd refuses a sixth start within ten seconds.
 systemctl reset-failed kubelet || :
-# Whoever has started it meanwhile is not disturbed: only one that still hangs is ended.
+# Restart only a kubelet that is still hung, not one that was started in the meantime.
 if [ "$hangs" = yes ] && ! since active; then systemctl restart --no-block kubelet; else systemctl start --no-block kubelet; fi
 note 'started the kubelet'
 await_start yes "$stacks"

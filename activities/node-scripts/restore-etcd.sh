@@ -1,8 +1,8 @@
-# restore-etcd.sh NODE all|manifest: puts back the data and the manifest that this run has set aside, or the manifest alone. Whoever
-# calls it has asked the other members first: data of a member that was removed must never come back.
+# restore-etcd.sh NODE all|manifest: restores the data and manifest that this run quarantined, or only the manifest. The
+# caller must check the member list first: a removed member's data must never be restored.
 # uses: container etcd-gateway etcd-member etcd-stop
 node=$1 what=$2
-[ "$what" = all ] || [ "$what" = manifest ] || fail "'$what' is nothing to put back"
+[ "$what" = all ] || [ "$what" = manifest ] || fail "'$what' is not a valid restore scope"
 expect_node "$node"
 lock
 mark_aborted
@@ -11,33 +11,33 @@ report() { # CHANGED WHY
     say why "$2"
     end ok
 }
-[ -d "$aside" ] || report no 'this run has set nothing aside'
+[ -d "$aside" ] || report no 'this run has not quarantined anything'
 changed=no
 if [ "$what" = manifest ]; then
     [ -e "$manifest" ] || changed=yes
     put_manifest_back
-    [ -e "$manifest" ] || fail "there is no ${manifest#"$root"}, and none to put back"
-    report "$changed" "its manifest is in place; what was set aside stays in ${aside#"$root"}"
+    [ -e "$manifest" ] || fail "${manifest#"$root"} does not exist, and there is no copy to restore"
+    report "$changed" "the manifest is in place; the quarantined files stay in ${aside#"$root"}"
 fi
 if [ -e "$aside/member" ]; then
     must_move_whole
-    [ ! -e "$member" ] || precondition "there is new data in ${member#"$root"}: the old one stays in ${aside#"$root"}"
+    [ ! -e "$member" ] || precondition "there is new data in ${member#"$root"}: the old data stays in ${aside#"$root"}"
     take_manifest_out
     stop_etcd
     if [ -e "$member" ]; then
         put_manifest_back
-        precondition "etcd has written new data to ${member#"$root"} meanwhile: the old one stays in ${aside#"$root"}"
+        precondition "etcd has written new data to ${member#"$root"} in the meantime: the old data stays in ${aside#"$root"}"
     fi
     mv -nT "$aside/member" "$member"
-    [ ! -e "$aside/member" ] || fail "${member#"$root"} was not put back"
+    [ ! -e "$aside/member" ] || fail "${member#"$root"} was not restored"
     sync -f "$data"
-    note "put ${member#"$root"} back"
+    note "restored ${member#"$root"}"
     changed=yes
 fi
 [ -e "$manifest" ] || changed=yes
 put_manifest_back
-[ -e "$manifest" ] || fail "there is no ${manifest#"$root"}, and none to put back"
+[ -e "$manifest" ] || fail "${manifest#"$root"} does not exist, and there is no copy to restore"
 rm -f "$aside/done" "$kept" "$kept".* "$aside"/.manifest.*
 rmdir "$aside"
 sync "${aside%/*}"
-report "$changed" 'its data and its manifest are as they were'
+report "$changed" 'the original etcd data and manifest are in place'

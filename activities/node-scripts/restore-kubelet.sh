@@ -1,20 +1,20 @@
-# restore-kubelet.sh NODE: puts back the bootstrap file from the backup of this run. Only as long as the kubelet was not restarted:
-# afterwards it runs with what we gave it, and the old file is the broken one.
+# restore-kubelet.sh NODE: restores the bootstrap kubeconfig from this run's backup. Refuses once the kubelet has been
+# restarted, because it then uses the new credential and the old file is the broken one.
 # uses: credentials bootstrap-origin
 node=$1
 expect_node "$node"
 lock
-if [ ! -e "$run_dir/manifest.sha256" ]; then say changed no; say why 'this run has made no backup, so it has changed nothing'; end ok; fi
+if [ ! -e "$run_dir/manifest.sha256" ]; then say changed no; say why 'this run made no backup, so it changed nothing'; end ok; fi
 for mark in "$run_dir"/restart-*; do
-    [ ! -e "$mark" ] || precondition 'the kubelet was already restarted by this run: what was there before is not put back'
+    [ ! -e "$mark" ] || precondition 'the kubelet was already restarted by this run: the original files will not be restored'
 done
-(cd "$run_dir" && sha256sum --quiet -c manifest.sha256) || fail "the backup in ${run_dir#"$root"} does not match its own manifest"
-# Written before anything is put back: an install or a restart of this run that comes later finds it and does nothing.
+(cd "$run_dir" && sha256sum --quiet -c manifest.sha256) || fail "the backup in ${run_dir#"$root"} does not match its manifest"
+# Written before the rollback, so that a delayed install or restart by this run finds it and does nothing.
 : >"$run_dir/aborted"
 sync "$run_dir/aborted" "$run_dir"
-# A key that was made here and whose certificate nobody will put in place.
+# A generated key whose certificate will now never be installed.
 rm -rf "$run_dir/own"
-# Half-written by an install that was killed, and as good as the whole for whoever finds it.
+# Partial files from a killed install may still contain a usable credential.
 rm -f "$bootstrap.cpr-$CPR_RUN" "$kubeconfig.cpr-$CPR_RUN"
 was_admin() { grep -qxF "$1" "$run_dir/not-copied" 2>/dev/null; }
 present=$(hash_of "$kubeconfig")
@@ -25,10 +25,10 @@ if grep -qxF "$present" "$run_dir/installed-kubeconfig" 2>/dev/null; then
         sync "$unfinished"
         put_in_place "$unfinished" "$kubeconfig"
     else rm -f "$kubeconfig"; fi
-    note "put back ${kubeconfig#"$root"}"
+    note "restored ${kubeconfig#"$root"}"
 fi
-# A kubelet that dies and is started again has taken up what was lent by itself, before any restart of ours: it runs as
-# cluster-admin then, and has written that down as a client certificate of its own.
+# A kubelet that crashed and restarted has already picked up the temporary admin kubeconfig. It then runs as
+# cluster-admin and has stored that credential as its own client certificate.
 if [ -e "$run_dir/installed-kubeconfig" ] && [ ! -e "$run_dir/purged" ]; then
     for file in "$pki"/kubelet-client*.pem; do
         if [ -L "$file" ] || [ ! -f "$file" ]; then continue; fi
@@ -41,15 +41,15 @@ if [ -e "$run_dir/installed-kubeconfig" ] && [ ! -e "$run_dir/purged" ]; then
     sync "$pki"
     systemctl reset-failed kubelet || :
     systemctl restart --no-block kubelet
-    note 'restarted the kubelet, which may have run with what was lent'
+    note 'restarted the kubelet, which may have run with the temporary admin credential'
     : >"$run_dir/purged"
     sync "$run_dir/purged" "$run_dir"
 fi
 present=$(hash_of "$bootstrap")
-# An install has kept what the machine-config operator had made of it until then.
+# Prefer the version that the machine-config operator had updated, if an install saved one.
 if [ -e "$kept_bootstrap.renewed" ]; then kept_bootstrap+=.renewed; fi
 before=$(hash_of "$kept_bootstrap")
-# The last that this run does here: without this word its directory would be taken for that of one that was killed.
+# The run's last step on this node. Without this marker, its directory would look like that of a killed run.
 conclude() {
     printf 'put back\n' >"$run_dir/concluded.new"
     sync "$run_dir/concluded.new"
@@ -62,22 +62,22 @@ stays() { # WHY
     say why "$1"
     end ok
 }
-if [ "$present" = "$before" ]; then stays 'the bootstrap file is the one from before'; fi
+if [ "$present" = "$before" ]; then stays 'the original bootstrap kubeconfig is in place'; fi
 if ! is_ours "$bootstrap"; then
-    if was_admin bootstrap-kubeconfig; then stays 'the bootstrap file is the one from before'; fi
-    if is_as_found; then stays 'the bootstrap file is the one from before, with newer authorities of the API'; fi
-    precondition "${bootstrap#"$root"} was changed by someone else (its hash is $present)"
+    if was_admin bootstrap-kubeconfig; then stays 'the original bootstrap kubeconfig is in place'; fi
+    if is_as_found; then stays 'the original bootstrap kubeconfig is in place, with an updated CA bundle'; fi
+    precondition "${bootstrap#"$root"} was changed outside this run (its hash is $present)"
 fi
-! was_admin bootstrap-kubeconfig || precondition "${bootstrap#"$root"} held cluster-admin before, which is not put back"
-why='the bootstrap file from before is back'
-is_installed "$bootstrap" || why+='; the API has got new authorities since, which it does not name'
+! was_admin bootstrap-kubeconfig || precondition "${bootstrap#"$root"} previously contained a cluster-admin credential, which will not be restored"
+why='the original bootstrap kubeconfig was restored'
+is_installed "$bootstrap" || why+='; it lacks the API CA certificates that were added since'
 if [ "$before" = missing ]; then rm -f "$bootstrap"; else
     unfinished="$bootstrap.cpr-$CPR_RUN"
     cp -p "$kept_bootstrap" "$unfinished"
     sync "$unfinished"
     put_in_place "$unfinished" "$bootstrap"
 fi
-note "put back ${bootstrap#"$root"} (is $before)"
+note "restored ${bootstrap#"$root"} (now $before)"
 conclude
 say changed yes
 say why "$why"

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { releasedCodes } from './released.ts';
 
-/** Every script that may run on a node. Those that observe, read or stream change nothing there. */
+/** Every script that may run on a node. Those that observe, read or stream are read-only. */
 export const nodeScripts = [
   'observe-kubelet.sh',
   'read-bootstrap.sh',
@@ -59,19 +59,19 @@ export interface ScriptCall {
 
 const codes = new Map(nodeScripts.map((name) => [name, filesOf(name).map(readScript).join('')]));
 
-/** What a script is assembled from, in this order: the prelude, the libraries in its `# uses:` line, and itself. */
+/** A script's files, in order: the prelude, the libraries in its `# uses:` line, and the script itself. */
 export function filesOf(name: NodeScriptName): string[] {
   const libraries = /^# uses: (.+)$/m.exec(readScript(name))?.[1]?.split(' ') ?? [];
   return [...['prelude', ...libraries].map((library) => `lib/${library}.sh`), name];
 }
 
-/** SHA-256 of what is sent, by script: an approval covers this code. `docs/node-access.md` shows how to check one. */
+/** SHA-256 of each assembled script. An approval covers this code; `docs/node-access.md` shows how to verify it. */
 export function scriptHashes(): Record<NodeScriptName, string> {
   const hashes = nodeScripts.map((name) => [name, sha256(codeOf(name))]);
   return Object.fromEntries(hashes) as Record<NodeScriptName, string>;
 }
 
-/** All of a script, as this version has it. */
+/** The assembled script in this version. */
 export function codeOf(name: NodeScriptName): string {
   const code = codes.get(name);
   if (code === undefined) throw new Error(`no node script ${name}`);
@@ -79,8 +79,8 @@ export function codeOf(name: NodeScriptName): string {
 }
 
 /**
- * The script with this hash: this version's, or that of a release, since a run is finished, or undone, with the scripts
- * that were approved. Undefined: this worker does not have it.
+ * The script with this hash, from this version or an earlier release, because a run is completed or rolled back with
+ * the approved scripts. Undefined if this worker does not have it.
  */
 export function codeWithHash(name: NodeScriptName, hash: string | undefined): string | undefined {
   if (hash === undefined || !/^[0-9a-f]{64}$/.test(hash)) return undefined;
@@ -88,7 +88,7 @@ export function codeWithHash(name: NodeScriptName, hash: string | undefined): st
   return releasedCodes(name).find((code) => sha256(code) === hash);
 }
 
-/** What `bash -s` reads. The whole stands in one group, so that half of it does nothing. */
+/** The input for `bash -s`. It is one command group, so a truncated script does nothing. */
 export function scriptText(code: string, call: ScriptCall): string {
   const input = Buffer.from(call.input, 'utf8').toString('base64');
   const variables = { CPR_RUN: call.runId, CPR_STEP: call.step, CPR_NONCE: call.nonce, CPR_INPUT: input };

@@ -1,14 +1,15 @@
-# snapshot-etcd.sh NODE CLUSTER OWN REVISION: a snapshot through the member OWN of this master, verified, in the directory of this run.
-# REVISION is the highest that a healthy member had before. One of this run that is there already is checked against its record; one
-# that is older than an hour is kept beside, for what came after it would be lost with it.
+# snapshot-etcd.sh NODE CLUSTER OWN REVISION: takes a snapshot through the local member OWN, verifies it, and stores it
+# in the run's directory. REVISION is the highest revision of any healthy member beforehand. An existing snapshot from
+# this run is checked against its record. If it is over an hour old it lacks recent writes, so it is kept and a new one
+# is taken.
 # uses: container etcd-member etcd-files etcd-snapshot
 node=$1 cluster=$2 own=$3 floor=$4
 expect_node "$node"
 lock
-[[ $floor =~ ^[0-9]{1,19}$ ]] || fail "'$floor' is no revision"
+[[ $floor =~ ^[0-9]{1,19}$ ]] || fail "'$floor' is not a valid revision"
 make_run_dir
 final=$run_dir/snapshot.db record=$run_dir/snapshot.record
-report() { # CHANGED PLACED; the rest stands in the record
+report() { # CHANGED PLACED; the other values come from the record
     say changed "$1"
     say placed "$2"
     say path "${final#"$root"}"
@@ -16,19 +17,19 @@ report() { # CHANGED PLACED; the rest stands in the record
     end ok
 }
 is_old() { [ $(($(stat -c %Y "$work") - $(stat -c %Y "$final"))) -gt 3600 ]; }
-# Only once there is another one: an hour is too old to remove a member on, and far better than none.
+# Call only once a new snapshot exists: an hour-old snapshot is too old for a member removal, but far better than none.
 set_old_aside() {
     local aged
     [ -e "$final" ] || return 0
     aged=$run_dir/snapshot-$(date -d "@$(stat -c %Y "$final")" +%Y%m%dT%H%M%SZ)
     [ ! -e "$record" ] || cp -p "$record" "$aged.record"
     mv -nT "$final" "$aged.db"
-    [ ! -e "$final" ] || fail "${final#"$root"} is older than an hour and could not be set aside"
+    [ ! -e "$final" ] || fail "${final#"$root"} is older than an hour and could not be renamed"
 }
 if [ -e "$final" ] && ! is_old; then
     gently
     [ -e "$record" ] && grep -qxF "sha256=$(hash_of "$final")" "$record" ||
-        fail "${final#"$root"} is not what its record says: it was changed since, and is no snapshot to rely on"
+        fail "${final#"$root"} failed verification: it does not match its record, so it was modified after it was taken"
     report no yes
 fi
 
@@ -45,7 +46,7 @@ room() { # DIRECTORY BYTES
     free=$(free_bytes "$1")
     [ "$free" -gt "$2" ] || fail "only $free bytes are free in ${1#"$root"}; a snapshot needs $2"
 }
-# The container must see the file. If etcd has a small disk of its own, the container's /tmp is on the node's main disk.
+# The container must see the file. If etcd has its own small disk, the container's /tmp is on the node's main disk.
 scratch=$data inside=/var/lib/etcd copies=no
 if [ "$(stat -Lc %d "$data")" != "$(stat -Lc %d "$run_dir")" ]; then
     copies=yes
@@ -62,7 +63,7 @@ place=$scratch/.cpr-snapshot-$CPR_RUN.$CPR_NONCE
 unfinished=$place taken=$place/snapshot.db inside+=/${place##*/}/snapshot.db
 mkdir "$place"
 
-in_member 540 etcdctl snapshot save "$inside" >/dev/null || end_with unknown "etcdctl took no snapshot: $(last_error)"
+in_member 540 etcdctl snapshot save "$inside" >/dev/null || end_with unknown "etcdctl snapshot save failed: $(last_error)"
 chmod 600 "$taken"
 bytes=$(stat -c %s "$taken")
 { sync "$taken" && hash_of "$taken"; } >"$work/sum" 3>&- 4>&- & summing=$!
@@ -78,15 +79,15 @@ if [ $copies = yes ]; then
     moved=$run_dir/.snapshot.$CPR_NONCE
     cp -p "$taken" "$moved"
     sync "$moved"
-    cmp -s "$taken" "$moved" || fail 'the snapshot was not copied whole'
+    cmp -s "$taken" "$moved" || fail 'the copy of the snapshot does not match the original'
     taken=$moved
 fi
 set_old_aside
-# The record first: a snapshot below its own name always has one.
+# Write the record first, so that a snapshot under its final name always has one.
 cat "$work/record" >"$record.new"
 sync "$record.new"
 mv -fT "$record.new" "$record"
 mv -nT "$taken" "$final"
 sync "$run_dir"
-note "took a snapshot of etcd at revision $revision to ${final#"$root"}"
+note "saved an etcd snapshot at revision $revision to ${final#"$root"}"
 report yes yes

@@ -1,5 +1,5 @@
-# start-etcd.sh NODE restored|DIRECTORY: starts etcd on this master with the data that this run has prepared, or with an old directory as
-# it is. One that was set aside stays where it is: a copy of it is started.
+# start-etcd.sh NODE restored|DIRECTORY: starts etcd on this master with the data that this run prepared, or with an
+# unmodified old directory. A quarantined directory stays in place, and etcd starts from a copy.
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum
 node=$1 with=$2
 expect_node "$node"
@@ -9,7 +9,7 @@ changed=no
 if ! has_started; then
     if [ "$with" = restored ]; then
         [ -e "$prepared/member" ] || precondition "there is no restored data in ${prepared#"$root"}"
-        [ ! -e "$member" ] || precondition "there is old data in ${member#"$root"} again"
+        [ ! -e "$member" ] || precondition "old data has reappeared in ${member#"$root"}"
     elif [ "$root$with" != "$member" ]; then
         must_move_whole
         rm -rf "$prepared"
@@ -25,12 +25,12 @@ if [ -e "$prepared/member" ]; then
     mv -T "$prepared/member" "$member"
     if [ "$with" != restored ] && command -v restorecon >/dev/null; then restorecon -R "$member" || :; fi
     sync -f "$data"
-    note "put the data to start with into ${member#"$root"}"
+    note "moved the selected data to ${member#"$root"}"
     changed=yes
 fi
 if [ ! -e "$manifest" ]; then
     [ -e "$kept" ] || kept=$(installed_manifest)
-    [ -n "$kept" ] || fail 'there is no manifest of etcd to start it with'
+    [ -n "$kept" ] || fail 'cannot start etcd: no manifest was found'
     if [ "$with" = restored ] && [ -e "$restores/$CPR_RUN.pods" ]; then
         read -r at target < <(awk -v node="$node" '$1 == node { print $2, $3 } END { print 0, 0 }' "$restores/$CPR_RUN.pods")
         lower_pod_revision "$at" "$target"
@@ -38,8 +38,8 @@ if [ ! -e "$manifest" ]; then
     put_manifest_back
     changed=yes
 fi
-# With another label it is a new pod, which the kubelet starts only after it has ended the old one. A kubelet that was started without
-# the API never does that.
+# A changed label makes it a new pod, which the kubelet starts only after stopping the old one. A kubelet that started
+# without the API never does so.
 pod_appears() {
     local tries
     for ((tries = 0; tries < 30; tries++)); do [ -z "$(etcd_containers "$node" || :)" ] || return 0; sleep 1; done

@@ -1,13 +1,14 @@
-# survey-etcd.sh NODE member|data|all MASTERS [SNAPSHOT]: what is left of etcd on this master. `member`: its own data directory; `data`:
-# also those that were set aside; `all`: also its newest snapshot, or SNAPSHOT, and the last write in the audit log. Changes nothing.
+# survey-etcd.sh NODE member|data|all MASTERS [SNAPSHOT]: reports the etcd state left on this master. Read-only.
+# `member`: its own data directory. `data`: also quarantined directories. `all`: also its newest snapshot, or SNAPSHOT,
+# and the last write in the audit log.
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum etcd-files etcd-snapshot etcd-compatibility
 node=$1 scope=$2 masters=$3 named=${4:-}
 expect_node "$node"
 is() { if "$@"; then echo yes; else echo no; fi; }
-for program in awk basenc dd jq ss tac; do command -v $program >/dev/null || fail "there is no $program"; done
+for program in awk basenc dd jq ss tac; do command -v $program >/dev/null || fail "$program is not installed"; done
 
 { ask_etcd localhost 4 v3/maintenance/status '{}' >"$work/status" || :; } &
-# Whether anything answers for the other masters: one that refuses a connection is not off.
+# Probes the other masters. A master that refuses a connection is not powered off.
 knock() { # NAME HOST
     local said state=silent
     if said=$(timeout 2 bash -c 'exec 5<>"/dev/tcp/$0/2380"' "${2//[][]/}" 2>&1); then state=open
@@ -31,12 +32,12 @@ say restoredAt "$({ find "$restores" -name '*.revision' ! -name "$CPR_RUN.*" -ex
 directories() {
     [ ! -e "$member" ] || echo "$member"
     [ "$scope" != member ] || return 0
-    # Where cpr, the etcd pod, the platform's scripts and people put them.
+    # Where cpr, the etcd pod, the platform's scripts and administrators move data directories.
     newest_first "$root"/var/lib/{etcd/*,etcd/*/member*,etcd?*/member*,etcd?*/etcd/member,quarantine/*}/wal \
         "$root"/{,var/}tmp/{etcd*/,}member/wal |
         sed 's,/wal$,,' | awk -v own="$member" '$0 != own && !seen[$0]++ && ++n <= 8'
 }
-# A file that is too large to read within an observation is checked by the first step of the plan, which checks every file again.
+# Files too large to read during an observation are checked by the plan's first step, which rechecks every file.
 is_small() { [ "$(stat -Lc %s "$1")" -le 2147483648 ]; }
 compatibility_facts() { # DATABASE
     is_small "$1" || return 0
@@ -48,7 +49,7 @@ database_details() { # DIRECTORY
     [ "$scope" = all ] && [ -f "$database" ] || return 0
     echo "databaseBytes $(stat -Lc %s "$database")"
     read_until heartbeat database_heartbeat "$database" "$masters" | sed 's/^heartbeat/databaseHeartbeat/'
-    # There is time for one directory that was set aside: the newest.
+    # There is time for only one quarantined directory: the newest.
     if [ "$1" = "$newest_aside" ]; then compatibility_facts "$database"; fi
 }
 number=0 newest_aside=''
@@ -65,7 +66,7 @@ while read -r directory; do
     number=$((number + 1))
 done < <(directories)
 
-# By revision, the highest first.
+# Highest revision first.
 snapshots() {
     local file files=("$root"/home/core/{assets/,}backup/{,*/}snapshot*.db "$root"/var/lib/etcd-{recovery,auto-backup}/*/snapshot*.db)
     [ -z "$named" ] || files=("$root$named")
@@ -93,7 +94,7 @@ last_write() {
         grep -aFm1 '"code":200' | jq -r .stageTimestamp
 }
 has_client_certificate() { openssl x509 -in "$current" -noout -checkend 0 >/dev/null 2>&1; }
-# A restore needs both to start etcd. One that is only busy answers within these limits.
+# A restore needs both the kubelet and the runtime to start etcd. If merely busy, they respond within these timeouts.
 find_stalled() {
     local code=0
     curl -q -s --noproxy '*' -m 15 -o /dev/null http://127.0.0.1:10248/healthz || code=$?

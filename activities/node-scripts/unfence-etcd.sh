@@ -1,21 +1,22 @@
-# unfence-etcd.sh NODE: puts back the data and the manifest that this run has set aside, and removes what it has prepared. Whoever calls
-# it begins with the master that was to be restored: once that one is marked, it is never started, and the old members may come back.
+# unfence-etcd.sh NODE: restores the data and manifest that this run quarantined, and removes the prepared data. The
+# caller must start with the master that was to be restored: once that master is marked as aborted, the restored etcd
+# can never start, so the old members can safely return.
 # uses: container etcd-gateway etcd-member etcd-stop etcd-quorum
 node=$1
 expect_node "$node"
 lock
-! has_started || precondition 'this run has started etcd here: old members beside it would be a second cluster'
+! has_started || precondition 'this run has already started etcd on this node: the old members would form a second cluster'
 mark_aborted
 end_tools
 changed=no
 [ ! -d "$aside" ] || changed=yes
 if [ -e "$aside/member" ]; then
     stop_etcd
-    [ ! -e "$member" ] || precondition "there is other data in ${member#"$root"}: the old one stays in ${aside#"$root"}"
+    [ ! -e "$member" ] || precondition "there is other data in ${member#"$root"}: the old data stays in ${aside#"$root"}"
     [ ! -e "$aside/revision.json" ] || mv -fT "$aside/revision.json" "$data/revision.json"
     mv -T "$aside/member" "$member"
     sync -f "$data"
-    note "put ${member#"$root"} back"
+    note "restored ${member#"$root"}"
 fi
 put_manifest_back
 rm -rf "$prepared" "$run_dir/.snapshot.new" "$kept" "$kept".* "$aside/revision.json" "$restores/$CPR_RUN".{revision,pods} "$data/.cpr-snapshot-$CPR_RUN".*

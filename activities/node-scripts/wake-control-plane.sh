@@ -1,5 +1,5 @@
-# wake-control-plane.sh NODE: ends the kubelet's back-off for the API server, the controller manager, the scheduler and the etcd operator,
-# which crash-loop while etcd is down. Running containers are not touched.
+# wake-control-plane.sh NODE: clears the kubelet's back-off for the API server, the controller manager, the scheduler
+# and the etcd operator, which crash-loop while etcd is down. Running containers are not touched.
 # uses: container
 node=$1
 expect_node "$node"

@@ -1,7 +1,9 @@
-# withdraw-admin.sh NODE MEANS: takes cluster-admin away from where the kubelet keeps its own: its kubeconfig, which it writes anew from
-# the bootstrap file at its next start, its client certificates, and what a run that was killed had half-written there. Not quarantined:
-# whoever finds a copy is cluster-admin, and the original lies where the platform keeps it. The bootstrap file is replaced by another
-# step, never removed. MEANS is what the kubelet goes on with, `certificate` or `bootstrap`: proved with the API server directly before.
+# withdraw-admin.sh NODE MEANS: removes cluster-admin credentials from the kubelet's kubeconfig (regenerated from the
+# bootstrap kubeconfig at the next start), its client certificates, and partial files from a killed run. Nothing is
+# quarantined: any copy grants cluster-admin, and the platform keeps the original. The bootstrap kubeconfig is replaced
+# by another step, never removed.
+# MEANS: the credential that the kubelet will use, `certificate` or `bootstrap`. It is verified with the API server
+# immediately beforehand.
 # uses: credentials ask-api bootstrap-origin
 node=$1 means=$2
 expect_node "$node"
@@ -11,7 +13,7 @@ require_backup
 removed='' mark=$run_dir/withdrawing
 [ -e "$mark" ] || unbegun=yes
 is_admin() { [ -f "$1" ] && holds_admin "$1" && [ "$found" = 'a credential of system:masters' ]; }
-# Once, and before the first of it goes.
+# Runs once, before the first file is removed.
 begun=no
 begin_withdrawal() {
     [ "$begun" = no ] || return 0
@@ -21,10 +23,10 @@ begin_withdrawal() {
     sync "$mark"
 }
 if is_admin "$kubeconfig"; then
-    # Without a file to write it from the kubelet would not come up again.
-    read_form "$bootstrap" || precondition "${bootstrap#"$root"} cannot be read, so the kubelet could write no kubeconfig: $unreadable"
-    # What this run has put there itself, as its plan says, is replaced by it as well.
-    ! is_admin "$bootstrap" || is_ours "$bootstrap" || precondition "${bootstrap#"$root"} holds cluster-admin too, and has to be replaced first"
+    # Without a bootstrap kubeconfig, the kubelet could not start again.
+    read_form "$bootstrap" || precondition "${bootstrap#"$root"} cannot be read, so the kubelet could not regenerate its kubeconfig: $unreadable"
+    # An admin credential that this run installed is fine, because the plan also replaces it.
+    ! is_admin "$bootstrap" || is_ours "$bootstrap" || precondition "${bootstrap#"$root"} also contains a cluster-admin credential and must be replaced first"
     begin_withdrawal
     rm -f "$kubeconfig"
     removed+=" ${kubeconfig#"$root"}"
@@ -34,7 +36,7 @@ for file in "$pki"/kubelet-client*.pem; do
     if is_admin "$file"; then begin_withdrawal; rm -f "$file"; removed+=" ${file#"$root"}"; fi
 done
 unbegun=''
-# Under the lock nobody else is writing one.
+# The lock guarantees that no other script is writing these files.
 for file in "$bootstrap".cpr-* "$kubeconfig".cpr-*; do
     [ -f "$file" ] || continue
     rm -f "$file"

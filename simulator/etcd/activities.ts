@@ -11,7 +11,7 @@ import { etcdObservationOf, gateOf, hashesOf, isRun } from './observe.ts';
 import { serving, tick } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
 
-/** The time that one tick of the model stands for. */
+/** The simulated duration of one tick. */
 const tickMs = 5_000;
 
 export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): EtcdObserveActivities {
@@ -64,10 +64,11 @@ function stateOf(
   if (goal === 'rolled-out')
     return proofIf(
       master.revision === model.latest && model.revisions[master.revision]?.[node] === master.address,
-      `the etcd pod on ${node} is of revision ${model.latest}`,
+      `the etcd pod on ${node} is at revision ${model.latest}`,
     );
   const member = serving(cluster, node);
-  if (goal === 'voter') return proofIf(member !== undefined && !member.learner, `a voter is on ${node}`);
+  if (goal === 'voter')
+    return proofIf(member !== undefined && !member.learner, `${node} has a voting member`);
   return proveEtcdRecovered(etcdObservationOf(cluster, now), hashesOf(cluster), {
     pins,
     raftGapAtMost: 1_000,
@@ -75,10 +76,10 @@ function stateOf(
 }
 
 function proofIf(holds: boolean, proof: string): { proofs: string[]; missing: string[] } {
-  return holds ? { proofs: [proof], missing: [] } : { proofs: [], missing: [`not yet: ${proof}`] };
+  return holds ? { proofs: [proof], missing: [] } : { proofs: [], missing: [`waiting until ${proof}`] };
 }
 
-/** The acts of EtcdRecovery on the model. Like the real ones they look first, so that repeating them is safe. */
+/** Simulated EtcdRecovery actions. Like the real ones, they check first, so they are idempotent. */
 export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
   return {
     takeSnapshot: async ({ pins }) => {
@@ -91,10 +92,10 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
         bytes: 110_000_160,
         revision: 80_050,
       };
-      if (snapshots.includes(pins.runId)) return { ...unchanged(`${taken.path} exists already.`), ...taken };
+      if (snapshots.includes(pins.runId)) return { ...unchanged(`${taken.path} already exists.`), ...taken };
       snapshots.push(pins.runId);
       return {
-        ...change(cluster, `snapshot through ${pins.executor.node}`, `Took ${taken.path}.`),
+        ...change(cluster, `snapshot through ${pins.executor.node}`, `Saved ${taken.path}.`),
         ...taken,
       };
     },
@@ -102,8 +103,8 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
       const cluster = load();
       const path = `/var/lib/cpr/snapshots/${cluster.name}-${pins.runId}.age`;
       if (!cluster.model.snapshots.includes(pins.runId) || snapshot.sha256 !== '5e'.repeat(32))
-        throw failure('PreconditionFailed', `${snapshot.path} is not there any more`);
-      if (cluster.model.copies.includes(path)) return { ...unchanged(`${path} exists already.`), path };
+        throw failure('PreconditionFailed', `${snapshot.path} no longer exists`);
+      if (cluster.model.copies.includes(path)) return { ...unchanged(`${path} already exists.`), path };
       cluster.model.copies.push(path);
       return { ...change(cluster, 'copy off node', `Wrote ${path}.`), path };
     },
@@ -114,7 +115,7 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
       const { master, node } = targetOf(cluster, input);
       const directory = quarantineDirectory(input.pins, input.pins.target.node);
       if (master.quarantine[input.pins.runId])
-        return { ...unchanged(`${directory} exists already.`), directory };
+        return { ...unchanged(`${directory} already exists.`), directory };
       master.quarantine[input.pins.runId] = master.data === 'aside' ? 'lost' : master.data;
       master.data = 'aside';
       return { ...change(cluster, `quarantine ${node}`, `Moved the data to ${directory}.`), directory };
@@ -124,18 +125,18 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
       const { master, node } = targetOf(cluster, input);
       const { pins } = input;
       if (!cluster.model.members.some(({ id }) => id === pins.target.member?.id))
-        throw failure('MemberRemoved', 'the member is not listed any more');
+        throw failure('MemberRemoved', 'the member is no longer listed');
       const data = master.quarantine[pins.runId];
       if (!data) return unchanged(`Run ${pins.runId} has nothing in quarantine.`);
       master.data = data;
       delete master.quarantine[pins.runId];
-      return change(cluster, `restore ${node}`, `Put the data of ${node} back.`);
+      return change(cluster, `restore ${node}`, `Restored the etcd data on ${node}.`);
     },
     renewCertificates: async (input) => {
       const cluster = load();
       const { master, node } = targetOf(cluster, input);
       if (master.inAllCerts === master.address && master.secrets === master.address)
-        return unchanged('The certificates are valid already.');
+        return unchanged('The certificates are already valid.');
       if (input.pins.certificates.cure === 'delete-secrets') master.secrets = '';
       else master.inAllCerts = '';
       return change(cluster, `renew certificates of ${node}`, `Requested new certificates for ${node}.`);
@@ -145,8 +146,7 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
       reachMaster(cluster, pins.executor.node);
       const { model } = cluster;
       const id = pins.target.member?.id;
-      if (!model.members.some((member) => member.id === id))
-        return unchanged(`${id} is not listed any more.`);
+      if (!model.members.some((member) => member.id === id)) return unchanged(`${id} is no longer listed.`);
       model.members = model.members.filter((member) => member.id !== id);
       return change(cluster, `remove ${id}`, `Removed ${id}.`);
     },
@@ -154,16 +154,16 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
       const cluster = load();
       reachMaster(cluster, pins.executor.node);
       const member = cluster.model.members.find(({ id }) => id === pins.target.member?.id);
-      if (!member) throw failure('PreconditionFailed', 'the member is not listed any more');
+      if (!member) throw failure('PreconditionFailed', 'the member is no longer listed');
       const address = new URL(to[0] ?? '').hostname;
-      if (member.address === address) return unchanged(`${member.id} is at ${address} already.`);
+      if (member.address === address) return unchanged(`${member.id} is already at ${address}.`);
       member.address = address;
-      return change(cluster, `update ${member.id} to ${address}`, `${member.id} is at ${address} now.`);
+      return change(cluster, `update ${member.id} to ${address}`, `${member.id} is now at ${address}.`);
     },
     forceRedeployment: async ({ pins }) => {
       const cluster = load();
       const { model } = cluster;
-      if (model.forceReason.includes(pins.runId)) return unchanged('The redeployment was requested already.');
+      if (model.forceReason.includes(pins.runId)) return unchanged('The redeployment was already requested.');
       model.forceReason = `control-plane-recovery-${pins.runId}`;
       model.wanted ??= { ...model.revisions[model.latest] };
       return change(cluster, 'force redeployment', 'Requested a redeployment.');
@@ -183,7 +183,10 @@ async function setPaused(
     const isDue = isPaused ? by !== runId && (await isFree(cluster.name, by)) : by === runId;
     if (isDue) due.push(one);
   }
-  if (due.length === 0) return unchanged(isPaused ? 'They are paused already.' : 'This run has paused none.');
+  if (due.length === 0)
+    return unchanged(
+      isPaused ? 'The health checks are already paused.' : 'This run has not paused any health checks.',
+    );
   for (const one of due) {
     if (isPaused) one.by = runId;
     else delete one.by;
@@ -193,7 +196,7 @@ async function setPaused(
   return change(cluster, `${word} ${names}`, `${isPaused ? 'Paused' : 'Resumed'} ${names}.`);
 }
 
-/** Temporal itself knows whether a run has ended. */
+/** Queries the real Temporal server to find out whether the run has finished. */
 async function isFree(cluster: string, by: string | undefined): Promise<boolean> {
   return by === undefined || (isRun(by) && (await isRecoveryOver(cluster, by)));
 }

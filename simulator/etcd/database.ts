@@ -2,25 +2,24 @@ import type { KindSize, MemberSpace } from '../../domain/etcd-space/look.ts';
 
 const mebibyte = 1024 ** 2;
 
-/** What is in the database of etcd, and how large its file is on each master. */
+/** The contents of the etcd database, and its file size on each master. */
 export interface SimulatedDatabase {
   quotaBytes: number;
   objects: KindSize[];
-  /** Of what objects were like before, deleted ones included. */
+  /** Earlier revisions of objects, including deleted objects. */
   historyBytes: number;
-  /** By master. Only a defragmentation makes a file smaller. */
+  /** By master. Only defragmentation shrinks a file. */
   fileBytes: Record<string, number>;
   freeBytes: Record<string, number>;
-  /** The master whose member somebody else defragments just now. */
+  /** The master whose member is currently being defragmented outside the run. */
   defragmenting?: string;
 }
 
 interface Holder {
-  /** Absent: a healthy one. */
+  /** Defaults to a healthy database. */
   database?: SimulatedDatabase;
 }
 
-/** That of a cluster to which nothing has happened. */
 const healthy = {
   quotaBytes: 8 * 1024 * mebibyte,
   objects: [{ kind: 'configmaps', count: 900, bytes: 40 * mebibyte }],
@@ -29,7 +28,7 @@ const healthy = {
   freeBytes: 19_000 * mebibyte,
 };
 
-/** The database in full: a file at its quota on every master, and the alarm. */
+/** Fills the database to its quota on every master and raises NOSPACE. */
 export function fillDatabase(
   model: Holder & { masters: object; alarms: unknown },
   inIt: Pick<SimulatedDatabase, 'objects' | 'historyBytes'>,
@@ -50,7 +49,7 @@ function objectBytes(objects: readonly KindSize[]): number {
   return objects.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-/** As one member measures it. Without a model of its own, the database is a healthy one. */
+/** Usage as one member reports it. Defaults to a healthy database. */
 export function spaceOn({ database }: Holder, name: string): MemberSpace {
   const { quotaBytes, objects, historyBytes } = database ?? healthy;
   return {

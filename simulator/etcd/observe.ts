@@ -26,7 +26,7 @@ import { spaceOn } from './database.ts';
 import { hasQuorum, isGateOpen, isMoving, overridesOf, runs, serving } from './operator.ts';
 import type { EtcdModel, SimulatedMaster } from './state.ts';
 
-/** What a look at the model shows at `at`: healthy members, changed by what its state says. */
+/** The observation at `at`: a healthy cluster, modified by the model's state. */
 export function etcdObservationOf(cluster: EtcdModel, at: Date, before?: Sighting): EtcdObservation {
   const { model } = cluster;
   const names = Object.keys(model.masters);
@@ -96,7 +96,7 @@ function describeHost(master: EtcdMaster, { data, files, manifest }: SimulatedMa
   if (data === 'lost' || data === 'aside') Object.assign(host.data, { state: 'empty' });
   if (data === 'lost' || data === 'aside') host.log.dataDestroyed = 4;
   if (data === 'corrupt') {
-    host.data.faults = ['the write-ahead log fails its check'];
+    host.data.faults = ['the WAL failed its integrity check'];
     host.log.dataCorrupt = 4;
   }
   if (files === 'key-mismatch') {
@@ -106,7 +106,7 @@ function describeHost(master: EtcdMaster, { data, files, manifest }: SimulatedMa
   host.manifest.state = manifest;
 }
 
-/** The answers of one member. One that does not serve, or has no quorum, gives none. */
+/** One member's responses. All are unknown if the member is not serving or has no quorum. */
 export function viewOf(cluster: EtcdModel, name: string): MemberView {
   const source = `etcdctl on ${name}`;
   const { model } = cluster;
@@ -133,7 +133,7 @@ export function viewOf(cluster: EtcdModel, name: string): MemberView {
         revision: 80_044,
         dbSizeBytes: fileBytes,
         dbInUseBytes: inUseBytes,
-        // etcd tells it from 3.6 on.
+        // Reported by etcd 3.6 and later.
         ...(model.database && { dbQuotaBytes: model.database.quotaBytes }),
         learner: own.learner,
         errors: [],
@@ -152,7 +152,7 @@ export function viewOf(cluster: EtcdModel, name: string): MemberView {
   };
 }
 
-/** The first that answers. */
+/** The first responsive member. */
 export function leaderOf(cluster: EtcdModel): EtcdModel['model']['members'][number] | undefined {
   return cluster.model.members.find(({ id }) => answers(cluster, id));
 }
@@ -205,11 +205,11 @@ export function gateOf(cluster: EtcdModel): EtcdGate {
   return {
     latestAvailableRevision: cluster.model.latest,
     gate: isOpen ? 'open' : 'shut',
-    because: isOpen ? 'no condition says otherwise' : shutText(cluster),
+    because: isOpen ? 'no operator condition blocks a new revision' : shutText(cluster),
   };
 }
 
-/** The same for all members, since nobody writes to the model. */
+/** Identical for all members, since the model has no writes. */
 export function hashesOf({ model }: EtcdModel): DataHash[] {
   return model.members.map(({ id }) => ({
     memberId: id,
@@ -229,7 +229,7 @@ export function remediatorsIn({ model }: EtcdModel): EtcdObservation['remediator
   return remediators;
 }
 
-/** The form of our runs' ids. Any other name is a person's. */
+/** Matches the format of run IDs. Any other name belongs to a person. */
 export function isRun(by: string): boolean {
   return /^[0-9a-f]{12}$/.test(by);
 }
