@@ -8,15 +8,14 @@ export interface ClusterFile {
   path: string;
   /** The cluster's name in the inventory. */
   name: string;
-  /** SHA-256 by node script, as this worker has them. */
+  /** This worker's SHA-256 of each node script. */
   scripts: Record<string, string>;
 }
 
 /**
- * Runs `work` on the cluster in a file, and saves the cluster afterwards, even if `work` throws. No other process can
- * read or write the file meanwhile. A missing file is created, with the kubelet of master-1 broken.
- *
- * The file is an SQLite database, because its lock and its journal survive a `kill -9` on every system.
+ * Runs `work` on the cluster in a file, and saves the cluster afterward, even if `work` throws. The file is locked
+ * against other readers and writers. A missing file is created with a broken kubelet on master-1.
+ * The file is an SQLite database, because SQLite's locking and journal survive a `kill -9` on every system.
  */
 export async function onCluster<T>(
   file: ClusterFile,
@@ -32,7 +31,7 @@ export async function onCluster<T>(
       write(database, cluster);
     }
   } finally {
-    // Closing undoes what was not committed.
+    // Closing rolls back uncommitted changes.
     database.close();
   }
 }
@@ -55,7 +54,7 @@ function read(database: DatabaseSync, { path, name, scripts }: ClusterFile): Sim
 }
 
 function write(database: DatabaseSync, cluster: SimulatedCluster): void {
-  // The scripts belong to the worker, and the next one may have others.
+  // Not saved, because the next worker may have different scripts.
   const state = JSON.stringify({ ...cluster, scripts: undefined });
   database.exec('DELETE FROM cluster');
   database.prepare('INSERT INTO cluster VALUES (?)').run(state);
@@ -73,6 +72,6 @@ function usable<T>(path: string, work: () => T): T {
 function unusable(path: string, error: unknown): Error {
   return failure(
     'PreconditionFailed',
-    `the simulated cluster in ${path} cannot be used: ${messageOf(error)}. Delete the file and a new one is made, or choose another path`,
+    `the simulated cluster in ${path} cannot be used: ${messageOf(error)}. Delete the file to have it recreated, or choose another path`,
   );
 }

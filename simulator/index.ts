@@ -6,7 +6,7 @@ import { healthyCluster, type SimulatedCluster } from './state.ts';
 
 type Name = keyof SimulatedActivities;
 
-/** Acts take a moment, so that a person can watch them and interrupt the run. */
+/** Actions are slowed down so that a person can watch and interrupt the run. */
 const actTakesMs = 1_500;
 const lookTakesMs = 200;
 
@@ -34,7 +34,7 @@ function markSimulated(result: unknown): unknown {
     if (key === 'cost') return { apiCalls: 0, bytes: 0, milliseconds: lookTakesMs };
     if (typeof value !== 'string') return value;
     if (key === 'source') return `simulated ${value}`;
-    // Changes every day: `KubeletFollowUp` ends when it has seen a renewed certificate.
+    // Changes daily, because `KubeletFollowUp` completes only after it has seen a rotated certificate.
     if (key === 'serial') return `${value}-${new Date().toISOString().slice(0, 10)}`;
     return key === 'sentence' ? value.replace(/\.?$/, ' (simulated).') : value;
   });

@@ -37,7 +37,7 @@ function applies(holder: Fields, name: string, op: JsonPatch[number]['op'], valu
   return op === 'add' || has;
 }
 
-/** Changes the list. `-` is the position after the last element. */
+/** Modifies the list in place. `-` is the position after the last element. */
 function appliesToList(list: unknown[], at: string, op: JsonPatch[number]['op'], value: unknown): boolean {
   const index = at === '-' ? list.length : Number(at);
   if (op === 'add') return index <= list.length && list.splice(index, 0, structuredClone(value)).length === 0;

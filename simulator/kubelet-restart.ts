@@ -10,7 +10,7 @@ import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 
 const runtime = 'crio';
 
-/** The closer look and the acts of KubeletRestart on the model. */
+/** Simulated KubeletRestart activities. */
 export function simulatedKubeletRestart(
   cluster: SimulatedCluster,
   clock: () => Date,
@@ -30,15 +30,16 @@ export function simulatedKubeletRestart(
       const { node: name, runId } = input;
       const node = approvedNode(cluster, input);
       const directory = `/var/lib/kubelet-recovery/${runId}`;
-      if (node.backups[runId]) return { ...unchanged(`The traces of ${name} are kept already.`), directory };
+      if (node.backups[runId])
+        return { ...unchanged(`Diagnostics for ${name} were already saved.`), directory };
       node.backups[runId] = { ...node.bootstrap };
-      return { ...change(cluster, `keep traces ${name}`, `Kept the traces of ${name}.`), directory };
+      return { ...change(cluster, `keep traces ${name}`, `Saved diagnostics for ${name}.`), directory };
     },
 
     restartRuntime: async (input) => {
       const { node: name } = input;
       const node = approvedNode(cluster, input);
-      if (node.hangs !== 'runtime') return unchanged(`${runtime} on ${name} answers again.`);
+      if (node.hangs !== 'runtime') return unchanged(`${runtime} on ${name} is responding again.`);
       delete node.hangs;
       return change(cluster, `restart runtime ${name}`, `Restarted ${runtime} on ${name}.`);
     },
@@ -47,9 +48,9 @@ export function simulatedKubeletRestart(
       const { node: name } = input;
       const node = approvedNode(cluster, input);
       if (node.kubeletActive && node.hangs !== 'kubelet')
-        return { ...unchanged(`The kubelet on ${name} answers again.`), startedAt: node.startedAt };
+        return { ...unchanged(`The kubelet on ${name} is responding again.`), startedAt: node.startedAt };
       startKubelet(cluster, name, clock());
-      const done = change(cluster, `restart ${name}`, `Restarted the kubelet of ${name}.`);
+      const done = change(cluster, `restart ${name}`, `Restarted the kubelet on ${name}.`);
       return { ...done, startedAt: node.startedAt };
     },
 
@@ -64,11 +65,11 @@ export function simulatedKubeletRestart(
   };
 }
 
-/** The model has no time in which it might fail again. */
+/** No soak time, because the simulated kubelet cannot fail again. */
 function serves(node: SimulatedNode, { node: name, runId }: RunRef) {
   if (node.backups[runId]) node.concluded[runId] ??= 'healed';
-  const proofs = [`the kubelet on ${name} answers`, `Node ${name} is Ready`];
-  return { changed: false, sentence: `Proved: ${proofs.join('; ')}.`, proofs };
+  const proofs = [`the kubelet on ${name} responds`, `Node ${name} is Ready`];
+  return { changed: false, sentence: `Verified: ${proofs.join('; ')}.`, proofs };
 }
 
 function examined(cluster: SimulatedCluster, name: string, now: Date): ExaminedNode {
@@ -100,7 +101,7 @@ function kubeletOf(node: SimulatedNode, name: string, now: Date): Reading<Kubele
     api: { accepted: 'yes' },
     ...(certificate === 'missing' ? { certificateFault: 'it is missing' } : {}),
     disk: { path: '/var/lib/kubelet', freeBytes: 20_000_000_000, writable: true },
-    traces: [`journal of the kubelet: the last line is from ${node.startedAt}`],
+    traces: [`kubelet journal: the last line is from ${node.startedAt}`],
   };
   return known(seen, source);
 }

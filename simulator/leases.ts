@@ -6,13 +6,13 @@ import { judgeRestore, judgeSet, readLeaseIn } from '../domain/lease/rules.ts';
 import { patched } from './json-patch.ts';
 import type { SimulatedCluster } from './state.ts';
 
-/** Leases in the model's object `etcds/cluster`. The watchdog is a real workflow in Temporal. */
+/** Temporary overrides on the simulated `etcds/cluster`. The watchdog is a real Temporal workflow. */
 export function simulatedLeases(cluster: SimulatedCluster): LeaseActivities {
   return {
     setLease: async ({ cluster: name, lease }) => {
       await requireWatched(name, lease);
       const judged = judgeSet(cluster.etcdObject, lease);
-      if (judged.may === 'held') return { changed: false, sentence: 'It is set already.' };
+      if (judged.may === 'held') return { changed: false, sentence: 'The override is already set.' };
       if (judged.may === 'foreign') throw failure('LeaseForeign', judged.evidence.join('; '));
       cluster.etcdObject = patched(cluster.etcdObject, judged.patch);
       cluster.effects.push(`set ${lease.target}`);
@@ -30,7 +30,7 @@ export function simulatedLeases(cluster: SimulatedCluster): LeaseActivities {
           outcome: 'foreign',
           keyRemains,
           evidence,
-          sentence: 'Somebody else has set it.',
+          sentence: 'The override was set outside this run.',
         };
       }
       cluster.effects.push(`put back ${lease.target}`);
@@ -41,9 +41,9 @@ export function simulatedLeases(cluster: SimulatedCluster): LeaseActivities {
 
 const nothing = { changed: false, keyRemains: false, evidence: [] };
 
-/** Sets a lease as if a run had died while it held it. */
+/** Sets a temporary override as if a run had died while holding it. */
 export function lendIn(cluster: SimulatedCluster, lease: Lease): void {
   const judged = judgeSet(cluster.etcdObject, lease);
-  if (judged.may !== 'set') throw new Error(`it cannot be lent: ${judged.may}`);
+  if (judged.may !== 'set') throw new Error(`the override cannot be set: ${judged.may}`);
   cluster.etcdObject = patched(cluster.etcdObject, judged.patch);
 }

@@ -12,7 +12,7 @@ import { knownNodesIn, requestsIn, servingCsr } from './waiting-requests.ts';
 
 type Approving = Parameters<NodeCertificateActs['approveNodes']>[0];
 
-/** The closer look and the acts of NodeCertificates on the model. */
+/** Simulated NodeCertificates activities. */
 export function simulatedNodeCertificate(
   cluster: SimulatedCluster,
   clock: () => Date,
@@ -41,7 +41,7 @@ export function simulatedNodeCertificate(
           left.push({ node, because: messageOf(error) });
         }
       const approved = cluster.effects.length - before;
-      return { changed: approved > 0, sentence: `Approved ${approved} requests.`, left };
+      return { changed: approved > 0, sentence: `Approved ${approved} CSRs.`, left };
     },
 
     proveNodesServe: async ({ nodes }) => {
@@ -50,7 +50,7 @@ export function simulatedNodeCertificate(
         (node) =>
           !ready.some(({ name }) => name === node) || nodeIn(cluster, node).servingRequests !== undefined,
       );
-      if (missing.length > 0) throw failure('NotYetHealthy', `${missing.join(', ')} do not serve yet`);
+      if (missing.length > 0) throw failure('NotYetHealthy', `not serving yet: ${missing.join(', ')}`);
       const sentence = `${nodes.join(', ')}: Ready, with serving certificates`;
       return { changed: false, sentence, proofs: [sentence] };
     },
@@ -60,7 +60,7 @@ export function simulatedNodeCertificate(
 function approveClient(cluster: SimulatedCluster, input: Approving, name: string, now: Date): void {
   const node = approvedNode(cluster, { ...input, node: name });
   if (!node.kubeletActive)
-    throw failure('PreconditionFailed', `${name}: its kubelet does not run, so it asks for nothing`);
+    throw failure('PreconditionFailed', `${name}: the kubelet is not running, so it cannot submit a CSR`);
   if (node.certificate === 'present') return;
   const since = Date.parse(node.startedAt);
   let found = chooseClientRequest(fittingIn(cluster, name), (csr) => Date.parse(csr.createdAt) >= since);
@@ -71,7 +71,7 @@ function approveClient(cluster: SimulatedCluster, input: Approving, name: string
     found = chooseClientRequest(fittingIn(cluster, name), ({ uid }) => !before.includes(uid));
   }
   if (found.choice !== 'one')
-    throw failure('TwoMatchingCsrs', `${found.choice} of its requests may be the kubelet's`);
+    throw failure('TwoMatchingCsrs', `${found.choice} of the node's CSRs may be the kubelet's`);
   const { uid } = found.request;
   const csr = cluster.csrs.find((one) => one.uid === uid)!;
   Object.assign(csr, { state: 'Approved', issued: true });

@@ -27,7 +27,7 @@ import { yearsAfter } from './looks/etcd.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 import { waitingRequestsIn } from './waiting-requests.ts';
 
-/** What a look at the model shows at `now`: a healthy control plane, changed by what its state says. */
+/** The observation at `now`: a healthy control plane, modified by the model's state. */
 export function observationOf(cluster: SimulatedCluster, now: Date): Observation {
   const healthy = shifted(healthyObservation(), now.getTime() - Date.parse(observedAt));
   let seen: Observation = { ...healthy, cluster: cluster.name, at: now.toISOString() };
@@ -58,7 +58,7 @@ function describeWorkers({ workers }: Observation, cluster: SimulatedCluster): v
   }));
 }
 
-/** What its kubelet makes of a Node whose credentials are good. */
+/** The Ready status of a Node whose kubelet has valid credentials. */
 export function readyOf({ kubeletActive, hangs }: SimulatedNode): WorkerNode['ready'] {
   if (!kubeletActive || hangs === 'kubelet') return 'Unknown';
   return hangs === 'runtime' ? 'False' : 'True';
@@ -68,7 +68,7 @@ function describeEtcd(seen: Observation, cluster: EtcdModel): void {
   seen.platform.remediators = remediatorsIn(cluster);
   for (const { name, etcd } of seen.masters)
     if (etcd.known && !serving(cluster, name)) etcd.value.healthy = false;
-  // Where ssh is closed nobody has asked the member.
+  // A member cannot be queried on a master that is unreachable over SSH.
   for (const master of seen.masters) if (master.member) master.member = viewOf(cluster, master.name);
 }
 
@@ -136,13 +136,13 @@ export const keptFile = {
   sha256: '0f'.repeat(32),
 };
 
-/** Valid whatever day it is. Moved by whole weeks, so that two looks see the same certificate. */
+/** Always valid. Shifted by whole weeks, so that consecutive observations see the same certificate. */
 function keptOn(name: string, now: Date): ReturnType<typeof clientFile> {
   const sinceMs = now.getTime() - Date.parse(observedAt);
   return shifted(clientFile(name, { isCurrent: false, ...keptFile }), sinceMs - (sinceMs % (7 * 86_400_000)));
 }
 
-/** Where cluster-admin credentials are: where the platform keeps them, and where a run has lent them. */
+/** Reports cluster-admin credentials: the platform's own, and temporary copies that a run installed. */
 function describeAdmin(
   kubelet: KubeletEvidence,
   { lent, runsAsAdmin, bootstrap }: SimulatedNode,
@@ -191,7 +191,7 @@ function traceOf(node: SimulatedNode, runId: string): RunOnNode {
   };
 }
 
-/** Moves all times: those of the healthy look are fixed, but decisions compare them with the clock. */
+/** Shifts all timestamps. The healthy observation's times are fixed, but decisions compare them with the clock. */
 function shifted<T>(value: T, milliseconds: number): T {
   return JSON.parse(JSON.stringify(value), (_key, each: unknown) =>
     typeof each === 'string' && /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(each)

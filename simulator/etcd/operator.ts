@@ -3,14 +3,14 @@ import { leaseTargets } from '../../domain/lease/lease.ts';
 import { kubeletReports } from '../state.ts';
 import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
 
-/** Whether etcd runs on this master: its pod starts only with the master's own address. */
+/** Whether etcd runs on this master. Its pod starts only if it is configured with the master's own address. */
 export function runs({ model }: EtcdModel, name: string): boolean {
   const master = model.masters[name];
   if (!master || master.stopped || master.files !== 'usable' || master.manifest !== 'present') return false;
   return model.revisions[master.revision]?.[name] === master.address;
 }
 
-/** The member that answers on this master: it has the data of a listed member, and its peers reach it. */
+/** The member that serves on this master: it has a listed member's data, and its peers can reach it. */
 export function serving(cluster: EtcdModel, name: string): SimulatedMember | undefined {
   const { model } = cluster;
   const master = model.masters[name];
@@ -54,7 +54,7 @@ function isOverridden(cluster: EtcdModel): boolean {
   return overrides?.[leaseTargets['etcd-unsafe-override'].key] === true;
 }
 
-/** What the platform does in about five seconds: Machine, certificates, revision, installer and membership. */
+/** Simulates about five seconds of platform activity: Machine, certificates, revision, installer and membership. */
 export function tick(cluster: EtcdModel): void {
   follow(cluster);
   sign(cluster);
@@ -83,8 +83,8 @@ function follow(cluster: EtcdModel): void {
 }
 
 /**
- * During a roll-out the operator of main renews certificates only if `etcd-all-certs` has lost its key, and that of 4.17
- * also while its gate is shut. Then that of 4.16 renews none.
+ * During a rollout, the operator from the main branch renews certificates only if `etcd-all-certs` has lost its key.
+ * The 4.17 operator does the same while its quorum guard blocks, whereas 4.16 then renews none.
  */
 function sign(cluster: EtcdModel): void {
   const { kind } = cluster.model;
@@ -116,7 +116,7 @@ function revise(cluster: EtcdModel): void {
   cluster.effects.push(`operator: revision ${model.latest}`);
 }
 
-/** One node at a time. A node whose member does not serve goes first. */
+/** One node at a time. A node whose member is not serving goes first. */
 function install(cluster: EtcdModel): void {
   const { model } = cluster;
   const behind = Object.keys(model.masters).filter((name) => model.masters[name]?.revision !== model.latest);
@@ -158,7 +158,7 @@ function join(cluster: EtcdModel): void {
   }
 }
 
-/** The pod waits to be added. It archives old data itself, unless it cannot read them. */
+/** The pod waits to be added. It archives old data itself, unless that data is unreadable. */
 function mayJoin(cluster: EtcdModel, name: string, master: SimulatedMaster): boolean {
   return (
     runs(cluster, name) &&

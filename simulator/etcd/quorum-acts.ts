@@ -14,7 +14,7 @@ import { surveyOf } from './survey.ts';
 
 const ticksOfRound = 12;
 
-/** The acts of EtcdQuorumRestore on the model. Like the real ones they look first, so that repeating them is safe. */
+/** Simulated EtcdQuorumRestore actions. Like the real ones, they check first, so they are idempotent. */
 export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): QuorumActs {
   const restores = () => (load().model.restores ??= {});
   const lookAgain = (objectionTo: typeof objectionToFence, pins: QuorumPins) => {
@@ -27,22 +27,26 @@ export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): Q
       restores()[pins.runId] = 'prepared';
       return change(load(), `prepare ${pins.first}`, 'The new data is ready.');
     },
-    noteLoss: async () => ({ changed: true, sentence: 'Nobody writes to the model.', changes: [] }),
+    noteLoss: async () => ({
+      changed: true,
+      sentence: 'The practice cluster has no writes to lose.',
+      changes: [],
+    }),
     fenceMasters: async ({ pins }) => {
-      if (restores()[pins.runId] === 'started') return unchanged('This run has started etcd already.');
+      if (restores()[pins.runId] === 'started') return unchanged('This run has already started etcd.');
       lookAgain(objectionToFence, pins);
       for (const node of pins.fenced) fence(load(), node, pins.runId);
       return { changed: true, sentence: 'The old data is in quarantine.' };
     },
     unfenceMasters: async ({ pins, nodes }) => {
       if (restores()[pins.runId] === 'started')
-        throw failure('PreconditionFailed', 'this run has started etcd');
+        throw failure('PreconditionFailed', 'this run has already started etcd');
       restores()[pins.runId] = 'aborted';
       for (const node of nodes) unfence(load(), node, pins.runId);
-      return { changed: true, sentence: 'The old data is back.' };
+      return { changed: true, sentence: 'The old data was restored.' };
     },
     startQuorum: async ({ pins }) => {
-      if (restores()[pins.runId] === 'started') return unchanged('This run has started etcd already.');
+      if (restores()[pins.runId] === 'started') return unchanged('This run has already started etcd.');
       lookAgain(objectionToStart, pins);
       restores()[pins.runId] = 'started';
       return start(load(), pins);
@@ -50,10 +54,10 @@ export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): Q
     bringApiBack: async () => {
       if (!hasQuorum(load())) throw failure('NotYetHealthy', 'etcd has no leader');
       Object.assign(load(), { apiReachable: true, signerAlive: true });
-      return { changed: true, sentence: 'The API answers.' };
+      return { changed: true, sentence: 'The API responds.' };
     },
     admitNext: async ({ nodes }) => {
-      // OldMemberGuard asks again at once, for as long as a kubelet is broken.
+      // Avoids a busy loop: OldMemberGuard retries immediately for as long as a kubelet is broken.
       if (!nodes.every((node) => kubeletReports(load(), node)))
         await heartbeating((signal) => pause(1000, signal));
       return admit(load(), nodes);
@@ -77,7 +81,7 @@ export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): Q
 
 function fence(cluster: EtcdModel, node: string, runId: string): ActResult {
   const master = etcdMasterIn(cluster, node);
-  if (master.quarantine[runId]) return unchanged(`${node} is fenced already.`);
+  if (master.quarantine[runId]) return unchanged(`${node} is already fenced.`);
   master.quarantine[runId] = master.data === 'aside' ? 'lost' : master.data;
   Object.assign(master, { data: 'aside', stopped: true });
   return change(cluster, `fence ${node}`, `${node} is fenced.`);
@@ -103,7 +107,7 @@ function start(cluster: EtcdModel, pins: QuorumPins): ActResult {
     cluster.model.clusterId = `c${runId}`;
     cluster.model.members = [{ id, name: first, address, learner: false, started: true }];
   }
-  return change(cluster, `start ${nodes.join(', ')}`, 'etcd is started.');
+  return change(cluster, `start ${nodes.join(', ')}`, 'etcd was started.');
 }
 
 function waitingAmong(cluster: EtcdModel, nodes: string[]): string[] {
@@ -123,6 +127,6 @@ function admit(cluster: EtcdModel, nodes: string[]): Admission {
 
 function proveVoters(cluster: EtcdModel, nodes: string[]): { proofs: string[] } {
   const [missing] = waitingAmong(cluster, nodes);
-  if (missing !== undefined) throw failure('NotYetHealthy', `no voter is on ${missing}`);
-  return { proofs: nodes.map((node) => `a voter is on ${node}`) };
+  if (missing !== undefined) throw failure('NotYetHealthy', `${missing} has no voting member`);
+  return { proofs: nodes.map((node) => `${node} has a voting member`) };
 }

@@ -4,12 +4,12 @@ import type { SimulatedCluster } from '../state.ts';
 import type { SimulatedDatabase } from './database.ts';
 
 /**
- * etcd and its operator as plain data. Time passes in ticks of about five seconds: one for each look, and as many as
- * fit into the timeout of a waiting activity. Nothing here depends on a clock, so that every run of a test is the same.
+ * etcd and its operator as plain data. Time advances in ticks of about five seconds: one per observation, and as many
+ * as fit in a waiting activity's timeout. Nothing depends on a clock, so tests are deterministic.
  */
 export interface SimulatedEtcd {
   kind: OperatorKind;
-  /** Release of the platform. */
+  /** The OpenShift release. */
   version: string;
   clusterId: string;
   members: SimulatedMember[];
@@ -25,10 +25,10 @@ export interface SimulatedEtcd {
   paused: { name: string; by?: string }[];
   snapshots: string[];
   copies: string[];
-  /** By run: how far its restore of the quorum has come. */
+  /** By run: the progress of its quorum restore. */
   restores?: Record<string, 'prepared' | 'started' | 'aborted'>;
   alarms: 'NOSPACE' | 'CORRUPT' | undefined;
-  /** Absent: a healthy one. */
+  /** Defaults to a healthy database. */
   database?: SimulatedDatabase;
   upgrading: boolean;
   /** How many ticks each reaction takes. */
@@ -53,9 +53,9 @@ export interface SimulatedMaster {
   /** In the Machine's status. */
   machine: string;
   revision: number;
-  /** `aside`: moved away by a run. */
+  /** `aside`: quarantined by a run. */
   data: 'sound' | 'lost' | 'corrupt' | 'aside';
-  /** The member to which the data belong. */
+  /** The member that the data belongs to. */
   memberId: string;
   /** The address in the three certificates, and in their copies. */
   secrets: string;
@@ -66,13 +66,13 @@ export interface SimulatedMaster {
   kubelet: 'well' | 'unauthenticated';
   ready: boolean;
   ssh: boolean;
-  /** By run: the data that it has moved aside. */
+  /** By run: the data that it quarantined. */
   quarantine: Record<string, 'lost' | 'corrupt' | 'sound'>;
-  /** By how many raft entries its member is behind. */
+  /** How many Raft entries the member is behind. */
   behind: number;
-  /** etcd does not run, for no visible reason. */
+  /** etcd is not running, with no visible cause. */
   stopped: boolean;
-  /** Its pod was just started, and has not failed yet. */
+  /** The pod has just started and has not failed yet. */
   restarting: boolean;
 }
 

@@ -16,11 +16,11 @@ const lastWrite = '2026-11-22T08:00:00.000Z';
 const revision = 80_044;
 const bytes = 110_000_000;
 
-/** What is left of etcd in the model. A master without ssh whose etcd is stopped is off. */
+/** The simulated etcd state on each master. A master without SSH and with etcd stopped counts as powered off. */
 export function surveyOf(cluster: EtcdModel, at: Date): Survey {
   const masters = Object.entries(cluster.model.masters).map(([name, { ssh }]) => {
     const source = `${name}: survey-etcd.sh`;
-    const silence = unknown(`${name} cannot be reached by ssh: No route to host`, source, 'NodeUnreachable');
+    const silence = unknown(`${name} is unreachable over SSH: No route to host`, source, 'NodeUnreachable');
     return { name, seen: ssh ? known(remainsOn(cluster, name, at), source) : silence };
   });
   return {

@@ -14,8 +14,8 @@ import { bootstrapper, healthyKubelet, observedAt, secondsAfter } from './kubele
 export { bootstrapper, clientFile, observedAt, secondsAfter, server } from './kubelet.ts';
 
 /**
- * What a look at three healthy masters shows, taken from the lab. Every call returns a new object that may be changed:
- * other states of a control plane are made from it.
+ * An observation of three healthy masters, taken from the lab. Each call returns a new object, which callers modify to
+ * build other control plane states.
  */
 export const masters = ['master-0', 'master-1', 'master-2'];
 const ourName = 'system:serviceaccount:control-plane-recovery:cpr';
@@ -65,7 +65,7 @@ export function healthyObservation(): Observation {
   };
 }
 
-/** The incident: no client certificate, a bootstrap credential that is rejected, mirror pods gone, Node Unknown. */
+/** The incident: no client certificate, a rejected bootstrap credential, mirror pods gone, Node Unknown. */
 export function incidentOn(node: string, observation: Observation = healthyObservation()): Observation {
   const master = masterOf(observation, node);
   master.node = known(silentNode(), `GET nodes/${node}`);
@@ -93,13 +93,13 @@ export function incidentOn(node: string, observation: Observation = healthyObser
 
 export function masterOf(observation: Observation, node: string): MasterObservation {
   const master = observation.masters.find((one) => one.name === node);
-  if (!master) throw new Error(`no master ${node} in this look`);
+  if (!master) throw new Error(`no master ${node} in this observation`);
   return master;
 }
 
 export function kubeletOf(observation: Observation, node: string): KubeletEvidence {
   const { kubelet } = masterOf(observation, node);
-  if (!kubelet.known) throw new Error(`the kubelet of ${node} is unknown in this look`);
+  if (!kubelet.known) throw new Error(`the kubelet of ${node} is unknown in this observation`);
   return kubelet.value;
 }
 
@@ -113,7 +113,7 @@ export function unreachableBySsh(observation: Observation, node: string): Observ
   return observation;
 }
 
-/** Without the API only what ssh shows is left. */
+/** Without the API, only data read over SSH remains. */
 export function apiUnreachable(observation: Observation): Observation {
   const why = 'connect ECONNREFUSED 10.78.0.14:6443';
   observation.api = unknown(why, 'GET /version');
@@ -141,7 +141,7 @@ export function apiUnreachable(observation: Observation): Observation {
   return observation;
 }
 
-/** A request that the kubelet of `node` has filed with the bootstrap credential. */
+/** A CSR that the kubelet on `node` submitted with the bootstrap credential. */
 export function kubeletCsr(node: string, change: Partial<ClientCsr> = {}): ClientCsr {
   return {
     name: 'csr-7x2kq',

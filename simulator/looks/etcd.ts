@@ -10,13 +10,10 @@ import type {
 import type { EtcdOperator, OperatorCondition } from '../../domain/cluster/etcd/operator.ts';
 import { known, type Reading } from '../../domain/cluster/reading.ts';
 
-/**
- * What a look at three healthy members and a settled operator of release 4.23 shows. Every call returns a new object
- * that may be changed.
- */
+/** An observation of three healthy members and a settled 4.23 operator. Each call returns a new, modifiable object. */
 export const lookedAt = '2026-11-22T12:10:00.000Z';
 export const clusterId = 'cdf818194e3a8c32';
-/** Of full length, and the first three are equal in the digits that a JavaScript number keeps. */
+/** Full-length IDs. The first three are equal when rounded to a JavaScript number. */
 export const memberIds = [
   '8e9e05c52164694d',
   '8e9e05c52164694e',
@@ -68,7 +65,7 @@ interface Whole {
   members: EtcdMember[];
 }
 
-/** What the member on each of these masters answers itself. */
+/** The responses of the member on each of these masters. */
 export function healthyViews(names: string[], addresses: string[]): MemberView[] {
   const members = names.map((name, index) => memberOf(name, memberIds[index] ?? '', addresses[index] ?? ''));
   return names.map((name, index) => healthyView(name, index, members));
@@ -194,7 +191,7 @@ function healthyView(name: string, index: number, members: EtcdMember[]): Member
   };
 }
 
-/** An expiry date that is in the future whatever day it is, and the same in consecutive observations. */
+/** An expiration date that is always in the future, and stable across consecutive observations. */
 export function yearsAfter(now: Date, years: number): string {
   return `${now.getUTCFullYear() + years}-11-01T00:00:00Z`;
 }
@@ -244,21 +241,21 @@ export function condition(
   return { type, status, reason, message, since: '2026-11-22T12:00:00Z' };
 }
 
-/** The value of a reading that is known here. */
+/** The value of a reading that must be known. */
 export function inside<T>(reading: Reading<T>): T {
-  if (!reading.known) throw new Error(`unknown in this look: ${reading.source}`);
+  if (!reading.known) throw new Error(`unknown in this observation: ${reading.source}`);
   return reading.value;
 }
 
 export function etcdMaster(observation: EtcdObservation, name: string): EtcdMaster {
   const master = observation.masters.find((one) => one.name === name);
-  if (!master) throw new Error(`no master ${name} in this look`);
+  if (!master) throw new Error(`no master ${name} in this observation`);
   return master;
 }
 
 export function podOf(observation: EtcdObservation, name: string) {
   const pod = inside(etcdMaster(observation, name).pod);
-  if (pod.state === 'absent') throw new Error(`no pod on ${name} in this look`);
+  if (pod.state === 'absent') throw new Error(`no pod on ${name} in this observation`);
   return pod;
 }
 

@@ -1,6 +1,6 @@
 import type { ClientFile, KubeletEvidence, StaticPodManifest } from '../../domain/cluster/observation.ts';
 
-/** What a look at a healthy master over ssh shows. */
+/** An observation of a healthy master over SSH. */
 
 export const observedAt = '2026-11-22T12:00:00.000Z';
 export const server = 'https://api-int.lab.test:6443';
@@ -78,7 +78,7 @@ export function healthyKubelet(name: string, manifests: StaticPodManifest[]): Ku
   };
 }
 
-/** The file that `kubelet-client-current.pem` leads to on a healthy node. */
+/** The target of `kubelet-client-current.pem` on a healthy node. */
 export function clientFile(node: string, change: Partial<ClientFile> = {}): ClientFile {
   return {
     path: '/var/lib/kubelet/pki/kubelet-client-2026-11-22-10-55-00.pem',
