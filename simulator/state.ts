@@ -2,12 +2,12 @@ import type { ClientCsr } from '../domain/cluster/observation.ts';
 import { masters } from './looks/control-plane.ts';
 
 /**
- * One control plane as plain data: what is on its nodes and in its API, and every effect that an act had. Tests can
- * change anything in it at any time, and it can be kept in a file for the next worker.
+ * One control plane as plain data: the state of its nodes and API, and the effect of every action. Tests can modify it
+ * at any time, and it can be saved to a file for the next worker.
  */
 export interface SimulatedCluster {
   name: string;
-  /** The worker's SHA-256 of each node script. An act that was approved with scripts it does not have does nothing. */
+  /** The worker's SHA-256 of each node script. An action approved with scripts that the worker lacks does nothing. */
   scripts: Record<string, string>;
   apiReachable: boolean;
   /** Set when the endpoint is down: the master through which the API is reached. */
@@ -19,11 +19,11 @@ export interface SimulatedCluster {
   csrs: ClientCsr[];
   /** The masters. */
   nodes: Record<string, SimulatedNode>;
-  /** Absent: one that is healthy, and that nobody touches. */
+  /** Defaults to one healthy worker node that is never modified. */
   workers?: Record<string, SimulatedNode>;
-  /** The object `etcds/cluster`, which a lease may change. */
+  /** The `etcds/cluster` object, which a temporary override may change. */
   etcdObject: unknown;
-  /** Every change by an act, in order: `restart master-1`. */
+  /** Every change that an action made, in order, such as `restart master-1`. */
   effects: string[];
 }
 
@@ -32,7 +32,7 @@ export interface SimulatedNode {
   etcdHealthy: boolean;
   apiServerHealthy: boolean;
   kubeletActive: boolean;
-  /** This runs, and does not answer. */
+  /** The component that is running but unresponsive. */
   hangs?: 'kubelet' | 'runtime';
   /** ISO 8601. */
   startedAt: string;
@@ -40,31 +40,31 @@ export interface SimulatedNode {
   certificate: 'present' | 'missing';
   bootstrap: BootstrapOnNode;
   mirrorPodsSince?: string;
-  /** An older certificate of the kubelet is still on the node, and valid. */
+  /** An older, still valid kubelet certificate is on the node. */
   kept?: true;
-  /** The hash of the public half of a key that a run has made. */
+  /** The public key hash of a key that a run generated. */
   key?: string;
-  /** Where a run, or a person, has put cluster-admin. */
+  /** Where a run or a person installed a cluster-admin credential. */
   lent?: 'bootstrap' | 'kubeconfig';
   /** The kubelet works, but as cluster-admin. */
   runsAsAdmin?: true;
-  /** By run id: the bootstrap file in its backup. */
+  /** By run ID: the bootstrap kubeconfig in its backup. */
   backups: Record<string, BootstrapOnNode>;
-  /** The restarts that runs have made: `<run>/<attempt>`. */
+  /** Restarts by runs, as `<run>/<attempt>`. */
   restarts: string[];
-  /** By run id: how it ended. */
+  /** By run ID: the outcome. */
   concluded: Record<string, string>;
-  /** By run id: unfinished files of a killed script. */
+  /** By run ID: partial files from a killed script. */
   halfWritten: Record<string, string[]>;
   lockHeld: boolean;
-  /** Its requests for a serving certificate, oldest first. Absent: it has a certificate, and asks for none. */
+  /** The node's serving CSRs, oldest first. Absent if it already has a serving certificate. */
   servingRequests?: ClientCsr[];
 }
 
 export interface BootstrapOnNode {
   sha256: string;
   kind: 'durable' | 'rejected' | 'temporary' | 'admin';
-  /** The run that has written it. */
+  /** The run that wrote the file. */
   by?: string;
 }
 
@@ -86,7 +86,7 @@ export function healthyCluster(name: string, scripts: Record<string, string>): S
   };
 }
 
-/** The incident of kubelet-anonymous: no certificate, a bootstrap credential that is rejected, mirror pods gone. */
+/** The kubelet-anonymous incident: no certificate, a rejected bootstrap credential, mirror pods gone. */
 export function breakKubelet(cluster: SimulatedCluster, node = 'master-1'): void {
   const broken = nodeIn(cluster, node);
   broken.certificate = 'missing';
@@ -119,7 +119,7 @@ export function healthyNode(): SimulatedNode {
   };
 }
 
-/** Whether its kubelet reports pods to the API. True for a master that only the etcd model has. */
+/** Whether the node's kubelet reports pods to the API. True for a master that exists only in the etcd model. */
 export function kubeletReports({ nodes }: SimulatedCluster, name: string): boolean {
   const node = nodes[name];
   return (

@@ -4,7 +4,7 @@ import type { KnownNode, KubeletRequest } from '../domain/node-certificates/pred
 import { kubeletCsr } from './looks/control-plane.ts';
 import type { SimulatedCluster, SimulatedNode } from './state.ts';
 
-/** Kubelets' requests for certificates, and the Nodes that they are for. */
+/** Kubelet CSRs and their Nodes. */
 
 export function requestsIn(cluster: SimulatedCluster): KubeletRequest[] {
   const client = cluster.csrs.map((csr) => ({ ...csr, names: { dnsNames: [], addresses: [], others: 0 } }));
@@ -39,7 +39,7 @@ export function waitingRequestsIn(cluster: SimulatedCluster): WaitingRequest[] {
     }));
 }
 
-/** The request that the kubelet of `node` makes with its client certificate. */
+/** The serving CSR that the kubelet on `node` submits with its client certificate. */
 export function servingCsr(node: string, now: Date, number = 1): ClientCsr {
   return kubeletCsr(node, {
     name: `csr-${node}-${number}`,
