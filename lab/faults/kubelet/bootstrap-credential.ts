@@ -95,7 +95,7 @@ export async function writeRejectedBootstrapFile(lab: Lab, node: string): Promis
   await writeSecret(lab, node, BOOTSTRAP_KUBECONFIG, content);
 }
 
-/** A well-formed token for the correct account, signed with a key that the API does not trust, as after key rotation. */
+/** A well-formed token for the correct account, signed with an untrusted key, as after a key rotation. */
 function rejectedToken(): string {
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const account = 'kubernetes.io/serviceaccount';
