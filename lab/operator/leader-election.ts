@@ -43,8 +43,8 @@ function versionOf({ metadata }: Lease): number {
 }
 
 /**
- * The real operator crash-loops while the API is down, then waits for its predecessor's lease to expire. The stand-in runs
- * outside the cluster, so it stops its pod's container to cause the same back-off in the kubelet.
+ * The real operator crash-loops while the API is down, then waits for its predecessor's lease to expire. The stand-in
+ * runs outside the cluster, so it stops its pod's container to cause the same backoff in the kubelet.
  */
 export async function awaitRestart(lab: Lab, signal: AbortSignal): Promise<void> {
   let waitingSince = Date.now();
