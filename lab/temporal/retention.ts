@@ -2,7 +2,7 @@ import { Connection } from '@temporalio/client';
 
 const KEPT_DAYS = 90;
 
-/** By default a dev server deletes closed runs after a day, including their reports and the record of rejected plans. */
+/** By default a dev server deletes closed runs after a day, including their reports and which plans were rejected. */
 export async function keepClosedRuns(address: string, namespace = 'default'): Promise<void> {
   const connection = await Connection.connect({ address });
   try {
