@@ -20,7 +20,7 @@ const bytes = 110_000_000;
 export function surveyOf(cluster: EtcdModel, at: Date): Survey {
   const masters = Object.entries(cluster.model.masters).map(([name, { ssh }]) => {
     const source = `${name}: survey-etcd.sh`;
-    const silence = unknown(`${name} is unreachable over SSH: No route to host`, source, 'NodeUnreachable');
+    const silence = unknown(`${name} is unreachable via ssh: No route to host`, source, 'NodeUnreachable');
     return { name, seen: ssh ? known(remainsOn(cluster, name, at), source) : silence };
   });
   return {
