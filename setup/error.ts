@@ -1,8 +1,8 @@
-/** Why set-up cannot go on. `refused`: it could, but that would not be safe. */
+/** A setup failure. `refused`: setup could continue, but that would be unsafe. */
 export interface SetupError extends Error {
   name: 'SetupError';
   kind: 'refused' | 'failed';
-  /** What the reader can do about it. */
+  /** The suggested next step. */
   next?: string;
   where?: string;
 }

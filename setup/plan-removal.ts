@@ -14,7 +14,7 @@ import { withoutEntry } from './inventory/entry.ts';
 import { readClusters } from './inventory/read-entry.ts';
 import type { Step } from './step.ts';
 
-/** What set-up has made in the cluster. Refuses a kubeconfig that leads to another one. */
+/** Plans the removal of setup's objects. Refuses a kubeconfig that points to a different cluster. */
 export async function planObjectRemoval(
   { api, endpoint }: Admin,
   cluster: string,
@@ -23,9 +23,9 @@ export async function planObjectRemoval(
   const entry = (await readClusters(inventory))[cluster];
   const { uid, masters } = await lookAtCluster(api);
   if (entry && !(await isAbout(entry, { uid, masters, endpoint }))) {
-    throw setupError('refused', `The kubeconfig leads to another cluster than ${cluster}.`, {
+    throw setupError('refused', `The kubeconfig points to a cluster other than ${cluster}.`, {
       where: endpoint.server,
-      next: 'Name the right one with --kubeconfig and --context.',
+      next: 'Select the correct cluster with --kubeconfig and --context.',
     });
   }
   const made = await listMade(api);
@@ -34,8 +34,8 @@ export async function planObjectRemoval(
 }
 
 /**
- * What set-up has made on this machine. The credential goes last: as long as it is there, a removal that was interrupted knows which
- * cluster it was about.
+ * Plans the removal of setup's files on this machine. The kubeconfig goes last, so that an interrupted removal can
+ * still identify the cluster.
  */
 export async function planLocalRemoval(cluster: string, inventory: string): Promise<Step[]> {
   const places = placesOf(inventory, cluster);
@@ -49,7 +49,7 @@ async function removeEntry(places: Places, cluster: string, entry: RealCluster |
   const isOurs = entry.api.kubeconfig === places.kubeconfig && (await isMade(places.kubeconfig));
   const step = { where: 'host', what: `${cluster} in ${inventory}` } as const;
   if (!isOurs) {
-    const details = ['somebody else has written it'];
+    const details = ['not created by cpr setup'];
     return [{ ...step, change: 'left out', details, carryOut: async () => {} }];
   }
   const carryOut = async () => {
@@ -59,7 +59,7 @@ async function removeEntry(places: Places, cluster: string, entry: RealCluster |
       isEmpty = rest !== undefined && /^clusters:\s*\{\}$/.test(rest.toString('utf8').trim());
       return rest;
     });
-    // Nothing is left that anybody has written, and an inventory without a cluster is an error.
+    // No user content is left, and an inventory without clusters is invalid.
     if (isEmpty) await rm(inventory);
   };
   return [{ ...step, change: 'remove', details: [], carryOut }];

@@ -29,17 +29,17 @@ export interface SetupPlan {
   seen: SeenCluster;
   masters: Record<string, string>;
   steps: Step[];
-  /** What cannot be done yet: one sentence each. */
+  /** Unresolved problems, one sentence each. */
   open: string[];
-  /** What somebody must compare: the host keys that were not known before. */
+  /** New host keys, which the user must verify. */
   hostKeys: { name: string; fingerprint: string }[];
   /** Worker nodes whose host key could not be read. The control plane is protected without them. */
   skippedWorkers: string[];
-  /** `none` if nobody has chosen yet how plans are approved. */
+  /** `none` if no approval mode is configured yet. */
   approvals: string;
 }
 
-/** Looks at everything and changes nothing. The steps are in the order in which an interrupted set-up can go on. */
+/** Read-only. The steps are ordered so that an interrupted setup can be resumed. */
 export async function planSetup({ api, endpoint }: Admin, request: SetupRequest): Promise<SetupPlan> {
   const { cluster, inventory } = request;
   const places = placesOf(inventory, cluster);
@@ -81,7 +81,7 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   };
 }
 
-/** Somebody has written how ssh reaches these masters, and says nothing else now. */
+/** Whether the entry has a custom SSH config and no flag overrides it. */
 function keepsSsh(written: RealCluster | undefined, own: string, { identity, jump }: SetupRequest): boolean {
   const config = written?.ssh.config;
   return config !== undefined && config !== own && identity === undefined && jump === undefined;
@@ -92,13 +92,13 @@ function userIn({ user }: SetupRequest, written: RealCluster | undefined): { use
   return user === undefined || user === before ? {} : { user };
 }
 
-/** A context that the entry names must be in the new kubeconfig, too. */
+/** If the entry sets a context, that context must exist in the new kubeconfig. */
 function apiIn({ kubeconfig }: Places, written: RealCluster | undefined, cluster: string): Entry['api'] {
   if (written?.api.kubeconfig === kubeconfig) return {};
   return { kubeconfig: beside(kubeconfig), ...(written?.api.context && { context: cluster }) };
 }
 
-/** As the inventory names a file in its own directory. */
+/** The path relative to the inventory's directory. */
 function beside(file: string): string {
   return `./${basename(file)}`;
 }

@@ -1,12 +1,12 @@
-/** One thing that set-up makes, or takes away. */
+/** One item that setup creates, updates or removes. */
 export interface Step {
   where: 'cluster' | 'host' | 'temporal';
   /** `role observe`, or the path of a file. */
   what: string;
   change: 'create' | 'change' | 'remove' | 'already so' | 'left out';
-  /** What somebody should know before they agree. */
+  /** Details to review before confirming. */
   details: string[];
-  /** May be repeated after an interruption. Only called when there is something to do. */
+  /** Safe to repeat after an interruption. Called only if a change is needed. */
   carryOut(): Promise<void>;
 }
 
@@ -14,7 +14,7 @@ export function isToDo({ change }: Pick<Step, 'change'>): boolean {
   return change !== 'already so' && change !== 'left out';
 }
 
-/** A step for which there is nothing to do. */
+/** A step that needs no change. */
 export function done(where: Step['where'], what: string, details: string[] = []): Step {
   return { where, what, change: 'already so', details, carryOut: async () => {} };
 }

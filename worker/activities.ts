@@ -13,12 +13,12 @@ import { checkSimulated } from '../simulator/access.ts';
 import { createSimulatedActivities } from '../simulator/index.ts';
 import { type Inventory, realClusters } from './config/inventory.ts';
 
-/** All activities, for the clusters of this worker's inventory. */
+/** Creates all activities for the clusters in this worker's inventory. */
 export function createActivities(inventory: Inventory): Activities {
   const lookup = lookupIn(inventory.clusters);
   return {
     ...createReachingActivities(inventory),
-    // Policy and approvals are real for simulated clusters, too.
+    // Simulated clusters use real policy and approvals.
     ...createPolicyActivities(lookup),
     ...createApproveActivities({ inventory: lookup }),
     ...createNotifyActivities({
@@ -37,7 +37,7 @@ export function createActivities(inventory: Inventory): Activities {
   };
 }
 
-/** Each call goes to the real activity, or to the simulated one if the inventory says that its cluster is simulated. */
+/** Routes each call to the real or the simulated activity, depending on the cluster's inventory entry. */
 function createReachingActivities(inventory: Inventory) {
   const fileOf = (name: string) => lookupIn(inventory.clusters)(name)?.simulated;
   const real = createClusterActivities(lookupIn(realClusters(inventory)));
@@ -48,7 +48,7 @@ function createReachingActivities(inventory: Inventory) {
       (fileOf(input.cluster) === undefined ? real : simulated)[name](input as never);
     return [name, call] as const;
   });
-  // Each name has the type that it has in both.
+  // The real and simulated activities have the same signatures.
   return { ...real, ...(Object.fromEntries(either) as unknown as typeof simulated) };
 }
 

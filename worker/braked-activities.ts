@@ -1,8 +1,8 @@
 import type { Activities } from '../activities/contract.ts';
 
 /**
- * What goes on while a cluster's brake is on: whatever only reads, and whatever ends our own pauses and leases. Any
- * other activity obeys the brake, also one that somebody forgot to list here.
+ * Activities that still run while recoveries are paused: reads, and those that resume remediators or revert overrides.
+ * Any activity not listed here is blocked, so an omission fails safe.
  */
 const unbraked: readonly (keyof Activities)[] = [
   'readPolicy',

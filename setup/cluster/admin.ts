@@ -7,16 +7,16 @@ import { loadKubeconfig } from '../../activities/connections/api/kubeconfig.ts';
 import { connectKubernetes, type Kubernetes } from '../../activities/connections/api/kubernetes.ts';
 import { setupError } from '../error.ts';
 
-/** An administrator's connection. Its credential stays in this process. */
+/** An administrator's API connection. The credential never leaves this process. */
 export interface Admin {
   api: Kubernetes;
-  /** How the API is reached, without any credential. */
+  /** API endpoint settings, without credentials. */
   endpoint: Endpoint;
 }
 
 export interface Endpoint {
   server: string;
-  /** PEM. */
+  /** CA bundle (PEM). */
   authorities: string;
   tlsServerName?: string;
   proxyUrl?: string;
@@ -46,27 +46,27 @@ export async function connectAsAdmin(options: AdminOptions): Promise<Admin> {
   return { api, endpoint };
 }
 
-/** As `kubectl` finds it; but of several files in KUBECONFIG, which it would merge, one must be named. */
+/** Uses the same lookup as `kubectl`, but does not merge several files in KUBECONFIG. */
 async function findKubeconfig({ kubeconfig, env }: AdminOptions): Promise<string> {
-  if (kubeconfig !== undefined) return existing(resolve(kubeconfig), ' (named by --kubeconfig)');
+  if (kubeconfig !== undefined) return existing(resolve(kubeconfig), ' (set by --kubeconfig)');
   const named = (env['KUBECONFIG'] ?? '').split(delimiter).filter((file) => file !== '');
   if (named.length > 1) {
     throw setupError(
       'refused',
-      `KUBECONFIG names ${named.length} files, which may mean different clusters.`,
+      `KUBECONFIG lists ${named.length} files, which may point to different clusters.`,
       {
-        next: 'Name one with --kubeconfig.',
+        next: 'Select one with --kubeconfig.',
       },
     );
   }
-  if (named[0] !== undefined) return existing(resolve(named[0]), ' (named by KUBECONFIG)');
-  return existing(join(env['HOME'] || homedir(), '.kube', 'config'), ', and KUBECONFIG names none');
+  if (named[0] !== undefined) return existing(resolve(named[0]), ' (set by KUBECONFIG)');
+  return existing(join(env['HOME'] || homedir(), '.kube', 'config'), ', and KUBECONFIG is not set');
 }
 
 async function existing(file: string, by: string): Promise<string> {
   await access(file).catch(() => {
-    throw setupError('failed', `There is no kubeconfig ${file}${by}.`, {
-      next: "Name an administrator's kubeconfig with --kubeconfig.",
+    throw setupError('failed', `The kubeconfig ${file} was not found${by}.`, {
+      next: "Specify an administrator's kubeconfig with --kubeconfig.",
     });
   });
   return file;
@@ -78,8 +78,8 @@ function clusterIn(kubeconfig: string, context: string | undefined): Cluster {
   const cluster = config.getCluster(config.getContextObject(name)?.cluster ?? '');
   if (cluster) return cluster;
   const known = config.getContexts().map((one) => one.name);
-  throw setupError('failed', `${kubeconfig} has no context ${name || 'that is its current one'}.`, {
-    next: known.length > 0 ? `Choose one with --context: ${known.join(', ')}` : 'Name another kubeconfig.',
+  throw setupError('failed', `${kubeconfig} has no context ${name || 'set as current-context'}.`, {
+    next: known.length > 0 ? `Select one with --context: ${known.join(', ')}` : 'Use a different kubeconfig.',
   });
 }
 
@@ -87,24 +87,28 @@ function readConfig(kubeconfig: string) {
   try {
     return loadKubeconfig(kubeconfig);
   } catch (error) {
-    // The parser's message may quote the file, which holds a credential.
-    throw setupError('failed', `${kubeconfig} is not a kubeconfig (${(error as Error).name}).`);
+    // Omit the parser's message: it may quote the file, which contains a credential.
+    throw setupError('failed', `${kubeconfig} is not a valid kubeconfig (${(error as Error).name}).`);
   }
 }
 
 async function endpointOf(cluster: Cluster, kubeconfig: string): Promise<Endpoint> {
   const { server, caData, caFile, skipTLSVerify, tlsServerName, proxyUrl } = cluster;
   if (skipTLSVerify || (caData === undefined && caFile === undefined)) {
-    const what = skipTLSVerify ? 'does not check who answers' : 'names no certificate authority';
-    throw setupError('refused', `${kubeconfig} ${what}, so it does not say what \`cpr\` should trust.`, {
+    const what = skipTLSVerify ? 'skips TLS verification' : 'has no certificate authority';
+    throw setupError('refused', `${kubeconfig} ${what}, so \`cpr\` cannot determine which CA to trust.`, {
       where: server,
-      next: 'Use a kubeconfig with `certificate-authority-data`, such as the one of the installation.',
+      next: 'Use a kubeconfig with `certificate-authority-data`, such as the one created by the installer.',
     });
   }
   if (proxyUrl !== undefined && /\/\/[^/]*@/.test(proxyUrl)) {
-    throw setupError('refused', `The \`proxy-url\` in ${kubeconfig} has a password, which is kept nowhere.`, {
-      next: 'Use a proxy without one.',
-    });
+    throw setupError(
+      'refused',
+      `The \`proxy-url\` in ${kubeconfig} contains a password, which \`cpr\` does not store.`,
+      {
+        next: 'Use a proxy that needs no password.',
+      },
+    );
   }
   return {
     server: server.replace(/\/+$/, ''),
@@ -118,9 +122,9 @@ async function readAuthorities(file: string, kubeconfig: string): Promise<string
   return readFile(file, 'utf8').catch((error: Error) => {
     throw setupError(
       'failed',
-      `The \`certificate-authority\` of ${kubeconfig} cannot be read: ${error.message}`,
+      `Cannot read the \`certificate-authority\` file of ${kubeconfig}: ${error.message}`,
       {
-        next: 'Put the file there, or use a kubeconfig with `certificate-authority-data`.',
+        next: 'Provide the file, or use a kubeconfig with `certificate-authority-data`.',
       },
     );
   });

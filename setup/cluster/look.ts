@@ -14,17 +14,17 @@ import { internalAddress } from '../../activities/worker-access.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
 import { setupError } from '../error.ts';
 
-/** What set-up needs to know of a cluster. */
+/** Cluster details that setup needs. */
 export interface SeenCluster {
-  /** The uid of kube-system: no two clusters have the same. */
+  /** The UID of kube-system, which uniquely identifies the cluster. */
   uid: string;
   /** `OpenShift 4.18.12`, `Kubernetes v1.33.2`. */
   release: string;
-  /** Name to its internal addresses, the node's own first. */
+  /** Internal addresses by node name, primary address first. */
   masters: Record<string, string[]>;
-  /** Name to the address at which runbooks reach it. */
+  /** The address that runbooks connect to, by node name. */
   workers: Record<string, string>;
-  /** Those that may replace or reboot a master. */
+  /** Remediators that may replace or reboot a master. */
   healthChecks: Pick<Remediator, 'kind' | 'name'>[];
 }
 
@@ -40,11 +40,12 @@ export async function lookAtCluster(api: Kubernetes): Promise<SeenCluster> {
     listMasters(api),
   ]);
   const uid = system.metadata?.uid;
-  if (!uid) throw setupError('failed', 'The namespace kube-system has no uid, so the cluster is not known.');
+  if (!uid)
+    throw setupError('failed', 'The namespace kube-system has no UID, so the cluster cannot be identified.');
   if (nodes.length === 0) {
-    throw setupError('refused', 'The cluster shows no master.', {
+    throw setupError('refused', 'No masters were found in the cluster.', {
       where: api.server,
-      next: `\`cpr\` repairs masters that are nodes of their cluster, with the label ${masterLabels.join(' or ')}. A hosted control plane has none.`,
+      next: `\`cpr\` repairs only masters that are nodes of the cluster and have the label ${masterLabels.join(' or ')}. A hosted control plane has none.`,
     });
   }
   const masters = nodes.map((node) => [node.metadata?.name ?? '', addressesOf(node)] as const);
@@ -67,7 +68,7 @@ async function listMasters(api: Kubernetes): Promise<NodeObject[]> {
     ),
   );
   const byName = new Map(found.flat().map((node) => [node.metadata?.name ?? '', node]));
-  // The first entry is used wherever any master will do, so it must have an API server.
+  // The first entry is the default master, so it must run an API server.
   return [...byName.values()].toSorted(
     (a, b) =>
       Number(parseNode(b).isMaster) - Number(parseNode(a).isMaster) ||
@@ -83,7 +84,7 @@ async function listWorkers(api: Kubernetes, masters: string[]): Promise<SeenClus
   return Object.fromEntries(workers);
 }
 
-/** A node may have several networks. The address that its kubelet was told to use is the one of the cluster. */
+/** A node may be on several networks. The kubelet's configured node IP is the one on the cluster network. */
 function addressesOf({ metadata = {}, status = {} }: NodeObject): string[] {
   const own = metadata.annotations?.['alpha.kubernetes.io/provided-node-ip']?.split(',')[0];
   const internal = (status.addresses ?? []).flatMap(({ type, address }) =>
@@ -110,13 +111,13 @@ async function listHealthChecks(api: Kubernetes, nodes: NodeObject[]): Promise<S
     machineChecks,
     nodeChecks,
     nodeLabels: labelsOf(nodes),
-    // If a master's Machine is not known, any health check may select it.
+    // If a master's Machine is unknown, assume that any health check may select it.
     machineLabels: own.length === nodes.length ? labelsOf(own) : undefined,
   });
   return seen.filter(({ coversMasters }) => coversMasters).map(({ kind, name }) => ({ kind, name }));
 }
 
-/** One address for each master. Where the cluster names several, the one that the inventory has already. */
+/** Picks one address per master. If a master has several, keeps the one already in the inventory. */
 export function chooseAddresses(
   masters: SeenCluster['masters'],
   written: Record<string, { address: string }> = {},
@@ -130,7 +131,7 @@ export function chooseAddresses(
       'refused',
       `${name} has ${first ? `several internal addresses: ${addresses.join(', ')}` : 'no internal address'}.`,
       {
-        next: `Write the one by which ssh reaches it into the inventory, as \`masters.${name}.address\` of this cluster, and run the command again.`,
+        next: `Set \`masters.${name}.address\` for this cluster in the inventory to the node's SSH address, then run the command again.`,
       },
     );
   });

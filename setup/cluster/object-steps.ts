@@ -3,7 +3,7 @@ import type { Kubernetes } from '../../activities/connections/api/kubernetes.ts'
 import { isToDo, type Step } from '../step.ts';
 import { applyObject, foreignObjects, type ObjectChange, removeObject } from './objects.ts';
 
-/** The changes as a person reads them: a role and its binding are one thing. */
+/** Groups changes for display: a role and its binding form one step. */
 export function stepsForObjects(api: Kubernetes, changes: ObjectChange[]): Step[] {
   const groups = Map.groupBy(changes, ({ manifest }) => nameOf(manifest));
   return [...groups].map(([what, group]) => {
@@ -15,7 +15,7 @@ export function stepsForObjects(api: Kubernetes, changes: ObjectChange[]): Step[
       change,
       details:
         change === 'left out'
-          ? ['the cluster has no such namespace']
+          ? ['the namespace does not exist in the cluster']
           : group.flatMap(({ manifest }) => (manifest.rules ?? []).map(ruleText)),
       async carryOut() {
         for (const one of todo) {
@@ -27,7 +27,7 @@ export function stepsForObjects(api: Kubernetes, changes: ObjectChange[]): Step[
   });
 }
 
-/** Takes away what set-up has made. A namespace into which others have put something stays. */
+/** Removes the objects that setup created. Keeps a namespace that contains other objects. */
 export async function stepsForRemoval(api: Kubernetes, made: Manifest[]): Promise<Step[]> {
   const spaces = made.filter(({ kind }) => kind === 'Namespace').map(({ metadata }) => metadata.name);
   const others = await Promise.all(spaces.map((name) => foreignObjects(api, name)));
@@ -39,7 +39,8 @@ export async function stepsForRemoval(api: Kubernetes, made: Manifest[]): Promis
   });
   const steps = stepsForObjects(api, changes);
   for (const step of steps)
-    if (step.change === 'left out') step.details = [`others have put into it: ${kept.join(', ')}`];
+    if (step.change === 'left out')
+      step.details = [`contains objects not created by cpr: ${kept.join(', ')}`];
   return steps;
 }
 

@@ -7,7 +7,7 @@ import { orUndefined } from '../../activities/connections/objects/reads.ts';
 import { setupError } from '../error.ts';
 import type { Step } from '../step.ts';
 
-/** The objects that set-up makes in a cluster, and knows again by their labels. */
+/** Manages the objects that setup creates in a cluster. Labels identify them. */
 
 const manager = 'cpr-setup';
 const managedBy = 'app.kubernetes.io/managed-by';
@@ -16,7 +16,7 @@ const instance = 'app.kubernetes.io/instance';
 
 const GONE_WITHIN_S = 60;
 
-/** Bindings before roles: that is how they are taken away. */
+/** In deletion order: bindings before roles. */
 const plurals: Record<string, string> = {
   ClusterRoleBinding: 'clusterrolebindings',
   RoleBinding: 'rolebindings',
@@ -35,8 +35,8 @@ export interface ObjectChange {
 type Live = Manifest & { metadata: ObjectMeta };
 
 /**
- * What has to change so that the cluster has exactly these objects. What somebody made by hand gets the same rights but no labels, so that
- * it is never taken away.
+ * Returns the changes needed for the cluster to have exactly these objects. Manually created objects get the same
+ * permissions but no labels, so setup never removes them.
  */
 export async function compareObjects(
   api: Kubernetes,
@@ -52,7 +52,7 @@ export async function compareObjects(
   return [...changes, ...stale.map((manifest) => ({ manifest, change: 'remove' as const }))];
 }
 
-/** All that set-up has made, in the order in which it can be removed. */
+/** Lists all objects that setup created, in deletion order. */
 export async function listMade(api: Kubernetes): Promise<Live[]> {
   const query = { labelSelector: `${managedBy}=${manager}` };
   const lists = await Promise.all(
@@ -65,12 +65,12 @@ export async function listMade(api: Kubernetes): Promise<Live[]> {
   return lists.flat();
 }
 
-/** Under two names a cluster would have two locks, and two recoveries could repair it at once. */
+/** A cluster with two names would have two locks, so two recoveries could run on it concurrently. */
 export function refuseOtherName(made: Live[], cluster: string): void {
   const other = made.map(({ metadata }) => metadata.labels?.[instance]).find((name) => name !== cluster);
   if (other === undefined) return;
-  throw setupError('refused', `This cluster is set up as ${other} already.`, {
-    next: `Use that name, or take it away first: \`cpr setup ${other} --remove\`, with the inventory that has it.`,
+  throw setupError('refused', `This cluster is already set up as ${other}.`, {
+    next: `Use that name, or first run \`cpr setup ${other} --remove\` with the inventory that lists it.`,
   });
 }
 
@@ -78,7 +78,7 @@ export async function applyObject(api: Kubernetes, manifest: Manifest): Promise<
   await api.apply(pathOf(manifest), manifest, { manager, dryRun: false });
 }
 
-/** A namespace is gone only some seconds later, when everything in it is. */
+/** Waits for the deletion: a namespace terminates only after its contents are deleted. */
 export async function removeObject(api: Kubernetes, manifest: Manifest): Promise<void> {
   const { uid } = manifest.metadata as ObjectMeta;
   const options = { apiVersion: 'v1', kind: 'DeleteOptions', ...(uid && { preconditions: { uid } }) };
@@ -91,12 +91,12 @@ export async function removeObject(api: Kubernetes, manifest: Manifest): Promise
 }
 
 function beingDeleted({ kind, metadata: { name } }: Manifest): Error {
-  return setupError('failed', `The ${kind} ${name} is being deleted, and is not gone yet.`, {
-    next: 'Wait until it is, and run the command again. If it takes minutes, the status of the object says why.',
+  return setupError('failed', `The ${kind} ${name} is still being deleted.`, {
+    next: "Wait for the deletion to finish, then run the command again. If it takes minutes, check the object's status.",
   });
 }
 
-/** What others have put into a namespace of ours. The platform's own objects are in every namespace. */
+/** Lists objects that others created in a cpr namespace, ignoring those the platform adds to every namespace. */
 export async function foreignObjects(api: Kubernetes, namespace: string): Promise<string[]> {
   const lists = await Promise.all(
     ['pods', 'configmaps', 'secrets', 'persistentvolumeclaims', 'serviceaccounts'].map(async (plural) => {
@@ -132,7 +132,7 @@ async function compare(
   return { manifest: own, change: isDeepStrictEqual(said(live), said(then)) ? 'already so' : 'change' };
 }
 
-/** Those of the cluster, and those that are about to be made. */
+/** Returns the referenced namespaces that exist or are about to be created. */
 async function namespacesIn(api: Kubernetes, wanted: Manifest[]): Promise<Set<string>> {
   const own = wanted.flatMap(({ kind, metadata }) => (kind === 'Namespace' ? [metadata.name] : []));
   const named = new Set(wanted.flatMap(({ metadata }) => metadata.namespace ?? []));
@@ -150,7 +150,7 @@ function labelled(manifest: Manifest, cluster: string): Manifest {
   return { ...manifest, metadata: { ...manifest.metadata, labels } };
 }
 
-/** An object without what the server notes on it. */
+/** Strips server-managed metadata. */
 function said({ metadata, ...rest }: Live): unknown {
   const { name, namespace, labels = {}, annotations = {} } = metadata;
   return { ...rest, metadata: { name, namespace, labels, annotations } };

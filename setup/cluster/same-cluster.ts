@@ -3,22 +3,22 @@ import { certificatesIn, type KnownEndpoint, readEndpoint } from '../files/kubec
 import { readIfThere } from '../files/replace-file.ts';
 import type { Endpoint } from './admin.ts';
 
-/** What tells one cluster from another. */
+/** Properties that identify a cluster. */
 export interface Identity {
   uid: string;
   endpoint: Pick<Endpoint, 'server' | 'authorities'>;
   masters: Record<string, string[]>;
 }
 
-/** Whether an entry of the inventory is about this cluster. */
+/** Whether an inventory entry refers to this cluster. */
 export async function isAbout(entry: RealCluster, found: Identity): Promise<boolean> {
   const bytes = await readIfThere(entry.api.kubeconfig);
   return isSameCluster({ masters: entry.masters, ...(bytes && readEndpoint(bytes)) }, found);
 }
 
 /**
- * By the uid that set-up has noted. Without it: the same authority, and the same server or masters. Most clusters call their masters
- * master-0 to master-2, so names prove nothing.
+ * Compares the UID that setup recorded. Without one, requires a shared CA and the same server or masters. Node names
+ * alone are not enough: most clusters use master-0 to master-2.
  */
 export function isSameCluster(
   entry: KnownEndpoint & { masters: Record<string, { address: string }> },

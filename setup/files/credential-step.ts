@@ -10,26 +10,26 @@ import { done, type Step } from '../step.ts';
 import { type KnownEndpoint, kubeconfigText, readEndpoint } from './kubeconfig.ts';
 import { changeFile, readIfThere } from './replace-file.ts';
 
-/** Of deploy/rbac/00-identity.yaml. */
+/** Defined in deploy/rbac/00-identity.yaml. */
 const account = { namespace: 'control-plane-recovery', name: 'cpr' };
-/** The server may give less. The worker renews it. */
+/** The server may issue a shorter lifetime. The worker renews the token. */
 const TOKEN_SECONDS = 30 * 24 * 3600;
 
 interface Wanted {
   cluster: string;
   uid: string;
   endpoint: Endpoint;
-  /** Reading it shows that the credential works. */
+  /** The node that is read to test the credential. */
   master: string;
 }
 
-/** The kubeconfig with which the worker speaks to the cluster: with a token of `cpr`'s own account. */
+/** Plans the worker's kubeconfig, which holds a token for the `cpr` service account. */
 export async function credentialStep(api: Kubernetes, file: string, wanted: Wanted): Promise<Step> {
   const bytes = await readIfThere(file);
   const written = bytes && readEndpoint(bytes);
   if (bytes && !written?.madeFor) {
-    throw setupError('refused', `${file} was not made by \`cpr setup\`, and is not overwritten.`, {
-      next: 'Move it away, and run the command again.',
+    throw setupError('refused', `${file} was not created by \`cpr setup\` and will not be overwritten.`, {
+      next: 'Move the file, then run the command again.',
     });
   }
   if (written && saysSame(written, wanted) && (await isAccepted(file, wanted.master)))
@@ -38,7 +38,7 @@ export async function credentialStep(api: Kubernetes, file: string, wanted: Want
     where: 'host',
     what: file,
     change: written ? 'change' : 'create',
-    details: ["the credential of cpr's own account, readable by you alone"],
+    details: ['token for the cpr service account, readable only by you'],
     async carryOut() {
       const { cluster, uid, endpoint } = wanted;
       const token = await requestToken(api);
@@ -51,7 +51,7 @@ export async function credentialStep(api: Kubernetes, file: string, wanted: Want
 async function requestToken(api: Kubernetes): Promise<string> {
   const { status } = await createToken(api, account, TOKEN_SECONDS);
   if (status?.token) return status.token;
-  throw setupError('failed', 'The API server has made no token for the service account cpr.');
+  throw setupError('failed', 'The API server returned no token for the service account cpr.');
 }
 
 function saysSame(written: KnownEndpoint, { cluster, uid, endpoint }: Wanted): boolean {
@@ -70,7 +70,7 @@ function saysSame(written: KnownEndpoint, { cluster, uid, endpoint }: Wanted): b
   return lasts && now.every((value, index) => value === then[index]);
 }
 
-/** Whether the API takes it; if the account was made anew, its old tokens are worth nothing. */
+/** Whether the API server accepts the token. Recreating the service account invalidates its old tokens. */
 async function isAccepted(kubeconfig: string, master: string): Promise<boolean> {
   const api = await connectKubernetes({ kubeconfig, budget: createBudget() });
   try {

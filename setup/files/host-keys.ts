@@ -8,9 +8,9 @@ import { sideBySide } from '../../activities/side-by-side.ts';
 import { setupError } from '../error.ts';
 import { hopsIn, sshConfigText, type SshSettings } from './ssh-config.ts';
 
-/** Public keys by which ssh knows a machine again. */
+/** An SSH host key, as recorded in known_hosts. */
 export interface HostKey {
-  /** The master, or the jump host as ssh writes it: `[bastion.example]:2222`. */
+  /** The master's name, or a jump host in known_hosts format: `[bastion.example]:2222`. */
   name: string;
   type: string;
   key: string;
@@ -25,7 +25,7 @@ interface Machine {
 export interface CollectedKeys {
   /** Not recorded yet. */
   found: HostKey[];
-  /** Machines whose key is neither recorded nor could be read, each with the reason. */
+  /** Hosts whose key is not recorded and could not be read, with the reason. */
   missing: { name: string; why: string }[];
 }
 
@@ -37,15 +37,15 @@ export function hostKeysIn(knownHosts: string): HostKey[] {
   });
 }
 
-/** As `ssh-keygen -l` shows it. */
+/** Same format as `ssh-keygen -l`. */
 export function fingerprint({ type, key }: HostKey): string {
   const hash = createHash('sha256').update(Buffer.from(key, 'base64')).digest('base64').replace(/=+$/, '');
   return `${type.replace(/^(ssh-|ecdsa-sha2-)/, '').toUpperCase()} SHA256:${hash}`;
 }
 
 /**
- * Asks each machine for its host key, the nodes through the jump hosts. Nobody logs in to them. Throws if a key differs from the recorded
- * one: it may be another machine, and only a person can tell.
+ * Fetches each host key without logging in; nodes are reached through the jump hosts. Throws if a key differs from the
+ * recorded one, because it may be a different machine and only a person can verify that.
  */
 export async function collectHostKeys(
   nodes: Record<string, string>,
@@ -68,7 +68,7 @@ export async function collectHostKeys(
       if (typeof answer !== 'string') found.push(...news(answer, own));
       else if (own.length === 0) missing.push({ name: machine.name, why: answer });
     };
-    // The way to each jump host leads through those before it.
+    // Each jump host is reached through the preceding ones.
     for (const [index, { host, port }] of hops.entries()) {
       const jump = settings.jump?.split(',').slice(0, index).join(',') || undefined;
       await ask({ name: port !== '22' ? `[${host}]:${port}` : host, address: host, port }, jump);
@@ -89,9 +89,9 @@ function news(answer: HostKey, own: HostKey[]): HostKey[] {
   const before = own.find(({ type }) => type === answer.type);
   if (!before) return [answer];
   if (before.key === answer.key) return [];
-  throw setupError('refused', `${answer.name} shows another host key than the one that is recorded.`, {
-    where: `recorded ${fingerprint(before)}, shown ${fingerprint(answer)}`,
-    next: `Compare it on the machine's console: \`ssh-keygen -lf /etc/ssh/ssh_host_${algorithmOf(answer)}_key.pub\`. If the machine was installed anew, take the old key out of the known_hosts file with \`ssh-keygen -R ${answer.name} -f FILE\`, and run the command again.`,
+  throw setupError('refused', `${answer.name} presented a host key that differs from the recorded one.`, {
+    where: `recorded ${fingerprint(before)}, presented ${fingerprint(answer)}`,
+    next: `Verify the key on the machine's console: \`ssh-keygen -lf /etc/ssh/ssh_host_${algorithmOf(answer)}_key.pub\`. If the machine was reinstalled, remove the old key from the known_hosts file with \`ssh-keygen -R ${answer.name} -f FILE\`, then run the command again.`,
   });
 }
 
@@ -100,10 +100,10 @@ function algorithmOf({ type }: HostKey): string {
 }
 
 const WAIT_S = 5;
-/** The machine's name in its configuration for this one question. */
+/** The host alias in the temporary SSH config. */
 const asked = 'machine';
 
-/** ssh writes down the key and then finds no way to log in that it may use. Returns its reason if there was no key. */
+/** `ssh` records the key, then fails because no authentication is allowed. Returns the error if no key was read. */
 async function askOne(
   { name, address, port = '22' }: Machine,
   { config, types, signal }: { config: string; types: string[]; signal: AbortSignal },
@@ -121,7 +121,7 @@ async function askOne(
     ControlPath: 'none',
     ConnectTimeout: String(WAIT_S),
     LogLevel: 'ERROR',
-    // A machine has several keys; only one of the same type can be compared.
+    // A host has several keys, and only keys of the same type can be compared.
     ...(types.length > 0 && { HostKeyAlgorithms: types.map(signaturesOf).join(',') }),
   };
   const flags = Object.entries(options).flatMap(([key, value]) => ['-o', `${key}=${value}`]);
@@ -135,7 +135,7 @@ async function askOne(
   });
   const [key] = hostKeysIn(await readFile(knownHosts, 'utf8').catch(() => ''));
   if (key) return { ...key, name };
-  return redact(end.cut ?? lastLine(end.stderr), 200) || 'ssh has not said why';
+  return redact(end.cut ?? lastLine(end.stderr), 200) || 'ssh gave no reason';
 }
 
 function signaturesOf(type: string): string {

@@ -4,16 +4,16 @@ import { fieldsOf } from '../../domain/people/input.ts';
 import { decoded } from '../../domain/written-text.ts';
 import type { Endpoint } from '../cluster/admin.ts';
 
-/** The kubeconfig of `cpr`'s own account. */
+/** The kubeconfig of the `cpr` service account. */
 export interface OwnKubeconfig {
   endpoint: Endpoint;
   token: string;
-  /** The cluster by its name here, and by the uid of its kube-system. */
+  /** The cluster's inventory name; `uid` is the UID of its kube-system namespace. */
   cluster: string;
   uid: string;
 }
 
-/** By this extension set-up knows its own kubeconfig again, whoever has renewed the token in it. */
+/** Marks a kubeconfig as created by setup, even after its token is renewed. */
 const extension = 'control-plane-recovery/setup';
 
 export function kubeconfigText({ endpoint, token, cluster, uid }: OwnKubeconfig): string {
@@ -38,9 +38,9 @@ export function kubeconfigText({ endpoint, token, cluster, uid }: OwnKubeconfig)
   );
 }
 
-/** What a kubeconfig says about its cluster. Undefined if it is none. */
+/** Cluster settings read from a kubeconfig. */
 export type KnownEndpoint = { [Key in keyof Endpoint]?: Endpoint[Key] | undefined } & {
-  /** Only in a file that set-up has made. */
+  /** Present only in files that setup created. */
   madeFor?: { cluster: string; uid: string } | undefined;
   token?: string | undefined;
 };

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 
-/** The files of a cluster, beside the inventory. */
+/** Paths of a cluster's files, next to the inventory. */
 export interface Places {
   inventory: string;
   kubeconfig: string;

@@ -6,13 +6,13 @@ import { makeDirectory } from '../../activities/connections/make-directory.ts';
 import { removeStaleLock } from '../../activities/connections/stale-lock.ts';
 import { setupError } from '../error.ts';
 
-/** Longer than any change takes; the file of a process that was killed is older. */
+/** Longer than any update takes, so an older file was left by a killed process. */
 const ABANDONED_MS = 10_000;
 
 /**
- * Changes a file in one moment: whoever reads it sees the old or the new content. It keeps its mode and owner, and stays where a symbolic
- * link points. While `change` works, another `cpr setup` waits. `change` gets undefined if there is no file; if it returns undefined,
- * nothing is written.
+ * Updates a file atomically, preserving its mode and owner and following symbolic links. A concurrent `cpr setup` waits
+ * until `change` finishes. `change` receives undefined if the file does not exist, and returns undefined to skip the
+ * write.
  */
 export async function changeFile(
   path: string,
@@ -41,11 +41,11 @@ export async function changeFile(
 export async function readIfThere(file: string): Promise<Buffer | undefined> {
   return readFile(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined;
-    throw setupError('failed', `${file} cannot be read: ${error.message}`);
+    throw setupError('failed', `Cannot read ${file}: ${error.message}`);
   });
 }
 
-/** The unfinished file is the lock, too. */
+/** The temporary file doubles as the lock. */
 async function claim(unfinished: string, mode: number) {
   await makeDirectory(dirname(unfinished)).catch((error: unknown) => {
     throw cannotWrite(unfinished, error);
@@ -59,16 +59,16 @@ async function claim(unfinished: string, mode: number) {
     await removeStaleLock(unfinished, ABANDONED_MS);
     await sleep(50);
   }
-  throw setupError('failed', `${unfinished} belongs to another \`cpr setup\` that does not end.`);
+  throw setupError('failed', `${unfinished} is locked by another \`cpr setup\` that has not finished.`);
 }
 
 function cannotWrite(file: string, error: unknown): Error {
-  return setupError('failed', `${dirname(file)} cannot be written: ${(error as Error).message}`, {
-    next: 'Make it writable for this user, or name another inventory with --config.',
+  return setupError('failed', `Cannot write to ${dirname(file)}: ${(error as Error).message}`, {
+    next: 'Make the directory writable for this user, or specify another inventory with --config.',
   });
 }
 
-/** Also of a link to a file that is not there yet. */
+/** Resolves symbolic links, including dangling ones. */
 async function targetOf(path: string): Promise<string> {
   let file = resolve(path);
   for (let links = 0; links < 40; links++) {
@@ -76,7 +76,7 @@ async function targetOf(path: string): Promise<string> {
     if (target === undefined) return file;
     file = resolve(dirname(file), target);
   }
-  throw setupError('failed', `${path} is a symbolic link that leads in a circle.`);
+  throw setupError('failed', `${path} is a symbolic link loop.`);
 }
 
 async function takeOwnership(handle: FileHandle, file: string, { uid, gid, mode }: Stats): Promise<void> {
@@ -85,9 +85,9 @@ async function takeOwnership(handle: FileHandle, file: string, { uid, gid, mode 
     await handle.chown(uid, gid).catch(() => {
       throw setupError(
         'failed',
-        `${file} belongs to another user or group, and this user may not keep it so.`,
+        `${file} belongs to another user or group, and this user cannot preserve its ownership.`,
         {
-          next: 'Run the command as its owner, or with sudo.',
+          next: 'Run the command as the owner of the file, or with sudo.',
         },
       );
     });

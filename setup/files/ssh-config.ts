@@ -1,6 +1,6 @@
 import { setupError } from '../error.ts';
 
-/** How a person has said that the masters are reached. Undefined: as ssh does it by itself. */
+/** User-supplied SSH settings for the masters. Undefined values use the `ssh` defaults. */
 export interface SshSettings {
   identity?: string | undefined;
   /** As for `ssh -J`: `core@bastion.example:2222`, or several with commas. */
@@ -9,7 +9,7 @@ export interface SshSettings {
 
 const madeBy = '# Made by `cpr setup ';
 
-/** Complete, so that nobody's private settings decide how a master is reached (docs/node-access.md). */
+/** Self-contained, so that personal SSH settings never affect how a master is reached (docs/node-access.md). */
 export function sshConfigText(
   cluster: string,
   masters: readonly string[],
@@ -22,7 +22,7 @@ export function sshConfigText(
     'Host *',
     ...(identity === undefined ? [] : [`  IdentityFile ${quoted(identity)}`, '  IdentitiesOnly yes']),
     `  UserKnownHostsFile ${quoted(knownHosts)}`,
-    // There another cluster's master-0 may be known.
+    // The global file may list another cluster's master-0.
     '  GlobalKnownHostsFile /dev/null',
   ];
   return `${lines.join('\n')}\n`;
@@ -32,7 +32,7 @@ export function isOwnSshConfig(text: string): boolean {
   return text.startsWith(madeBy);
 }
 
-/** What an earlier set-up was told. */
+/** Reads the settings of an earlier setup. */
 export function settingsIn(text: string): SshSettings {
   if (!isOwnSshConfig(text)) return {};
   const identity = /^ {2}IdentityFile "(.*)"$/m.exec(text)?.[1]?.replaceAll('%%', '%');
@@ -40,13 +40,13 @@ export function settingsIn(text: string): SshSettings {
   return { ...(identity === undefined ? {} : { identity }), ...(jump === undefined ? {} : { jump }) };
 }
 
-/** The jump hosts, the nearest first. */
+/** Parses the jump hosts, nearest first. */
 export function hopsIn(jump: string | undefined): { host: string; port: string }[] {
   return (jump?.split(',') ?? []).map((hop) => {
     const match = /^(?:[\w.-]+@)?([A-Za-z0-9][\w.-]*|\[[0-9a-f:]+\])(?::(\d{1,5}))?$/i.exec(hop);
     if (!match) {
-      throw setupError('refused', `'${hop}' is no jump host.`, {
-        next: 'Write it as `bastion.example`, `user@bastion.example:2222`, or several with commas.',
+      throw setupError('refused', `'${hop}' is not a valid jump host.`, {
+        next: 'Use `bastion.example`, `user@bastion.example:2222`, or a comma-separated list.',
       });
     }
     const [, host = '', port = '22'] = match;
@@ -54,8 +54,9 @@ export function hopsIn(jump: string | undefined): { host: string; port: string }
   });
 }
 
-/** ssh knows no way to write these within quotes. */
+/** ssh_config cannot escape quotes or line breaks inside a quoted value. */
 function quoted(path: string): string {
-  if (/["\n\r]/.test(path)) throw setupError('refused', `ssh cannot use a path with quotes: ${path}`);
+  if (/["\n\r]/.test(path))
+    throw setupError('refused', `ssh cannot use a path that contains quotes: ${path}`);
   return `"${path.replaceAll('%', '%%')}"`;
 }

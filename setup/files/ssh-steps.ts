@@ -21,7 +21,7 @@ export interface SshPlan {
   hostKeys: { name: string; fingerprint: string }[];
 }
 
-/** How the worker reaches the masters: an ssh configuration of its own, and the host keys by which it knows them. */
+/** Plans the worker's SSH access to the masters: a dedicated SSH config and their host keys. */
 export async function sshSteps(
   places: Places,
   masters: Record<string, string>,
@@ -30,13 +30,17 @@ export async function sshSteps(
   const { sshConfig, knownHosts } = places;
   const written = (await readIfThere(sshConfig))?.toString('utf8');
   if (written !== undefined && !isOwnSshConfig(written)) {
-    throw setupError('refused', `${sshConfig} was not made by \`cpr setup\`, and is not overwritten.`, {
-      next: 'Move it away, and run the command again.',
-    });
+    throw setupError(
+      'refused',
+      `${sshConfig} was not created by \`cpr setup\` and will not be overwritten.`,
+      {
+        next: 'Move the file, then run the command again.',
+      },
+    );
   }
   if (given.identity !== undefined && (await readIfThere(given.identity)) === undefined)
-    throw setupError('refused', `There is no SSH key ${given.identity}.`, {
-      next: 'Name one with --identity.',
+    throw setupError('refused', `The SSH key ${given.identity} was not found.`, {
+      next: 'Specify an existing key with --identity.',
     });
   const before = settingsIn(written ?? '');
   const settings = {
@@ -45,7 +49,7 @@ export async function sshSteps(
   };
   const text = sshConfigText(cluster, Object.keys(masters), { ...settings, knownHosts });
   const recorded = hostKeysIn((await readIfThere(knownHosts))?.toString('utf8') ?? '');
-  // A recorded worker is not asked again: workers are replaced often, and that must not stop a setup.
+  // Skip worker nodes with a recorded key: they are replaced often, and a changed key must not block setup.
   const newWorkers = Object.entries(workers).filter(([name]) => !recorded.some((key) => key.name === name));
   const isWorker = ({ name }: { name: string }) => Object.hasOwn(workers, name);
   const { found, missing } = await collectHostKeys(
@@ -62,7 +66,7 @@ export async function sshSteps(
       .toSorted(),
     open: missing
       .filter((one) => !isWorker(one))
-      .map(({ name, why }) => `The host key of ${name} could not be read: ${why}.`),
+      .map(({ name, why }) => `Could not read the host key of ${name}: ${why}.`),
     hostKeys: found.map((key) => ({ name: key.name, fingerprint: fingerprint(key) })),
   };
 }
@@ -73,7 +77,7 @@ function knownHostsStep(file: string, recorded: HostKey[], found: HostKey[]): St
     where: 'host',
     what: file,
     change: recorded.length === 0 ? 'create' : 'change',
-    details: [`the host keys of ${found.map(({ name }) => name).join(', ')}`],
+    details: [`host keys for ${found.map(({ name }) => name).join(', ')}`],
     carryOut: () =>
       changeFile(file, (bytes) => {
         const text = bytes?.toString('utf8') ?? '';
@@ -89,7 +93,7 @@ function configStep(file: string, written: string | undefined, text: string): St
     where: 'host',
     what: file,
     change: written === undefined ? 'create' : 'change',
-    details: ['how ssh reaches the masters'],
+    details: ['SSH settings for the masters'],
     carryOut: () => changeFile(file, () => Buffer.from(text)),
   };
 }

@@ -12,9 +12,9 @@ import {
 import type { WrittenText } from './written-text.ts';
 
 /**
- * Changes single values of a YAML file, and leaves every other character as somebody wrote it. The parser says where a value stands; its
- * own way of writing a document would fold lines, move comments and change quotes. What is written in a form that is not expected here
- * throws, and the caller compares the whole result.
+ * Edits individual values in a YAML file and preserves every other character. The parser is used only to locate values,
+ * because its serializer would fold lines, move comments and change quotes. Unsupported syntax throws, and the caller
+ * verifies the whole result.
  */
 
 type Path = readonly string[];
@@ -23,7 +23,7 @@ type Item = Pair;
 
 const usualIndent = 2;
 
-/** Sets a value, and makes the maps above it if they are missing. */
+/** Sets a value, creating missing parent maps. */
 export function setIn(text: WrittenText, path: Path, value: Value): WrittenText {
   const { plain } = text;
   const document = parse(plain);
@@ -42,7 +42,7 @@ export function setIn(text: WrittenText, path: Path, value: Value): WrittenText 
   throw unexpected(path);
 }
 
-/** Takes a key out, with its value and the comments in it. */
+/** Removes a key with its value and nested comments. */
 export function dropIn(text: WrittenText, path: Path): WrittenText {
   const { plain } = text;
   const map = parse(plain).getIn(path.slice(0, -1));
@@ -56,7 +56,7 @@ export function dropIn(text: WrittenText, path: Path): WrittenText {
   }
   const { start, end } = linesOf(plain, pair);
   if (map.items.length > 1) return text.replace(start, end, '');
-  // A key without a value would be no map any more.
+  // Leave `{}` so that the parent remains a map.
   return text.replace(start, end, `${' '.repeat(columnOf(plain, pair))}{}\n`);
 }
 
@@ -117,7 +117,7 @@ function insertLines(text: WrittenText, at: number, lines: string): WrittenText 
 
 function inBlock(value: Value, column: number, indent: number): string {
   const document = new Document(value);
-  // In one line, as in the manual: `master-0: { address: 10.0.0.11 }`.
+  // Use flow style, as in the docs: `master-0: { address: 10.0.0.11 }`.
   visit(document, { Map: (_, map) => void (map.flow = map.has('address')) });
   const lines = document.toString({ lineWidth: 0, indent }).trimEnd().split('\n');
   return lines.map((line) => `${' '.repeat(column)}${line}\n`).join('');
@@ -128,8 +128,8 @@ function inFlow(value: Value): string {
 }
 
 /**
- * The lines of a key in a block: its own, and those below that are indented more. That includes comments there, but not those before the
- * next key, and no empty lines at the end.
+ * Returns the range of a block key: its own line and the more deeply indented lines below. Includes nested comments,
+ * but not comments that precede the next key or trailing blank lines.
  */
 function linesOf(plain: string, pair: Item): { start: number; end: number } {
   const column = columnOf(plain, pair);
@@ -160,7 +160,7 @@ function columnOf(plain: string, pair: Item): number {
   return startOf(pair) - lineStart(plain, startOf(pair));
 }
 
-/** How far this file indents. */
+/** Detects the file's indentation width. */
 function indentIn(plain: string): number {
   return /^ +(?=[^\s#])/m.exec(plain)?.[0].length ?? usualIndent;
 }
@@ -179,5 +179,5 @@ function endOf(pair: Item): number {
 }
 
 function unexpected(path: Path): Error {
-  return new Error(`${path.join('.') || 'the file'} is written in a form that is not changed here`);
+  return new Error(`${path.join('.') || 'the file'} uses YAML syntax that cannot be edited automatically`);
 }

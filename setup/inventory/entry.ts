@@ -7,16 +7,16 @@ import { setupError } from '../error.ts';
 import { dropIn, setIn } from './edit-yaml.ts';
 import { type WrittenText, writtenTextOf } from './written-text.ts';
 
-/** What set-up writes for a cluster. Everything else in its entry belongs to whoever wrote it. */
+/** The keys that setup manages in a cluster's entry. All other keys are left untouched. */
 export interface Entry {
-  /** What is absent stays as it is. */
+  /** Absent keys are left unchanged. */
   api: { kubeconfig?: string; context?: string };
   ssh: { config?: string; user?: string };
-  /** Name to address. */
+  /** Addresses by node name. */
   masters: Record<string, string>;
 }
 
-/** The inventory with this entry. Undefined if it says so already. */
+/** Returns the inventory with this entry, or undefined if it is already up to date. */
 export function withEntry(
   file: string,
   bytes: Buffer | undefined,
@@ -33,12 +33,13 @@ export function withEntry(
     const set = differing.reduce((now, [path, value]) => setIn(now, [...at, ...path], value), before);
     const after = gone.reduce((now, path) => dropIn(now, [...at, ...path]), set);
     const left = differencesOf(mapAt(after, at), entry);
-    if (left.differing.length + left.gone.length > 0) throw new Error('its values are not as expected');
+    if (left.differing.length + left.gone.length > 0)
+      throw new Error('the edited entry has unexpected values');
     return after;
   });
 }
 
-/** What `withEntry` would do, line by line. */
+/** Describes the changes that `withEntry` would make, one per line. */
 export function describeEntry(bytes: Buffer | undefined, name: string, entry: Entry): string[] {
   const written = mapAt(writtenTextOf(bytes ?? Buffer.alloc(0)), ['clusters', name]);
   if (!written) return entryText(name, entry).split('\n');
@@ -49,20 +50,20 @@ export function describeEntry(bytes: Buffer | undefined, name: string, entry: En
       const was = typeof before === 'string' ? ` (was ${before})` : '';
       return `${path.join('.')}: ${value}${was}`;
     }),
-    ...gone.map((path) => `${path.join('.')}: taken out`),
+    ...gone.map((path) => `${path.join('.')}: removed`),
   ];
 }
 
-/** The inventory without the cluster. Undefined if it has none. */
+/** Returns the inventory without the cluster, or undefined if the cluster is not listed. */
 export function withoutEntry(file: string, bytes: Buffer | undefined, name: string): Buffer | undefined {
   const before = writtenTextOf(bytes ?? Buffer.alloc(0));
   const at = ['clusters', name];
   if (!mapAt(before, at)) return undefined;
-  const byHand = `take out \`${name}\` under \`clusters\``;
+  const byHand = `remove \`${name}\` from \`clusters\``;
   return changed({ file, before, name, byHand }, () => dropIn(before, at));
 }
 
-/** As somebody would write it by hand. */
+/** Renders the entry as YAML for manual editing. */
 function entryText(name: string, entry: Entry): string {
   const empty = writtenTextOf(Buffer.alloc(0));
   return setIn(empty, ['clusters', name], nestedEntry(entry)).plain.trimEnd();
@@ -79,7 +80,7 @@ function nestedEntry({ api, ssh, masters }: Entry) {
 
 interface Differences {
   differing: [string[], string][];
-  /** Masters that the cluster does not have. */
+  /** Masters in the entry that are not in the cluster. */
   gone: string[][];
 }
 
@@ -115,12 +116,12 @@ interface Change {
   byHand: string;
 }
 
-/** Nothing is written unless the file then says the same as before about everything else, and is valid. */
+/** Throws unless the edited file is valid and everything outside this entry is unchanged. */
 function changed({ file, before, name, byHand }: Change, edit: () => WrittenText): Buffer {
   const after = comparing(file, byHand, () => {
     const text = edit();
     if (isDeepStrictEqual(othersIn(before, name), othersIn(text, name))) return text;
-    throw new Error('something else would change, too');
+    throw new Error('the edit would change other settings');
   });
   if (Object.keys(mapAt(after, ['clusters']) ?? {}).length > 0)
     parseInventory(after.plain, { file, baseDir: dirname(file) });
@@ -137,9 +138,9 @@ function comparing(file: string, byHand: string, edit: () => WrittenText): Writt
   try {
     return edit();
   } catch (error) {
-    throw setupError('refused', `${file} is written in a way that is not changed without a risk.`, {
+    throw setupError('refused', `${file} cannot be edited safely because of its formatting.`, {
       where: (error as Error).message,
-      next: `Change it by hand, then run the command again:\n${byHand}`,
+      next: `Edit the file manually, then run the command again:\n${byHand}`,
     });
   }
 }

@@ -2,7 +2,7 @@ import { changeFile, readIfThere } from '../files/replace-file.ts';
 import { done, type Step } from '../step.ts';
 import { describeEntry, type Entry, withEntry } from './entry.ts';
 
-/** The cluster's entry. Nothing else in the file changes, nor does anything in the entry that set-up does not know. */
+/** Plans the cluster's inventory entry. Other entries and keys that setup does not manage are preserved. */
 export async function inventoryStep(file: string, cluster: string, entry: Entry): Promise<Step> {
   const bytes = await readIfThere(file);
   if (withEntry(file, bytes, cluster, entry) === undefined) return done('host', file);
@@ -11,7 +11,7 @@ export async function inventoryStep(file: string, cluster: string, entry: Entry)
     what: file,
     change: bytes ? 'change' : 'create',
     details: describeEntry(bytes, cluster, entry),
-    // Somebody may have changed the file meanwhile.
+    // Reread the file, which may have changed since planning.
     carryOut: () => changeFile(file, (now) => withEntry(file, now, cluster, entry)),
   };
 }

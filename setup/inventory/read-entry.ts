@@ -7,7 +7,7 @@ import { setupError } from '../error.ts';
 import { readIfThere } from '../files/replace-file.ts';
 import { writtenTextOf } from './written-text.ts';
 
-/** The clusters of the inventory; none if there is no file yet, or nothing in it. Throws `InventoryError` if it is not valid. */
+/** Returns the inventory's clusters, or none if the file is missing or empty. Throws `InventoryError` if invalid. */
 export async function readClusters(file: string): Promise<Record<string, RealCluster>> {
   const bytes = await readIfThere(file);
   if (!bytes) return {};
@@ -21,8 +21,8 @@ export async function readClusters(file: string): Promise<Record<string, RealClu
 }
 
 /**
- * The entry of this cluster, if it has one. Refuses a name that belongs to another cluster, and a cluster that is there under another name:
- * it would have two locks, and two recoveries could repair it at once.
+ * Returns this cluster's entry, if any. Refuses a name that belongs to another cluster. Also refuses a cluster that is
+ * listed under another name, because two locks would allow concurrent recoveries.
  */
 export async function findEntry(
   file: string,
@@ -34,18 +34,18 @@ export async function findEntry(
   if (entry && !(await isAbout(entry, found))) {
     throw setupError(
       'refused',
-      `${name} is another cluster in the inventory: its authority or its masters differ.`,
+      `${name} refers to a different cluster in the inventory: the CA or the masters do not match.`,
       {
-        where: `${file}: ${Object.keys(entry.masters).join(', ')}; the kubeconfig leads to ${found.endpoint.server}`,
-        next: `Choose another name. If the cluster was installed anew, take the old one away first: \`cpr setup ${name} --remove\`.`,
+        where: `${file}: ${Object.keys(entry.masters).join(', ')}; the kubeconfig points to ${found.endpoint.server}`,
+        next: `Choose another name. If the cluster was reinstalled, remove the old entry first: \`cpr setup ${name} --remove\`.`,
       },
     );
   }
   for (const other of Object.values(clusters)) {
     if (other.name === name || !(await isAbout(other, found))) continue;
-    throw setupError('refused', `This cluster is in the inventory already, as ${other.name}.`, {
+    throw setupError('refused', `This cluster is already in the inventory as ${other.name}.`, {
       where: file,
-      next: `\`cpr setup ${other.name}\` brings it up to date.`,
+      next: `Run \`cpr setup ${other.name}\` to update it.`,
     });
   }
   return entry;

@@ -1,11 +1,11 @@
 import { decoded, plainSpaces } from '../../domain/written-text.ts';
 
 /**
- * A file as somebody saved it, so that a part of it can be replaced and every other byte stays: in UTF-16, with a byte-order mark, with
- * CRLF, with characters that only look like a space.
+ * File content that supports partial replacement while preserving every other byte, including UTF-16, a byte-order
+ * mark, CRLF and lookalike space characters.
  */
 export interface WrittenText {
-  /** As the inventory is read. */
+  /** The normalized text that the inventory parser reads. */
   plain: string;
   /** Replaces `plain` from `start` to `end`. */
   replace(start: number, end: number, text: string): WrittenText;
@@ -26,7 +26,7 @@ const utf16be: Encoding = {
   decode: (bytes) => utf16le.decode(swapped(bytes)),
   encode: (text) => swapped(utf16le.encode(text)),
 };
-/** For a comment in an old code page: each byte is one character, and comes back as it was. */
+/** For comments in a legacy code page: Latin-1 round-trips every byte. */
 const anyBytes: Encoding = {
   decode: (bytes) => bytes.toString('latin1'),
   encode: (text) => Buffer.from(text, 'latin1'),
@@ -54,7 +54,7 @@ function textIn(encoding: Encoding, raw: string): WrittenText {
   };
 }
 
-/** `offsets`: where each character of `plain`, and its end, is in the file. */
+/** `offsets` maps each index of `plain`, including its end, to an index in `raw`. */
 function plainOf(raw: string): { plain: string; offsets: number[] } {
   const offsets: number[] = [];
   let plain = '';
