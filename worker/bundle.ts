@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { bundleWorkflowCode, DefaultLogger, type Logger } from '@temporalio/worker';
 
 const root = resolve(import.meta.dirname, '..');
-/** Only an installed package has a finished bundle here. */
+/** Only an installed package has a prebuilt bundle here. */
 const shipped = join(import.meta.dirname, 'workflows.js');
 
 export interface WorkflowBundle {
@@ -13,8 +13,8 @@ export interface WorkflowBundle {
 }
 
 /**
- * All workflows in one file, which workers and replays load. It is made once for each state of the sources (2.4 s) and
- * then cached: with it a worker is ready in 0.8 s instead of 5.8 s, which matters after a `kill -9`.
+ * Bundles all workflows into one file for workers and replays. The bundle is built once per source revision (2.4 s) and
+ * cached, which cuts worker startup from 5.8 s to 0.8 s. That matters after a `kill -9`.
  */
 export async function workflowBundle(
   options: { directory?: string; logger?: Logger } = {},
@@ -27,7 +27,7 @@ export async function workflowBundle(
     workflowsPath: join(root, 'workflows', 'index.ts'),
     payloadConverterPath: join(root, 'workflows', 'payload-converter.ts'),
     logger,
-    // Stack traces must not name the directory in which the bundle was made, nor must the code depend on it (`workflowsHash`).
+    // Neither stack traces nor the code (see `workflowsHash`) may depend on the build directory.
     webpackConfigHook: ({ output, ...config }) => ({
       ...config,
       context: root,
@@ -41,7 +41,7 @@ export async function workflowBundle(
   return { codePath };
 }
 
-/** Covers everything in the bundle. The lock file stands for the SDK and all other packages. */
+/** Hashes every input of the bundle. The lock file covers the SDK and all other packages. */
 async function sourcesDigest(): Promise<string> {
   const sources: string[] = [];
   for await (const file of glob(['{workflows,domain}/**/*.ts', 'worker/bundle.ts'], { cwd: root }))

@@ -5,7 +5,7 @@ import { registerSearchAttributes } from './search-attributes.ts';
 
 type Service = Connection['workflowService'];
 
-/** Of a client or of a worker. */
+/** A client's or worker's connection and namespace. */
 interface Asked {
   connection: { workflowService: Service };
   namespace: string;
@@ -18,13 +18,13 @@ interface Place extends Asked {
 
 const grpcInvalidArgument = 3;
 
-/** What a Temporal namespace lacks for recoveries: one sentence for each, with what to do. It registers what it may. */
+/** Returns one warning, with a fix, per namespace problem. Registers missing search attributes if permitted. */
 export async function checkNamespace(place: Place, { clusters }: Inventory): Promise<string[]> {
   const found = [await missingAttributes(place), await updatesOff(place), forgetsEarly(place, clusters)];
   return found.filter((sentence) => sentence !== undefined);
 }
 
-/** Temporal Cloud and strict authorizers do not let a worker register them, but a query shows whether they are there. */
+/** Temporal Cloud and strict authorizers forbid registration, but a query still shows whether the attributes exist. */
 async function missingAttributes({ connection, namespace }: Place): Promise<string | undefined> {
   try {
     await registerSearchAttributes(connection, namespace);
@@ -33,11 +33,11 @@ async function missingAttributes({ connection, namespace }: Place): Promise<stri
     const found = await areAttributesThere({ connection, namespace });
     if (found) return undefined;
     const state = found === false ? 'are missing' : 'could not be checked';
-    return `The search attributes of ${namespace} ${state}, and this worker may not register them (${(error as Error).message}). Without them every run stands still: \`cpr explain temporal\` has the commands.`;
+    return `The search attributes of ${namespace} ${state}, and this worker is not permitted to register them (${(error as Error).message}). Without them, every run stalls. See \`cpr explain temporal\` for the commands.`;
   }
 }
 
-/** Undefined: the server did not say. Changes nothing. */
+/** Read-only. Returns undefined if the server's response is inconclusive. */
 export async function areAttributesThere({ connection, namespace }: Asked): Promise<boolean | undefined> {
   const query = searchAttributeNames.map((name) => `${name} = 'x'`).join(' OR ');
   const answer = await codeOf(connection.workflowService.countWorkflowExecutions({ namespace, query }));
@@ -47,13 +47,13 @@ export async function areAttributesThere({ connection, namespace }: Asked): Prom
 
 async function updatesOff(place: Place): Promise<string | undefined> {
   if (!(await areUpdatesOff(place))) return undefined;
-  return `Updates are switched off in ${place.namespace}, as by default before Temporal 1.25: \`cpr approve\`, \`cpr abort\` and the like work, but get no answer. ${howToSwitchOn}`;
+  return `Updates are disabled in ${place.namespace} (the default before Temporal 1.25). \`cpr approve\`, \`cpr abort\` and similar commands work, but get no response. ${howToSwitchOn}`;
 }
 
 export const howToSwitchOn =
   'Set frontend.enableUpdateWorkflowExecution and frontend.enableUpdateWorkflowExecutionAsyncAccepted to true on the server.';
 
-/** An update to a workflow that does not exist changes nothing, and is refused in another way if updates are off. */
+/** Probes with an update to a nonexistent workflow, which is harmless and fails differently if updates are disabled. */
 export async function areUpdatesOff({ connection, namespace }: Asked): Promise<boolean> {
   const request = {
     namespace,
@@ -74,7 +74,7 @@ type Stage = NonNullable<NonNullable<UpdateRequest['waitPolicy']>['lifecycleStag
 // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- there is no name to import
 const accepted = 2 as Stage;
 
-/** A plan that was turned down is remembered by its closed run. */
+/** Damping relies on closed runs to find rejected plans, so retention must cover it. */
 function forgetsEarly(
   { namespace, keepsRunsForMs }: Place,
   clusters: Inventory['clusters'],
@@ -82,7 +82,7 @@ function forgetsEarly(
   const [longest] = Object.values(clusters).toSorted((a, b) => b.policy.dampingMs - a.policy.dampingMs);
   if (!longest || keepsRunsForMs === 0 || keepsRunsForMs >= longest.policy.dampingMs) return undefined;
   const [kept, wanted] = [keepsRunsForMs, longest.policy.dampingMs].map((ms) => Math.ceil(ms / 3_600_000));
-  return `${namespace} forgets closed runs after ${kept} hours, and with them which plans were turned down: \`damping\` of ${longest.name} asks for ${wanted} hours. \`temporal operator namespace update -n ${namespace} --retention ${wanted}h\` keeps them longer.`;
+  return `${namespace} deletes closed runs, including the record of declined plans, after ${kept} hours, but \`damping\` for ${longest.name} needs ${wanted} hours. Extend the retention with \`temporal operator namespace update -n ${namespace} --retention ${wanted}h\`.`;
 }
 
 function codeOf(call: Promise<unknown>): Promise<number | undefined> {

@@ -1,4 +1,4 @@
-/** Exit codes by the reason why the worker cannot start. */
+/** Exit codes for worker startup failures. */
 export const workerExitCodes = {
   TemporalUnreachable: 1,
   PortTaken: 1,
@@ -8,7 +8,7 @@ export const workerExitCodes = {
 
 export type WorkerErrorCode = keyof typeof workerExitCodes;
 
-/** An error whose message is for a person; its stack is not shown. */
+/** A user-facing error, shown without a stack trace. */
 export interface WorkerError extends Error {
   name: 'WorkerError';
   code: WorkerErrorCode;

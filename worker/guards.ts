@@ -3,12 +3,12 @@ import type { ActivityExecuteInput, ActivityInterceptorsFactory } from '@tempora
 import { guardBrake } from './brake-guard.ts';
 import { removeSecrets } from './secrets.ts';
 
-/** All guards of a cluster's queue. The first is outermost, so that it also cleans what the others throw. */
+/** Interceptors for a cluster's queue. The first is outermost, so it also redacts errors thrown by the others. */
 export function guards(cluster: string): ActivityInterceptorsFactory[] {
   return [guardPayloads(), guardCluster(cluster), guardBrake(cluster)];
 }
 
-/** Removes secrets from the result or error of every activity before Temporal gets it. */
+/** Redacts secrets from every activity result and error before they reach Temporal. */
 export function guardPayloads(): ActivityInterceptorsFactory {
   return () => ({
     inbound: {
@@ -23,14 +23,14 @@ export function guardPayloads(): ActivityInterceptorsFactory {
   });
 }
 
-/** A worker may hold the credentials of several clusters: on the queue of one it must not touch another. */
+/** A worker may hold credentials for several clusters. A task on one cluster's queue must not touch another. */
 export function guardCluster(cluster: string): ActivityInterceptorsFactory {
   return () => ({
     inbound: {
       execute(input, next) {
         const asked = askedCluster(input);
         if (asked === cluster) return next(input);
-        const message = `this queue serves ${cluster}, and was asked to act on ${asked ?? 'no cluster at all'}`;
+        const message = `this queue serves ${cluster}, but the activity targets ${asked ?? 'no cluster'}`;
         throw ApplicationFailure.nonRetryable(message, 'UnknownCluster');
       },
     },
@@ -42,7 +42,7 @@ function askedCluster({ args }: ActivityExecuteInput): string | undefined {
   return typeof argument?.cluster === 'string' ? argument.cluster : undefined;
 }
 
-/** Results are JSON by contract, so a copy through JSON loses nothing. It is made only if a secret was found. */
+/** Results are JSON by contract, so a JSON round trip is lossless. Copies only if a secret was found. */
 function withoutSecrets(result: unknown): unknown {
   if (result === undefined) return result;
   return JSON.stringify(result) === JSON.stringify(result, scrub)
@@ -54,7 +54,7 @@ function scrub(_key: string, value: unknown): unknown {
   return typeof value === 'string' ? removeSecrets(value) : value;
 }
 
-/** Also cleans the causes, since Temporal's failure converter reads them. */
+/** Also redacts the causes, because Temporal's failure converter reads them. */
 function errorWithoutSecrets(error: unknown): unknown {
   for (let at = error, depth = 0; at instanceof Error && depth < 10; at = at.cause, depth++) {
     at.message = removeSecrets(at.message);

@@ -1,4 +1,4 @@
 import { hostname } from 'node:os';
 
-/** How this process is named in histories and in Temporal's list of those who ask for work; its version follows. */
+/** This process's identity in histories and poller lists. The version is appended. */
 export const ownIdentity = `cpr-worker/${hostname()}/${process.pid}`;

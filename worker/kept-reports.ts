@@ -4,7 +4,7 @@ import { type KeptReport, safeName, shortRunId } from '../domain/run/kept-report
 
 const readAtMost = 20;
 
-/** The reports of a cluster that are kept in this directory, the newest first. `run`: only those whose id begins so. */
+/** Lists a cluster's archived reports, newest first. `run` filters by run ID prefix. */
 export async function keptReports(
   directory: string,
   cluster: string,
@@ -18,7 +18,7 @@ export async function keptReports(
   return read.filter((kept) => kept !== undefined).filter(({ runId }) => runId.startsWith(run));
 }
 
-/** Undefined if it is no report: anybody may have put something there. */
+/** Returns undefined if the file is not a report; the directory may contain anything. */
 async function readKept(path: string): Promise<(KeptReport & { path: string }) | undefined> {
   try {
     const kept = JSON.parse(await readFile(path, 'utf8')) as Partial<KeptReport>;

@@ -3,13 +3,12 @@ import { Context } from '@temporalio/activity';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { heartbeating } from '../activities/heartbeat.ts';
 
-/** A look mostly waits for others, for half a minute if its cluster is dead. */
+/** A check is mostly I/O wait: up to half a minute if its cluster is down. */
 const LOOKS_AT_ONCE = 16 * availableParallelism();
 
 /**
- * Health checks of a fleet wait here for each other. When a worker comes back after minutes, those of all clusters are due at
- * once; they would take the processor from each other until their calls time out, and healthy clusters seem unreachable. What
- * a recovery asks for never waits.
+ * Limits concurrent health checks. After a worker outage, checks for all clusters are due together; they would compete
+ * for CPU until their calls time out and healthy clusters appear unreachable. Recovery activities are never limited.
  */
 export function limitChecks(places: Places = ofThisProcess): ActivityInterceptorsFactory {
   return () => ({
@@ -28,7 +27,7 @@ export function limitChecks(places: Places = ofThisProcess): ActivityInterceptor
 }
 
 interface Places {
-  /** Resolves when there is one, first come, first served. Throws when `signal` aborts. */
+  /** Resolves when a slot is free, in FIFO order. Throws when `signal` aborts. */
   take(signal: AbortSignal): Promise<void>;
   leave(): void;
 }

@@ -8,11 +8,11 @@ export const logLevels = ['trace', 'debug', 'info', 'warn', 'error'] as const;
 
 export interface LogOptions {
   level?: (typeof logLevels)[number];
-  /** A file, or a file descriptor. Absent: standard output. */
+  /** A path or file descriptor. Defaults to standard output. */
   destination?: number | string;
 }
 
-/** Writes one JSON object to a line. Secrets are removed from the finished line. */
+/** Writes one JSON object per line, with secrets redacted from the serialized line. */
 export function createLogger({ level = 'info', destination = 1 }: LogOptions = {}): Pino {
   const options: LoggerOptions = {
     level,
@@ -26,7 +26,7 @@ export function createLogger({ level = 'info', destination = 1 }: LogOptions = {
   return pino(options, pino.destination({ dest: destination, mkdir: true, sync: true }));
 }
 
-/** For messages of the SDK, and for what workflows and activities log. */
+/** Adapts the logger for the SDK, workflows and activities. */
 export function temporalLogger(logger: Pino): TemporalLogger {
   const log = (level: LogLevel, message: string, meta?: object) => {
     const line = logger[level === 'WARN' ? 'warn' : (level.toLowerCase() as 'info')].bind(logger);

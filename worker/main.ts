@@ -9,15 +9,15 @@ import { runWorker } from './process.ts';
 
 const usage = `Usage: npm run worker -- [options]
 
-The worker carries out the runbooks: it serves the workflows and reaches the clusters of its inventory. Run it outside
-the control planes that it repairs. JSON logs go to standard output; SIGTERM and Ctrl-C stop it cleanly.
+The worker executes runbooks: it runs the workflows and connects to the clusters in its inventory. Run it outside the
+control planes that it repairs. JSON logs go to standard output; SIGTERM and Ctrl-C stop it gracefully.
 
-  --config FILE        the inventory (cpr explain configuration)
-  --profile NAME       the profile of temporal.toml, as for the temporal command
+  --config FILE        inventory file (see cpr explain configuration)
+  --profile NAME       profile in temporal.toml, as used by the temporal CLI
   --cluster NAME       serve only this cluster; may be repeated
-  --metrics IP:PORT    answer /metrics and /healthz there
-  --log-level LEVEL    ${logLevels.join(', ')} (info)
-  --help               this text
+  --metrics IP:PORT    serve /metrics and /healthz on this address
+  --log-level LEVEL    ${logLevels.join(', ')} (default: info)
+  --help               show this help
 `;
 
 process.exitCode = await main();
@@ -47,7 +47,7 @@ async function main(): Promise<number> {
       logger.fatal({ error: error instanceof Error ? error.stack : String(error) }, 'worker failed');
       return 1;
     }
-    // The log is for a supervisor, standard error for a person at a terminal.
+    // The log is for a process supervisor; standard error is for a user at a terminal.
     for (const line of error.message.split('\n')) logger.fatal(line);
     if (process.stderr.isTTY) process.stderr.write(`${error.message}\n`);
     return isWorkerError(error) ? workerExitCodes[error.code] : workerExitCodes.BadConfiguration;
@@ -75,7 +75,7 @@ function readOptions() {
   }
 }
 
-/** The first SIGTERM or Ctrl-C lets running activities finish; the second does not wait for them. */
+/** The first SIGTERM or Ctrl-C lets running activities finish; the second exits immediately. */
 function interrupted(): AbortSignal {
   const controller = new AbortController();
   const onSignal = (signal: NodeJS.Signals) => {

@@ -1,4 +1,4 @@
-/** The only candidate that differs by a typing error; undefined when there is none, or when two are equally close. */
+/** Returns the closest candidate within typo distance, or undefined if there is none or there is a tie. */
 export function didYouMean(written: string, candidates: readonly string[]): string | undefined {
   const tolerance = Math.max(1, Math.floor(written.length / 3));
   const ranked = candidates

@@ -6,8 +6,8 @@ type Unit = keyof typeof unitMs;
 export const durationExamples = 'a duration such as 30s, 5m, 4h or 1h30m';
 
 /**
- * From `30s`, `4h` or `1h30m` to milliseconds. Undefined for anything else, also for a bare number: nobody should have
- * to guess at night whether `gateDeadline: 30` means seconds or minutes.
+ * Parses `30s`, `4h` or `1h30m` into milliseconds. Returns undefined for anything else, including a bare number:
+ * `gateDeadline: 30` could mean seconds or minutes.
  */
 export function parseDuration(text: string): number | undefined {
   if (!/^(\d+(ms|s|m|h|d))+$/.test(text)) return undefined;

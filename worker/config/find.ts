@@ -9,19 +9,19 @@ export interface InventorySearch {
   config?: string | undefined;
   env?: NodeJS.ProcessEnv;
   cwd?: string;
-  /** Finds the inventories of labs on this machine. They are used last. */
+  /** Finds the inventories of local labs, which are the last resort. */
   labInventories?: () => Promise<string[]>;
 }
 
-/** Throws `InventoryError`. If there is no inventory, the error names the places that were searched. */
+/** Throws `InventoryError`. If no inventory is found, the error lists the searched paths. */
 export async function findInventory(search: InventorySearch = {}): Promise<Inventory> {
   const file = await findInventoryFile(search);
   return loadInventory(file);
 }
 
 /**
- * The first of: `--config`, `CPR_CONFIG`, `./clusters.yaml`, `~/.config/control-plane-recovery/clusters.yaml`, that of
- * a running lab. A file that was named must exist: with another inventory we might change another cluster.
+ * Search order: `--config`, `CPR_CONFIG`, `./clusters.yaml`, `~/.config/control-plane-recovery/clusters.yaml`, a
+ * running lab. An explicitly specified file must exist, because a fallback could target the wrong cluster.
  */
 export async function findInventoryFile(search: InventorySearch = {}): Promise<string> {
   const { env = process.env, cwd = process.cwd() } = search;
@@ -34,20 +34,18 @@ export async function findInventoryFile(search: InventorySearch = {}): Promise<s
     throw inventoryError(
       'clusters.yaml',
       [],
-      `several labs are running; name one with --config, or with CPR_LAB_NAME: ${labs.join(', ')}`,
+      `several labs are running; select one with --config or CPR_LAB_NAME: ${labs.join(', ')}`,
     );
   }
   if (labs[0] !== undefined) return labs[0];
   throw inventoryError(
     'clusters.yaml',
     [],
-    `no inventory found: neither ${places.join(' nor ')} exists, and no lab is running. \`cpr setup\` writes one; --config or CPR_CONFIG names one that lies elsewhere; \`cpr lab up\` has its own.`,
+    `no inventory found: neither ${places.join(' nor ')} exists, and no lab is running. Create one with \`cpr setup\`, point to one with --config or CPR_CONFIG, or start a lab with \`cpr lab up\`.`,
   );
 }
 
-/**
- * Where `cpr setup` writes: the file that would be read, whether it exists or not. Never that of a lab, which ends with its lab.
- */
+/** The file `cpr setup` writes: the one that would be read, even if missing. Never a lab's, which is temporary. */
 export async function inventoryFileToWrite(search: Omit<InventorySearch, 'labInventories'>): Promise<string> {
   const { config, env = process.env, cwd = process.cwd() } = search;
   const name = config ?? (env['CPR_CONFIG'] || undefined);
@@ -56,7 +54,7 @@ export async function inventoryFileToWrite(search: Omit<InventorySearch, 'labInv
   return (await exists(local)) ? local : userInventory(env);
 }
 
-/** CPR_LAB_NAME chooses among several labs. Each lab's inventory is in a directory of its name. */
+/** CPR_LAB_NAME selects one of several labs. Each lab's inventory is in a directory named after the lab. */
 function chosenAmong(labs: string[], { CPR_LAB_NAME: name }: NodeJS.ProcessEnv): string[] {
   const own = labs.filter((file) => basename(dirname(file)) === name);
   return own.length === 1 ? own : labs;
@@ -69,7 +67,7 @@ function userInventory(env: NodeJS.ProcessEnv): string {
 
 async function named(file: string, by: string): Promise<string> {
   if (await exists(file)) return file;
-  throw inventoryError(file, [], `${file}: there is no such file (named by ${by})`);
+  throw inventoryError(file, [], `${file}: there is no such file (set by ${by})`);
 }
 
 async function exists(file: string): Promise<boolean> {

@@ -11,7 +11,7 @@ import { describeIssues, inventoryError } from './problems.ts';
 import { inventorySchema, type WrittenCluster } from './schema.ts';
 import { type Site, toSite } from './site.ts';
 
-/** `clusters.yaml`, checked. Paths are absolute. */
+/** The validated `clusters.yaml`. Paths are absolute. */
 export interface Inventory extends Site {
   file: string;
   clusters: Record<string, ClusterConfig>;
@@ -23,18 +23,18 @@ export interface RealCluster extends ClusterConnection, Calls {
   simulated?: undefined;
 }
 
-/** How those who call name the cluster. */
+/** How incoming triggers identify the cluster. */
 interface Calls {
-  /** Labels of the alerts that are about it. */
+  /** Labels that match this cluster's alerts. */
   alerts?: Record<string, string>;
   azure?: { resourceId: string; location: string };
 }
 
-/** Policy, approvers and votes are real here, too. */
+/** Settings that apply to real and simulated clusters alike. */
 type People = Pick<ClusterConnection, 'name' | 'policy' | 'etcd' | 'approvers'> & Calls;
 
 export interface SimulatedCluster extends People {
-  /** The file that holds its state. */
+  /** Path of the simulator's state file. */
   simulated: string;
   masters: Record<string, object>;
   nodeAccess?: undefined;
@@ -42,7 +42,7 @@ export interface SimulatedCluster extends People {
   snapshots?: undefined;
 }
 
-/** The clusters that the real activities may touch. */
+/** The clusters that real activities may access. */
 export function realClusters({ clusters }: Inventory): Record<string, RealCluster> {
   return Object.fromEntries(
     Object.entries(clusters).flatMap(([name, cluster]) =>
@@ -60,7 +60,7 @@ export async function loadInventory(file: string): Promise<Inventory> {
   return { file: path, ...parseInventory(writtenText(bytes), { file, baseDir: dirname(path) }) };
 }
 
-/** `file` is only for the messages. */
+/** `file` is used only in error messages. */
 export function parseInventory(
   text: string,
   { file, baseDir }: { file: string; baseDir: string },
@@ -69,7 +69,7 @@ export function parseInventory(
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
   if (document.errors.length > 0) {
     const problems = document.errors.map(({ pos, message }) => {
-      return { line: lines.linePos(pos[0]).line, path: '', sentence: `not valid YAML: ${message}` };
+      return { line: lines.linePos(pos[0]).line, path: '', sentence: `invalid YAML: ${message}` };
     });
     throw inventoryError(file, problems);
   }
@@ -102,7 +102,7 @@ function toCluster(name: string, written: WrittenCluster, site: Site, baseDir: s
   return { ...common, ...toReach(written as ReachableCluster, baseDir) };
 }
 
-/** The schema refuses a real cluster without these. */
+/** The schema requires these keys for a real cluster. */
 type ReachableCluster = WrittenCluster & {
   [Key in 'api' | 'masters']: NonNullable<WrittenCluster[Key]>;
 };
@@ -140,7 +140,7 @@ function toPeople(
   };
 }
 
-/** Whom a run tells, and whether its report is kept. */
+/** Which notifiers a run uses, and whether its report is archived. */
 function toAftermath(
   { notify }: WrittenCluster,
   { notify: all = {}, reports }: Site,

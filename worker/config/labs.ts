@@ -2,7 +2,7 @@ import { glob } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-/** The inventories of the labs on this machine. `lab down` removes them. */
+/** Lists the inventories of local labs. `lab down` removes them. */
 export async function labInventories(env: NodeJS.ProcessEnv = process.env): Promise<string[]> {
   const cache = join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'control-plane-recovery');
   const files: string[] = [];

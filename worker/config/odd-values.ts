@@ -2,7 +2,7 @@ import { type Document, isScalar, type LineCounter, visit } from 'yaml';
 import { curlyQuote } from '../../domain/written-text.ts';
 import type { Problem } from './problems.ts';
 
-/** Values that an editor has changed while they were typed or saved: a file with that name, say, would never be found. */
+/** Finds values mangled by an editor (curly quotes, wrong encoding). Such a path would never resolve. */
 export function oddValues(document: Document, lines: LineCounter): Problem[] {
   const problems: Problem[] = [];
   visit(document, {
@@ -20,7 +20,7 @@ export function oddValues(document: Document, lines: LineCounter): Problem[] {
 
 function oddity(value: string): string | undefined {
   const got = `got '${value.slice(0, 24)}'`;
-  if (value.includes('\uFFFD')) return `expected UTF-8, ${got}: save the file in that encoding`;
+  if (value.includes('\uFFFD')) return `expected UTF-8, ${got}: save the file as UTF-8`;
   if (curlyQuote.test(value.charAt(0))) return `expected straight quotes or none, ${got}`;
   return undefined;
 }

@@ -4,7 +4,7 @@ import { didYouMean } from './did-you-mean.ts';
 import { keysAt } from './schema-keys.ts';
 import { inventorySchema } from './schema.ts';
 
-/** One mistake in the inventory, described so that it can be corrected without the manual. */
+/** One inventory error, with enough detail to fix it without the docs. */
 export interface Problem {
   line: number;
   /** `clusters.prod-eu-1.masters.master-1.address` */
@@ -35,7 +35,7 @@ export function isInventoryError(error: unknown): error is InventoryError {
   return error instanceof Error && error.name === 'InventoryError';
 }
 
-/** All problems of a file, in the order of its lines. */
+/** Returns all problems, sorted by line. */
 export function describeIssues(error: z.ZodError, document: Document, lines: LineCounter): Problem[] {
   return error.issues
     .flatMap((issue) => describeIssue(issue, document))
@@ -76,12 +76,12 @@ function found(document: Document, path: string[]): string {
   return `got '${shorten(typeof value === 'string' ? value : JSON.stringify(value))}'`;
 }
 
-/** A token may have been pasted into the wrong line, and must not enter a log through the error message. */
+/** Truncates long values, so that a token pasted on the wrong line does not leak into logs. */
 function shorten(value: string): string {
   return value.length <= 64 ? value : `${value.slice(0, 24)}…' (${value.length} characters) '`;
 }
 
-/** The line of the path, or of the deepest part of it that the file has. */
+/** Returns the line of the path, or of its deepest existing ancestor. */
 function lineOf(document: Document, lines: LineCounter, path: string[]): number {
   let node: unknown = document.contents;
   let offset = 0;

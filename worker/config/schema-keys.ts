@@ -1,11 +1,11 @@
 import { z } from 'zod';
 
 /**
- * The keys of a schema, for "did you mean" and for the test that every key is documented. Free keys are written
- * `<name>`: `clusters.<name>.ssh.user`.
+ * Lists schema keys for "did you mean" hints and for the test that every key is documented. User-defined keys appear
+ * as `<name>`: `clusters.<name>.ssh.user`.
  */
 
-/** Every key as a dotted path, also those of groups (`clusters.<name>.policy`). */
+/** Returns every key as a dotted path, including groups (`clusters.<name>.policy`). */
 export function schemaKeys(schema: z.core.$ZodType, prefix = ''): string[] {
   const inner = unwrap(schema);
   if (inner instanceof z.ZodRecord) return schemaKeys(inner.valueType, `${prefix}.<name>`);
@@ -16,10 +16,7 @@ export function schemaKeys(schema: z.core.$ZodType, prefix = ''): string[] {
   });
 }
 
-/**
- * The keys that are allowed at a path of the data. Empty for a record, which allows any key, and for a scalar, which
- * has none.
- */
+/** Returns the keys allowed at a path. Empty for a record (any key is allowed) and for a scalar. */
 export function keysAt(schema: z.core.$ZodType, path: readonly PropertyKey[]): string[] {
   const inner = unwrap(schema);
   const [head, ...rest] = path;

@@ -7,25 +7,25 @@ import { durationExamples, parseDuration } from './duration.ts';
 import { refuseUnclear, siteKeys, siteKeysOfCluster } from './site-schema.ts';
 
 /**
- * The inventory as people write it. docs/configuration.md explains every key, and a test checks that none is missing
- * there. Messages only say what was expected; `problems.ts` adds file, line, path and the value.
+ * The inventory file schema. A test checks that docs/configuration.md covers every key. Messages state only what was
+ * expected; `problems.ts` adds the file, line, path and value.
  */
 
 const dnsLabels = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
-/** A cluster's name becomes part of workflow ids, task queues and paths. */
+/** The cluster name becomes part of workflow IDs, task queue names and paths. */
 const clusterName = z
   .string()
   .max(63, 'expected at most 63 characters')
-  .regex(dnsLabels, 'expected a name of lower-case letters, digits, dots and dashes');
+  .regex(dnsLabels, 'expected a name of lowercase letters, digits, dots and dashes');
 
 const nodeName = z
   .string()
   .max(253, 'expected at most 253 characters')
-  .regex(dnsLabels, 'expected the name of the Node object: lower-case letters, digits, dots and dashes');
+  .regex(dnsLabels, 'expected the name of the Node object: lowercase letters, digits, dots and dashes');
 
-const text = z.string('expected a text').trim().min(1, 'expected a text that is not empty');
-const path = z.string('expected the path of a file').min(1, 'expected the path of a file');
+const text = z.string('expected a string').trim().min(1, 'expected a non-empty string');
+const path = z.string('expected a file path').min(1, 'expected a file path');
 
 function duration({ min, max }: { min: string; max: string }) {
   const [leastMs, mostMs] = [parseDuration(min) ?? 0, parseDuration(max) ?? 0];
@@ -57,8 +57,8 @@ const etcd = z.strictObject({
   patience: duration({ min: '0s', max: '1d' }).default(defaultEtcdPolicy.patienceMs),
   machinePatience: duration({ min: '0s', max: '1d' }).default(defaultEtcdPolicy.machinePatienceMs),
   raftGap: z
-    .number('expected a number of raft entries')
-    .int('expected a whole number of raft entries')
+    .number('expected a number of Raft entries')
+    .int('expected a whole number of Raft entries')
     .min(1, 'expected at least 1')
     .max(100_000, 'expected at most 100000')
     .default(defaultEtcdPolicy.raftGapAtMost),
@@ -75,10 +75,10 @@ const policy = z.strictObject({
   etcd: etcd.prefault({}),
 });
 
-/** A mistyped public key is found here, and not in the middle of a recovery. */
+/** Catches a mistyped public key at load time rather than during a recovery. */
 const recipient = z
-  .string('expected a public key of age (age1…)')
-  .refine(isAgeRecipient, 'expected a public key of age (age1…) without a typing error');
+  .string('expected an age public key (age1…)')
+  .refine(isAgeRecipient, 'expected a valid age public key (age1…) without typos');
 
 const keepExamples = 'a number of copies from 1 to 1000, or a duration from 1h to 3650d';
 
@@ -90,13 +90,14 @@ const keep = z.union([z.number(), z.string()], `expected ${keepExamples}`).trans
 });
 
 const snapshots = z.strictObject({
-  directory: z.string('expected the path of a directory').min(1, 'expected the path of a directory'),
+  directory: z.string('expected a directory path').min(1, 'expected a directory path'),
   recipient,
   keep: keep.prefault(5),
 });
 
 const approvals = z.enum(['open', 'signed'], {
-  error: () => 'expected `open` or `signed`, or no such key: then cpr observes and plans, but never acts',
+  error: () =>
+    'expected `open` or `signed` (omit the key to let cpr observe and plan without making changes)',
 });
 
 const approvers = z.strictObject({ allowedSigners: path, revoked: path.optional() });
@@ -109,7 +110,7 @@ const master = z.strictObject({
 
 const nodeAccess = z.enum(['ssh', 'pod'], { error: () => 'expected `ssh` or `pod`' });
 
-/** A tag may point to another image tomorrow. */
+/** Requires a digest because tags are mutable. */
 const nodePod = z.strictObject({
   image: z
     .string('expected an image with its digest (…@sha256:…)')
@@ -150,7 +151,7 @@ function atLeastOne<T extends z.ZodRecord>(record: T, what: string): T {
   return record.refine((entries) => Object.keys(entries).length > 0, `expected at least one ${what}`);
 }
 
-/** Two names for one machine would count one healthy master twice. */
+/** Two names for one address would count one healthy master twice. */
 function refuseSharedAddress(
   masters: Record<string, { address: string }>,
   context: z.RefinementCtx<Record<string, { address: string }>>,
@@ -160,7 +161,7 @@ function refuseSharedAddress(
     const owner = owners.get(address);
     if (owner === undefined) owners.set(address, name);
     else {
-      const message = `expected an address of its own: ${owner} has the same`;
+      const message = `expected a unique address (${owner} uses the same one)`;
       context.addIssue({ code: 'custom', path: [name, 'address'], message, input: address });
     }
   }
@@ -168,7 +169,7 @@ function refuseSharedAddress(
 
 type Keys = Record<string, unknown>;
 
-/** Checked even if other keys are wrong, so that all mistakes are shown at once. */
+/** Runs even if other keys are invalid, so that all errors are reported together. */
 function neededUnlessSimulated(key: string) {
   const holds = (written: Keys) => written['simulated'] !== undefined || written[key] !== undefined;
   const at: PropertyKey[] = [key];
@@ -181,7 +182,7 @@ function isMap({ value }: { value: unknown }): boolean {
 
 function refuseReachWhenSimulated(written: Keys, context: z.RefinementCtx): void {
   if (written['simulated'] === undefined) return;
-  const message = 'expected no such key with `simulated`: a simulated cluster is never connected to';
+  const message = 'not allowed with `simulated` (cpr never connects to a simulated cluster)';
   for (const key of ['api', 'ssh', 'nodeAccess', 'nodePod', 'masters', 'snapshots'])
     if (written[key] !== undefined) context.addIssue({ code: 'custom', path: [key], message });
 }
@@ -189,8 +190,8 @@ function refuseReachWhenSimulated(written: Keys, context: z.RefinementCtx): void
 const simulatedPrefix = 'simulated-';
 
 /**
- * A cluster's name is in everything that is written about it, and in the names of its queue, lock and brake. The prefix
- * keeps anybody from taking a simulated cluster for a real one. A real cluster may have a name with this prefix, too.
+ * The cluster name appears in all output and in its queue, lock and pause IDs, so the prefix keeps a simulated cluster
+ * from being mistaken for a real one. A real cluster may also use the prefix.
  */
 function requireSimulatedPrefix(
   clusters: Record<string, { simulated?: string | undefined }>,
@@ -198,13 +199,13 @@ function requireSimulatedPrefix(
 ): void {
   for (const [name, { simulated }] of Object.entries(clusters)) {
     if (simulated === undefined || name.startsWith(simulatedPrefix)) continue;
-    const message = `expected a name that begins with \`${simulatedPrefix}\` for a cluster that is not real`;
+    const message = `expected a name that starts with \`${simulatedPrefix}\` for a simulated cluster`;
     const issues = [{ code: 'custom' as const, path: [], message, input: name }];
     context.issues.push({ code: 'invalid_key', origin: 'record', path: [name], issues, input: clusters });
   }
 }
 
-/** Approvers without `approvals: signed` would make a cluster look protected that is not. */
+/** Listing approvers without `approvals: signed` would make an unprotected cluster look protected. */
 function requireApproversWhenSigned(
   written: { approvals?: 'open' | 'signed' | undefined; approvers?: unknown },
   context: z.RefinementCtx,
@@ -212,12 +213,12 @@ function requireApproversWhenSigned(
   const signed = written.approvals === 'signed';
   if (signed === (written.approvers !== undefined)) return;
   const message = signed
-    ? 'expected `allowedSigners: FILE`: with `approvals: signed` only the keys in it count'
-    : 'expected only with `approvals: signed`: no signature is checked without that';
+    ? 'expected `allowedSigners: FILE` (`approvals: signed` accepts only the keys in that file)'
+    : 'allowed only with `approvals: signed` (signatures are not verified otherwise)';
   context.addIssue({ code: 'custom', path: ['approvers'], message });
 }
 
-/** The bytes of each kind of recipient: X25519, post-quantum (`age-keygen -pq`), and the same on a hardware token. */
+/** Key length by recipient type: X25519, post-quantum (`age-keygen -pq`), and their hardware token variants. */
 const recipientBytes: Record<string, number | undefined> = {
   age: 32,
   age1pq: 1216,

@@ -2,25 +2,25 @@ import { z } from 'zod';
 import { notifierKinds } from '../../domain/notices/notice.ts';
 
 /**
- * What an inventory says besides its clusters: where Temporal is, who is told, who may call, and where reports are kept. One
- * worker's host has one inventory, so this is the same for all of its clusters.
+ * Inventory settings shared by all clusters on a worker host: the Temporal profile, notifiers, trigger callers and the
+ * report directory.
  */
 
-const text = z.string('expected a text').trim().min(1, 'expected a text that is not empty');
-const file = z.string('expected the path of a file').min(1, 'expected the path of a file');
+const text = z.string('expected a string').trim().min(1, 'expected a non-empty string');
+const file = z.string('expected a file path').min(1, 'expected a file path');
 const flag = z.boolean('expected true or false');
 
 const webAddress = z
-  .string('expected an address that begins with https:// or http://')
+  .string('expected a URL that starts with https:// or http://')
   .refine(
     (written) => /^https?:\/\/[^\s/]/.test(written) && URL.canParse(written),
-    'expected an address that begins with https:// or http://',
+    'expected a URL that starts with https:// or http://',
   );
 
-/** Names end up in logs, reports and in Temporal. */
+/** These names appear in logs, reports and Temporal. */
 const shortName = z
   .string()
-  .regex(/^[a-z0-9][a-z0-9.-]{0,62}$/, 'expected a name of lower-case letters, digits, dots and dashes');
+  .regex(/^[a-z0-9][a-z0-9.-]{0,62}$/, 'expected a name of lowercase letters, digits, dots and dashes');
 
 const temporal = z.strictObject({ profile: text.optional(), webUi: webAddress.optional() });
 
@@ -33,17 +33,17 @@ const notifier = z
     address: webAddress.optional(),
   })
   .refine((written) => notifierKinds.filter((kind) => written[kind] !== undefined).length === 1, {
-    error: `expected exactly one of ${notifierKinds.join(', ')}, with the file that holds its secret`,
+    error: `expected exactly one of ${notifierKinds.join(', ')}, set to the file that contains its secret`,
   })
   .refine((written) => written.address === undefined || written.pagerduty !== undefined, {
     path: ['address'],
-    error: 'expected only with `pagerduty`: for the others the file holds the address',
+    error: 'allowed only with `pagerduty` (other notifiers read the URL from their file)',
   });
 
 const caller = z
   .strictObject({ token: file.optional(), certificate: text.optional() })
   .refine((written) => (written.token === undefined) !== (written.certificate === undefined), {
-    error: 'expected `token: FILE`, or `certificate: NAME` as in the subject of its client certificate',
+    error: 'expected `token: FILE`, or `certificate: NAME` matching the subject of the client certificate',
   });
 
 export const listenAddress = z
@@ -62,12 +62,12 @@ const triggers = z
   .superRefine(({ callers, clientAuthorities }, context) => {
     const isProved = Object.values(callers).some(({ certificate }) => certificate !== undefined);
     if (!isProved || clientAuthorities !== undefined) return;
-    const message = 'expected the file of the authorities that sign the certificates of callers';
+    const message = 'expected the path of the CA bundle that signs client certificates';
     context.addIssue({ code: 'custom', path: ['clientAuthorities'], message });
   });
 
 const reports = z.strictObject({
-  directory: z.string('expected the path of a directory').min(1, 'expected the path of a directory'),
+  directory: z.string('expected a directory path').min(1, 'expected a directory path'),
   git: flag.default(false),
 });
 
@@ -78,17 +78,17 @@ export const siteKeys = {
   reports: reports.optional(),
 };
 
-/** What one cluster says about these. */
+/** Per-cluster keys that refer to the shared settings. */
 export const siteKeysOfCluster = {
-  notify: z.array(shortName, 'expected a list of names under `notify`').optional(),
+  notify: z.array(shortName, 'expected a list of names defined under `notify`').optional(),
   alerts: z
     .record(text, text)
-    .refine((labels) => Object.keys(labels).length > 0, 'expected at least one label with its value')
+    .refine((labels) => Object.keys(labels).length > 0, 'expected at least one label and value')
     .optional(),
   azure: z
     .strictObject({
       resourceId: z
-        .string('expected a resource id')
+        .string('expected a resource ID')
         .regex(
           /^\/subscriptions\/[^/\s]+\/resourceGroups\/[^/\s]+\/providers\/Microsoft\.RedHatOpenShift\/openShiftClusters\/[^/\s]+$/i,
           'expected /subscriptions/…/resourceGroups/…/providers/Microsoft.RedHatOpenShift/openShiftClusters/NAME',
@@ -101,7 +101,7 @@ export const siteKeysOfCluster = {
 type WrittenSite = z.output<z.ZodObject<typeof siteKeys>>;
 type WrittenOfCluster = z.output<z.ZodObject<typeof siteKeysOfCluster>>;
 
-/** Checks what names something elsewhere in the file, and what must differ between clusters. */
+/** Validates cross-references, and values that must be unique across clusters. */
 export function refuseUnclear(
   { notify = {}, clusters }: WrittenSite & { clusters: Record<string, WrittenOfCluster> },
   context: z.RefinementCtx,
@@ -111,7 +111,7 @@ export function refuseUnclear(
   for (const [name, cluster] of Object.entries(clusters)) {
     for (const one of cluster.notify ?? [])
       if (!Object.hasOwn(notify, one))
-        issue(['clusters', name, 'notify'], `expected names that stand under \`notify\`, not ${one}`);
+        issue(['clusters', name, 'notify'], `expected names defined under \`notify\`, not ${one}`);
     const { alerts, azure } = cluster;
     const keys = [
       [
@@ -126,7 +126,7 @@ export function refuseUnclear(
       if (other !== undefined)
         issue(
           ['clusters', name, key],
-          `expected another value than that of ${other}: a call must mean one cluster`,
+          `expected a value different from that of ${other} (a trigger must match exactly one cluster)`,
         );
       else seen.set(`${key} ${value}`, name);
     }

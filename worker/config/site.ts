@@ -4,7 +4,7 @@ import type { Notifier } from '../../activities/notify/notifier.ts';
 import { notifierKinds } from '../../domain/notices/notice.ts';
 import type { siteKeys } from './site-schema.ts';
 
-/** What an inventory says besides its clusters. Paths are absolute. */
+/** Inventory settings shared by all clusters. Paths are absolute. */
 export interface Site {
   temporal?: { profile?: string; webUi?: string };
   notify?: Record<string, Notifier>;

@@ -4,32 +4,32 @@ import { parse, TomlError } from 'smol-toml';
 import { fieldsOf } from '../../domain/people/input.ts';
 import { curlyQuote, writtenText } from '../../domain/written-text.ts';
 
-/** A profile as it stands in `temporal.toml`. */
+/** A profile as written in `temporal.toml`. */
 export interface WrittenProfile {
   path: string;
-  /** Of the whole file. */
+  /** The content of the whole file. */
   text: string;
   settings: Record<string, unknown>;
 }
 
-/** None was chosen, and the file has no `default`: localhost is asked, as the `temporal` command does. */
+/** No profile was selected and the file has no `default`. Falls back to localhost, like the `temporal` CLI. */
 export interface NoProfile {
   assumed: string;
 }
 
 export interface ProfileSearch {
-  /** Absent: `TEMPORAL_PROFILE`, or `default`. */
+  /** Defaults to `TEMPORAL_PROFILE`, then `default`. */
   profile?: string | undefined;
-  /** Of the server, if it is named on the command line. */
+  /** The server address, if given on the command line. */
   address?: string | undefined;
-  /** The profile that the inventory names. A person's own choice goes before it. */
+  /** The profile set in the inventory. A profile selected by the user takes precedence. */
   ofInventory?: string | undefined;
   env: NodeJS.ProcessEnv;
 }
 
 /**
- * In the file that the `temporal` command reads; undefined: none is needed. Throws if there is none by the chosen name, or
- * in the file that `TEMPORAL_CONFIG_FILE` names: another server would say that there is no recovery.
+ * Finds the profile in the file that the `temporal` CLI reads; returns undefined if none is needed. Throws if the
+ * selected profile, or the one in `TEMPORAL_CONFIG_FILE`, is missing: the wrong server would report no recoveries.
  */
 export function findProfile(search: ProfileSearch): WrittenProfile | NoProfile | undefined {
   const { address, ofInventory, env } = search;
@@ -39,13 +39,15 @@ export function findProfile(search: ProfileSearch): WrittenProfile | NoProfile |
   const found = profileIn(named || usualPath(env), own || ofInventory || 'default');
   if ('settings' in found) return found;
   if (own) throw new Error(found.why);
-  // A server that somebody has named, for practice perhaps, needs no profile of the inventory's.
+  // An explicit server address, such as a practice server, does not need the inventory's profile.
   if (isPlaceKnown) return undefined;
   if (ofInventory || named) throw new Error(found.why);
-  return found.isFile ? { assumed: `no profile was chosen, and as for default, ${found.why}` } : undefined;
+  return found.isFile
+    ? { assumed: `no profile was selected, and "default" was not found: ${found.why}` }
+    : undefined;
 }
 
-/** What a person has chosen for this command, or for this shell. */
+/** The profile that the user selected for this command or shell. */
 export function ownChoice({ profile, env }: ProfileSearch): string | undefined {
   return profile || env['TEMPORAL_PROFILE'];
 }
@@ -59,10 +61,10 @@ function profileIn(
   const profiles = profilesIn(path, text);
   const settings = fieldsOf(profiles[name]);
   if (settings && JSON.stringify(settings).includes('\uFFFD'))
-    throw new Error(`${path} is not in UTF-8: save it in that encoding`);
+    throw new Error(`${path} is not valid UTF-8: save the file as UTF-8`);
   if (settings) return { path, text, settings };
   const others = Object.keys(profiles).join(', ');
-  const why = others === '' ? `there is no profile in ${path}` : `it is not in ${path}, which has ${others}`;
+  const why = others === '' ? `${path} defines no profiles` : `${path} has no such profile, only ${others}`;
   return { why, isFile: true };
 }
 

@@ -5,22 +5,22 @@ import { findProfile, ownChoice, type ProfileSearch, type WrittenProfile } from 
 
 export interface TemporalProfile extends ClientConnectConfig {
   name: string;
-  /** "profile prod, which the inventory names": for messages. */
+  /** For messages: "profile prod from the inventory". */
   label: string;
-  /** The `temporal` command for the same server: `temporal --profile prod`. */
+  /** The `temporal` CLI invocation for the same server: `temporal --profile prod`. */
   cli: string;
-  /** What the `temporal` command uses and `cpr` does not: one sentence for each setting. */
+  /** One warning per setting that the `temporal` CLI uses but `cpr` ignores. */
   ignored: string[];
-  /** Why localhost is asked: nobody has named a server. */
+  /** Why localhost is used when no server is configured. */
   assumed?: string;
 }
 
-/** How to reach Temporal: a profile of `temporal.toml`, and the `TEMPORAL_*` variables. Other profiles may hold anything. */
+/** Reads connection settings from one `temporal.toml` profile and `TEMPORAL_*`. Other profiles are not validated. */
 export function readTemporalProfile(search: ProfileSearch): TemporalProfile {
   const { env } = search;
   const found = findProfile(search);
   const written = found && 'settings' in found ? found : undefined;
-  // Where the server is named, the inventory's profile need not exist.
+  // With an explicit server address, the inventory's profile need not exist.
   const used = written ? search : { ...search, ofInventory: undefined };
   const name = profileName(used);
   const { connectionOptions, namespace } = loadClientConnectConfig({
@@ -40,7 +40,7 @@ export function readTemporalProfile(search: ProfileSearch): TemporalProfile {
 }
 
 function whyAssumed(found: ReturnType<typeof findProfile>): string {
-  return found && 'assumed' in found ? found.assumed : 'no server is named';
+  return found && 'assumed' in found ? found.assumed : 'no server is configured';
 }
 
 function sourceOf(name: string, written: WrittenProfile | undefined) {
@@ -49,7 +49,7 @@ function sourceOf(name: string, written: WrittenProfile | undefined) {
   return { profile: name, configSource: { data: written.text } };
 }
 
-/** It reads the same file and variables. */
+/** The `temporal` CLI reads the same file and environment variables. */
 function cliFor({ profile, ofInventory, address, env }: ProfileSearch): string {
   const chosen = profile || (env['TEMPORAL_PROFILE'] ? undefined : ofInventory);
   return [
@@ -65,8 +65,8 @@ function addressIn(
   search: ProfileSearch,
 ): string | undefined {
   if (!address && !search.address && (apiKey || tls))
-    throw new Error('it has credentials, or settings for TLS, but no address');
-  // As `temporal` fills it in.
+    throw new Error('it has credentials or TLS settings but no address');
+  // Same substitution as the `temporal` CLI.
   return address?.replaceAll('${namespace}', namespace);
 }
 
@@ -77,11 +77,11 @@ export function profileName(search: ProfileSearch): string {
 function profileLabel(search: ProfileSearch): string {
   const label = `profile ${profileName(search)}`;
   if (search.profile) return label;
-  if (ownChoice(search)) return `${label} of TEMPORAL_PROFILE`;
-  return search.ofInventory ? `${label} of the inventory` : label;
+  if (ownChoice(search)) return `${label} from TEMPORAL_PROFILE`;
+  return search.ofInventory ? `${label} from the inventory` : label;
 }
 
-/** The `temporal` command still knows these older names, and they go before the usual ones. */
+/** The `temporal` CLI still accepts these legacy names, and they take precedence. */
 const olderNames = {
   TEMPORAL_TLS_CERT: 'TEMPORAL_TLS_CLIENT_CERT_PATH',
   TEMPORAL_TLS_CERT_DATA: 'TEMPORAL_TLS_CLIENT_CERT_DATA',
@@ -139,9 +139,9 @@ function ignoredIn(
 
 const ignored = {
   unchecked:
-    'disable_host_verification has no effect: the certificate must be valid for the address, or for tls.server_name',
+    'disable_host_verification has no effect: the certificate must be valid for the address or tls.server_name',
   oauth: 'oauth has no effect: the profile needs an api_key or a client certificate',
   authority: 'authority has no effect',
   codec:
-    'codec has no effect: what the `temporal` command sends through this profile is encoded, and runs cannot read it',
+    'codec has no effect: runs cannot read the encoded payloads that the `temporal` CLI sends with this profile',
 };

@@ -2,8 +2,8 @@ import { access, constants } from 'node:fs/promises';
 import { type Inventory, realClusters } from './inventory.ts';
 
 /**
- * One sentence for each file of the inventory that this process cannot read. These are only warnings: the command line
- * does not need the files, and a missing kubeconfig of one cluster must not stop the recovery of another.
+ * Returns one warning per unreadable file referenced by the inventory. These are not errors: the CLI does not need the
+ * files, and one cluster's missing kubeconfig must not block the recovery of another.
  */
 export async function unreadableFiles(inventory: Inventory): Promise<string[]> {
   const sentences = await Promise.all([

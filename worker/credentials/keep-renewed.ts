@@ -12,15 +12,15 @@ const HOUR_MS = 60 * MINUTE_MS;
 
 interface Renewals {
   inventory: Inventory;
-  /** Absent: all. */
+  /** Defaults to all clusters. */
   clusters?: readonly string[] | undefined;
   logger: Pick<Logger, 'info' | 'warn'>;
   signal: AbortSignal;
 }
 
 /**
- * Renews the tokens with which this worker reaches its clusters, at once and then about every hour, until the signal aborts. Never throws:
- * what does not work is warned of, and found by the health check in time.
+ * Renews this worker's cluster tokens immediately and then about hourly, until the signal aborts. Never throws:
+ * failures are logged as warnings, and the health check reports them in time.
  */
 export async function keepTokensRenewed({ inventory, clusters, logger, signal }: Renewals): Promise<void> {
   const served = Object.values(realClusters(inventory)).filter(
@@ -33,13 +33,13 @@ export async function keepTokensRenewed({ inventory, clusters, logger, signal }:
       const token = await renewOrWarn(cluster, { logger, signal, told });
       if (token) lives.push(Date.parse(token.until) - Date.parse(token.from));
     }
-    // Often enough for the shortest, and spread, since many workers may begin at the same time.
+    // Frequent enough for the shortest-lived token, with jitter because many workers may start together.
     const pause = Math.max(MINUTE_MS, Math.min(HOUR_MS, ...lives.map((life) => life / 12)));
     await sleep(pause * (0.75 + Math.random() / 2), undefined, { signal, ref: false }).catch(() => {});
   }
 }
 
-/** Each kind of reason is told once, until a renewal succeeds. */
+/** Warns once per error kind until a renewal succeeds. */
 async function renewOrWarn(
   { name, api }: ClusterConnection,
   { logger, signal, told }: Pick<Renewals, 'logger' | 'signal'> & { told: Map<string, Set<string>> },
@@ -49,7 +49,7 @@ async function renewOrWarn(
     if (!done) return undefined;
     if (done.renewed) {
       told.delete(name);
-      logger.info({ cluster: name, until: done.token.until }, "cpr's own token was renewed");
+      logger.info({ cluster: name, until: done.token.until }, 'service account token renewed');
     }
     return done.token;
   } catch (error) {
@@ -57,10 +57,10 @@ async function renewOrWarn(
     const kind = failureTypeOf(error) ?? (error as NodeJS.ErrnoException).code ?? 'other';
     const before = told.get(name) ?? new Set();
     if (!signal.aborted && !before.has(kind)) {
-      const end = token ? ` It ends at ${token.until}.` : '';
+      const end = token ? ` The token expires at ${token.until}.` : '';
       logger.warn(
         { cluster: name },
-        `cpr's own token for ${name} could not be renewed: ${messageOf(error)}.${end} ${adviceOn(kind, name)}`,
+        `Could not renew the cpr service account token for ${name}: ${messageOf(error)}.${end} ${adviceOn(kind, name)}`,
       );
     }
     told.set(name, before.add(kind));
@@ -69,10 +69,10 @@ async function renewOrWarn(
 }
 
 function adviceOn(kind: string, cluster: string): string {
-  if (kind === 'ApiUnreachable') return 'This is tried again every hour.';
+  if (kind === 'ApiUnreachable') return 'Renewal is retried every hour.';
   if (kind === 'ApiForbidden')
     return `Apply deploy/rbac/05-own-token.yaml; if the token is no longer accepted, run \`cpr setup ${cluster}\`.`;
   if (['EACCES', 'EPERM', 'EROFS', 'EBUSY'].includes(kind))
-    return `Let the worker write the kubeconfig and its directory, or renew the file yourself.`;
-  return `\`cpr setup ${cluster}\` makes a new one.`;
+    return `Give the worker write access to the kubeconfig and its directory, or renew the token manually.`;
+  return `Run \`cpr setup ${cluster}\` to create a new token.`;
 }

@@ -8,13 +8,13 @@ import { createToken } from '../../activities/connections/objects/writes.ts';
 import { removeStaleLock } from '../../activities/connections/stale-lock.ts';
 import { isDueForRenewal, type OwnToken } from '../../domain/cluster/own-token.ts';
 
-/** Longer than two calls and a file may take; what is older was left by a worker that was killed. */
+/** Longer than two API calls and a write can take, so an older file was left by a killed worker. */
 const ABANDONED_MS = 10 * 60_000;
 
 /**
- * Puts a new token into a cluster's kubeconfig once a third of the old one's life is over. Nothing else in the file changes, and it is
- * replaced only after the API has accepted the new one. Returns the token that the file has in the end; undefined: it has none that
- * could be renewed. The old token stays valid until its own end, so whoever still uses it is not disturbed.
+ * Replaces the token in a kubeconfig once a third of its lifetime has passed. Nothing else in the file changes, and the
+ * file is replaced only after the API server accepts the new token. The old token stays valid until it expires. Returns
+ * the token now in the file, or undefined if the file has no renewable token.
  */
 export async function renewToken(
   { kubeconfig, context }: ClusterConnection['api'],
@@ -27,7 +27,7 @@ export async function renewToken(
   if (!seen || seen.boundTo !== undefined) return undefined;
   const isDue = isDueForRenewal(seen, new Date().toISOString());
   const path = await realpath(kubeconfig);
-  // Made before anything is asked for: without room or permission for it no token is issued in vain.
+  // Create the file first, so that no token is issued if disk space or permissions are missing.
   const file = isDue ? await claim(newPath(path)) : undefined;
   if (!file) return { token: seen, renewed: false };
   try {
@@ -48,12 +48,12 @@ interface Place {
   signal: AbortSignal;
 }
 
-/** The new file, until it takes the place of the old one. While it is there, no other worker that shares the old one renews it. */
+/** The temporary file. It also locks out other workers that share the kubeconfig. */
 function newPath(path: string): string {
   return `${path}.renewing`;
 }
 
-/** Undefined if another worker has just done it. */
+/** Returns undefined if another worker has just renewed the token. */
 async function replaceToken(
   { path, ...how }: Place,
   old: WrittenToken,
@@ -67,17 +67,17 @@ async function replaceToken(
   const fresh = await withApi({ path, ...how }, (api) => requestToken(api, old));
   await file.writeFile(withToken(before, old.jwt, fresh.jwt));
   await file.sync();
-  // The new file itself is tried: it lies beside the old one, so relative paths in it mean the same. Any account may ask what it may do,
-  // and without a valid token it is refused.
+  // Test the new file itself; it is in the same directory, so relative paths resolve the same way. Any account may
+  // request an access review, but an invalid token is rejected.
   await withApi({ path: newPath(path), ...how }, (api) =>
     mayI(api, { group: '', resource: 'nodes', verb: 'get' }),
   );
-  if (!before.equals(await readFile(path))) throw new Error('somebody has just changed the kubeconfig');
+  if (!before.equals(await readFile(path))) throw new Error('the kubeconfig changed during renewal');
   await rename(newPath(path), path);
   return fresh;
 }
 
-/** Undefined while another worker renews it. */
+/** Returns undefined while another worker is renewing the token. */
 async function claim(path: string): Promise<FileHandle | undefined> {
   await removeStaleLock(path, ABANDONED_MS);
   return open(path, 'wx', 0o600).catch((error: NodeJS.ErrnoException) => {
@@ -86,10 +86,10 @@ async function claim(path: string): Promise<FileHandle | undefined> {
   });
 }
 
-/** Throws if the old file is not to be written, or the new one cannot belong to the same user and group. */
+/** Throws if the old file is read-only or its owner and group cannot be preserved. */
 async function takeOwnership(file: FileHandle, path: string): Promise<void> {
   const [was, is] = await Promise.all([stat(path), file.stat()]);
-  // Replacing it would work all the same, but somebody wants it to stay.
+  // A rename would still succeed, but read-only mode means that the file should not change.
   if ((was.mode & 0o222) === 0) throw Object.assign(new Error(`${path} is read-only`), { code: 'EACCES' });
   if (was.uid !== is.uid || was.gid !== is.gid) await file.chown(was.uid, was.gid);
   await file.chmod(was.mode & 0o777);
@@ -100,17 +100,18 @@ async function requestToken(api: Kubernetes, old: WrittenToken): Promise<Written
   const expirationSeconds = Math.round((Date.parse(old.until) - Date.parse(old.from)) / 1000);
   const { status } = await createToken(api, { namespace, name }, expirationSeconds);
   const fresh = readJwt(status?.token ?? '');
-  if (fresh?.account !== old.account) throw new Error('the API server answered without a token for us');
+  if (fresh?.account !== old.account)
+    throw new Error('the API server returned no token for this service account');
   if (fresh.until <= old.until)
-    throw new Error(`the API server gives no token that is valid for longer than until ${fresh.until}`);
+    throw new Error(`the API server does not issue tokens that are valid beyond ${fresh.until}`);
   return fresh;
 }
 
-/** Every other byte stays as it is: comments, quotes, line ends, and the UTF-16 of PowerShell. */
+/** Preserves every other byte: comments, quotes, line endings and PowerShell's UTF-16. */
 function withToken(kubeconfig: Buffer, old: string, fresh: string): Buffer {
   const text = kubeconfig.toString('latin1');
   const changed = text.replaceAll(old, fresh).replaceAll(wide(old), wide(fresh));
-  if (changed === text) throw new Error('its token is not written in one piece');
+  if (changed === text) throw new Error('the token is not a contiguous string in the kubeconfig');
   return Buffer.from(changed, 'latin1');
 }
 

@@ -1,6 +1,6 @@
 const [second, minute, hour] = [1, 60, 3600];
 
-/** The upper bounds of what workflows measure, in seconds: the SDK's own are for milliseconds. */
+/** Histogram bucket bounds for workflow metrics, in seconds. The SDK's defaults assume milliseconds. */
 export const buckets: Record<string, number[]> = {
   cpr_run_phase_duration_seconds: [
     ...[1, 5, 15].map((count) => count * second),
