@@ -8,10 +8,10 @@ type Poller = NonNullable<Awaited<ReturnType<Service['describeTaskQueue']>>['pol
 // oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- there is no name to import
 export const queueTypes = { workflow: 1 as QueueType, activity: 2 as QueueType };
 
-/** A worker asks for work at least once a minute; the server remembers those that did for five. */
+/** A worker polls at least once a minute; the server lists pollers for five minutes. */
 export const SILENT_MS = 75_000;
 
-/** Whether one of those that Temporal lists for a queue still runs. */
+/** Whether a poller that Temporal lists for a queue is still alive. */
 export function asksForWork({ lastAccessTime }: Poller, silentMs = SILENT_MS): boolean {
   return Date.now() - Number(lastAccessTime?.seconds ?? 0) * 1000 < silentMs;
 }

@@ -17,26 +17,26 @@ export interface WorkerProcessOptions {
   inventory: Inventory;
   activities: Activities;
   logger: Logger;
-  /** A profile of `temporal.toml`. Absent: `TEMPORAL_PROFILE` or `default`. */
+  /** A profile in `temporal.toml`. Defaults to `TEMPORAL_PROFILE`, then `default`. */
   profile?: string | undefined;
   env?: NodeJS.ProcessEnv;
-  /** The address of a dev server, without TLS and keys; then no profile is used. */
+  /** The address of a dev server without TLS or credentials. Overrides the profile. */
   address?: string;
   clusters?: readonly string[] | undefined;
-  /** Where `/metrics` and `/healthz` answer: `127.0.0.1:9464`. Absent: nowhere. */
+  /** Listen address for `/metrics` and `/healthz`, such as `127.0.0.1:9464`. Disabled if absent. */
   metrics?: string | undefined;
   shutdownGraceMs?: number;
-  /** Absent: taken from the cache, or made from the sources. */
+  /** Defaults to the cached bundle, or one built from source. */
   bundle?: WorkflowBundle;
   /** Called once all queues are served. */
   onReady?: (queues: string[]) => void;
-  /** Stops the worker. Activities that still run after `shutdownGraceMs` are handed back to Temporal. */
+  /** Stops the worker. Activities still running after `shutdownGraceMs` are returned to Temporal. */
   signal: AbortSignal;
 }
 
 /**
- * Connects, serves until the signal aborts, and cleans up. Throws `WorkerError` when it cannot start. Call it only once
- * per process: the SDK's runtime can be installed only once.
+ * Connects, serves until the signal aborts, and cleans up. Throws `WorkerError` if it cannot start. Call at most once
+ * per process, because the SDK runtime can be installed only once.
  */
 export async function runWorker(options: WorkerProcessOptions): Promise<void> {
   const { inventory, logger, signal } = options;
@@ -45,19 +45,19 @@ export async function runWorker(options: WorkerProcessOptions): Promise<void> {
     installRuntime(logger, endpoint?.sdkAddress);
     for (const sentence of await unreadableFiles(inventory)) logger.warn(sentence);
     const fault = await signatureFault(inventory, signal);
-    if (fault !== undefined) logger.warn(`No signed vote counts on this worker: ${fault}`);
+    if (fault !== undefined) logger.warn(`This worker cannot verify signed approvals: ${fault}`);
     const temporal = await connectToTemporal(options);
     // An open connection would keep the process alive.
     await serve(options, temporal, endpoint).finally(() => temporal.connection.close());
   } finally {
-    // So would these.
+    // These would also keep the process alive.
     await endpoint?.close();
     await Runtime.instance().shutdown();
   }
   logger.info({ reason: signal.aborted ? 'asked to' : 'ended' }, 'worker stopped');
 }
 
-/** Why signatures cannot be checked here, where some cluster needs them. */
+/** Returns why signatures cannot be verified on this host, if any cluster requires them. */
 async function signatureFault({ clusters }: Inventory, signal: AbortSignal): Promise<string | undefined> {
   const areSigned = Object.values(clusters).some(({ policy }) => policy.approvals === 'signed');
   return areSigned ? signatureCheckFault(signal) : undefined;
@@ -81,13 +81,13 @@ async function serve(
   endpoint?.report({ connection, address, namespace, queues, signal, version: workerVersion(bundle) });
   options.onReady?.(queues);
   signal.addEventListener('abort', stop, { once: true });
-  // Looking at the open runs takes up to a quarter of a minute: somebody may have asked meanwhile.
+  // Replaying open runs takes up to 15 s, so a stop may have been requested in the meantime.
   if (signal.aborted) stop();
   void keepTokensRenewed(options);
   await workers.finished;
 }
 
-/** We handle signals ourselves: the SDK's handler would stop the workers but not the process. */
+/** The SDK's signal handler is disabled because it would stop the workers but not the process. */
 function installRuntime(logger: Logger, metricsAddress: string | undefined): void {
   const prometheus = { bindAddress: metricsAddress ?? '', histogramBucketOverrides: buckets };
   Runtime.install({

@@ -11,29 +11,29 @@ export interface OpenRun {
 }
 
 export interface OpenRuns {
-  /** How many can be carried on. */
+  /** The number of runs that this version can continue. */
   fine: number;
-  /** Their history asks for something that these workflows do not do. */
+  /** Runs whose history is incompatible with this workflow code. */
   stuck: OpenRun[];
-  /** Why it is not known of others, one sentence each. */
+  /** Runs that could not be checked, with the reason. */
   unknown: string[];
 }
 
 export interface ReplayLimits {
-  /** What is not replayed by then is "not known". */
+  /** Runs not replayed within this time are reported as unknown. */
   withinMs: number;
-  /** The server keeps up to 50 MB of a run, and they take several times as much in memory. */
+  /** A history can reach 50 MB on the server and several times that in memory. */
   historyBytes: number;
 }
 
 const usualLimits: ReplayLimits = { withinMs: 15_000, historyBytes: 10_000_000 };
 
-/** Recoveries first, then what puts a lent setting back: they can wait least, should the time not suffice. */
+/** Replay order in case time runs out: recoveries first, then override watchdogs, then pauses. */
 const urgent = [recoveryWorkflowId(''), watchdogId(''), brakeWorkflowId('')];
 
 /**
- * Says which open runs of the namespace these workflows could carry on. Replays one after the other, which changes nothing: a
- * replay sends no command. `codeId` names them (`codeIdOf`): runs whose last task had the same need no replay.
+ * Determines which open runs this workflow code can continue. Replays are sequential and send no commands. `codeId`
+ * identifies the code; runs whose last task used the same code need no replay.
  */
 export async function replayOpenRuns(
   client: Client,
@@ -50,7 +50,7 @@ export async function replayOpenRuns(
     else if (known === 'fine') found.fine += 1;
     else found.unknown.push(`${run.workflowId}: ${known}.`);
   }
-  // Even without histories a replay takes a second to begin, and most restarts need none.
+  // Starting a replay takes a second even with no histories, and most restarts need none.
   if (runs.length > 0) await replay(client, bundle, runs, found, until);
   return found;
 }
@@ -63,11 +63,11 @@ async function replay(
   until: number,
 ): Promise<void> {
   let last = runs[0]!;
-  /** One in memory at a time: the next is read when the last was replayed. */
+  /** Keeps one history in memory at a time. */
   async function* histories() {
     for (const [index, run] of runs.entries()) {
       if (performance.now() > until) {
-        found.unknown.push(`${runs.length - index} more: there was no time to replay them.`);
+        found.unknown.push(`${runs.length - index} more runs: the replay time limit was reached.`);
         return;
       }
       last = run;
@@ -89,7 +89,7 @@ async function replay(
 
 type ListPage = Partial<Awaited<ReturnType<Client['workflowService']['listWorkflowExecutions']>>>;
 
-/** Asks the service itself: a client decodes what others have stored with a run, and fails where that is not possible. */
+/** Calls the service directly, because the client fails on runs whose stored data it cannot decode. */
 async function openRuns({ workflowService, options }: Client, until: number): Promise<OpenRun[]> {
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${runbookQueue}'`;
   const { namespace } = options;
@@ -109,7 +109,7 @@ function urgency({ workflowId }: OpenRun): number {
   return place === -1 ? urgent.length : place;
 }
 
-/** What is known of a run before it is replayed: that it is fine, or why it cannot be replayed. */
+/** Returns 'fine' if no replay is needed, the reason if none is possible, and undefined otherwise. */
 async function withoutReplay(
   { workflowService, options: { namespace } }: Client,
   execution: OpenRun,
@@ -123,10 +123,10 @@ async function withoutReplay(
   if (info?.mostRecentWorkerVersionStamp?.buildId === codeId) return 'fine';
   const bytes = Number(info?.historySizeBytes ?? 0);
   if (bytes <= historyBytes) return undefined;
-  return `its history of ${Math.round(bytes / 1e6)} MB is too long to replay at the start`;
+  return `its history of ${Math.round(bytes / 1e6)} MB is too large to replay at startup`;
 }
 
-/** Not a task that a busy machine has cut off. */
+/** Distinguishes incompatible code from a task that timed out on a busy machine. */
 function isOtherCode(error: Error): boolean {
   if (error instanceof DeterminismViolationError) return true;
   return /workflow task failure/.test(error.message) && !/timed out/i.test(error.message);

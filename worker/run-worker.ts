@@ -13,33 +13,30 @@ import { workerVersion } from './version.ts';
 
 export interface WorkersOptions {
   inventory: Inventory;
-  /** Serve only these clusters of the inventory. Absent: all. Unknown names are an error. */
+  /** Serve only these clusters. Defaults to all; unknown names are an error. */
   clusters?: readonly string[] | undefined;
-  /** Absent: the runbooks and the clusters. */
+  /** Defaults to both. */
   only?: 'runbooks' | 'clusters';
   connection: NativeConnection;
   namespace: string;
   bundle: WorkflowBundle;
   activities: Activities;
-  /** The worker's name in histories. Absent: `cpr-worker/<host>/<pid>/<version>`. */
+  /** The worker's identity in histories. Defaults to `cpr-worker/<host>/<pid>/<version>`. */
   identity?: string;
-  /** How long running activities may go on after `stop()`. */
+  /** How long running activities may continue after `stop()`. */
   shutdownGraceMs?: number;
 }
 
 export interface RunningWorkers {
   /** The task queues that are served. */
   queues: string[];
-  /** Resolves after `stop()`. Rejects when a worker has failed and the others have ended. */
+  /** Resolves after `stop()`. Rejects if a worker fails, once the others have stopped. */
   finished: Promise<void>;
-  /**
-   * Accepts no new work, and waits until running activities have finished or were handed back. The caller closes the
-   * connection.
-   */
+  /** Stops polling and waits for running activities to finish or be returned. The caller closes the connection. */
   stop(): Promise<void>;
 }
 
-/** Serves `runbooks` (workflows and decisions) and one queue for each cluster (looks and acts). */
+/** Serves the `runbooks` queue (workflows and decisions) and one queue per cluster (observations and actions). */
 export async function startWorkers(options: WorkersOptions): Promise<RunningWorkers> {
   const clusters = chooseClusters(options.inventory, options.clusters);
   const { decide, touch } = split(options.activities);
@@ -52,7 +49,7 @@ export async function startWorkers(options: WorkersOptions): Promise<RunningWork
         activities: touch,
         interceptors: { activity: [limitChecks(), ...guards(cluster)] },
         maxConcurrentActivityTaskExecutions: 10,
-        // Each is an open call, and many proxies allow only a hundred on one connection.
+        // Each poll is an open call, and many proxies allow only 100 per connection.
         maxConcurrentActivityTaskPolls: 1,
       }),
     );
@@ -69,13 +66,13 @@ function runbookWorker(options: WorkersOptions, decide: object): Promise<Worker>
     activities: decide,
     interceptors: { activity: [guardPayloads()] },
     maxCachedWorkflows: 50,
-    // By default runs share a V8 context. If the SDK cuts a task off there (after 5 s, on a very busy machine), its
-    // unfinished work is continued by the next run that wakes up: histories then no longer replay, and a query can
-    // end the worker. The price is memory, 1.5 to 4 MB for each cached run. The SDK may remove this setting. Then see
-    // whether test/temporal/worker/worker.test.ts still passes ("the unfinished workflow task of another"); if not,
-    // set `debugMode: true`, with which no task is cut off.
+    // By default, runs share a V8 context. If the SDK interrupts a task there (after 5 s, on a very busy machine), the
+    // next run to wake up continues its unfinished work: histories then fail to replay, and a query can crash the
+    // worker. Separate contexts cost 1.5 to 4 MB per cached run. If the SDK removes this setting, check that
+    // test/temporal/worker/worker.test.ts still passes (the unfinished workflow task test); if it does not, set
+    // `debugMode: true`, which never interrupts a task.
     reuseV8Context: false,
-    // How long a run that a killed worker had cached waits for another worker. The SDK's default is 10 s.
+    // How long a run cached by a killed worker waits before another worker takes it. The SDK's default is 10 s.
     stickyQueueScheduleToStartTimeout: '3s',
   });
 }
@@ -88,7 +85,7 @@ function common(options: WorkersOptions): Omit<WorkerOptions, 'taskQueue'> {
     identity: options.identity ?? `${ownIdentity}/${workerVersion(options.bundle)}`,
     shutdownGraceTime: shutdownGraceMs,
     shutdownForceTime: shutdownGraceMs + 10_000,
-    // Activities have a heartbeat timeout of 5 s, so heartbeats must not be held back for long.
+    // Activities have a 5 s heartbeat timeout, so throttling must be short.
     maxHeartbeatThrottleInterval: '1s',
     defaultHeartbeatThrottleInterval: '1s',
   };
@@ -107,7 +104,7 @@ function run(workers: Worker[]): RunningWorkers {
   const finished = Promise.allSettled(runs).then(async () => {
     await Promise.all(runs);
   });
-  // Until somebody awaits `finished`, a failure must not end the process.
+  // Avoid an unhandled rejection before the caller awaits `finished`.
   finished.catch(() => {});
   return {
     queues: workers.map((worker) => worker.options.taskQueue),
@@ -119,23 +116,23 @@ function run(workers: Worker[]): RunningWorkers {
   };
 }
 
-/** Unknown names are refused: a recovery whose queue nobody serves would just hang. */
+/** Rejects unknown names, because a recovery on an unserved queue would hang. */
 function chooseClusters(inventory: Inventory, wanted: readonly string[] | undefined): string[] {
   const known = Object.keys(inventory.clusters);
   const unknown = (wanted ?? []).filter((name) => !known.includes(name));
   if (unknown.length > 0) {
     throw workerError(
       'BadConfiguration',
-      `${inventory.file} knows no cluster ${unknown.join(', ')}; it has ${known.join(', ')}.`,
+      `${inventory.file} has no cluster named ${unknown.join(', ')}. Known clusters: ${known.join(', ')}.`,
     );
   }
   return wanted === undefined || wanted.length === 0 ? known : known.filter((name) => wanted.includes(name));
 }
 
-/** Activities that need no cluster's credentials run beside the workflows. */
+/** Activities that need no cluster credentials run on the workflow queue. */
 const besideWorkflows = { ...createDecideActivities(), ...runHistoryActivities };
 
-/** `touch`: activities that need the credentials of a cluster. */
+/** `touch` holds the activities that need cluster credentials. */
 function split(activities: Activities): { decide: object; touch: object } {
   const all = Object.entries(activities);
   return {

@@ -8,19 +8,19 @@ export interface CheckRef {
   runId: string;
 }
 
-/** What Temporal lists of a cluster's schedule. */
+/** A cluster's health check schedule, as listed by Temporal. */
 export interface ScheduledChecks {
   schedule: { everyMs: number; paused: boolean; note: string };
-  /** The newest checks that it has started, newest first. */
+  /** The checks it started most recently, newest first. */
   scheduled: CheckRef[];
 }
 
-/** One page of Temporal's lists. */
+/** Page size for Temporal list calls. */
 export const PAGE = 1000;
-/** A namespace may have many schedules that are not ours. */
+/** A namespace may contain many unrelated schedules. */
 const MOST_SCHEDULES = 10 * PAGE;
 
-/** Each schedule names its newest checks itself, so the thousands of checks that a fleet makes in an hour are not listed. */
+/** Uses each schedule's recent actions, to avoid listing the thousands of checks that a fleet runs per hour. */
 export async function listScheduledChecks({
   schedule: schedules,
 }: Client): Promise<Map<string, ScheduledChecks>> {
@@ -56,7 +56,7 @@ type HistoryRequest = Parameters<Client['workflowService']['getWorkflowExecution
 const closeEvent = 2 as NonNullable<HistoryRequest['historyEventFilterType']>;
 const grpcNotFound = 5;
 
-/** Reads one event, however long the history is. Undefined if the check still runs, has failed, or is no longer kept. */
+/** Reads only the close event. Returns undefined if the check is still running, failed, or is past retention. */
 export async function readLook(
   { workflowService }: Pick<Client, 'workflowService'>,
   namespace: string,
@@ -74,7 +74,7 @@ export async function readLook(
   return payload ? lookIn(defaultPayloadConverter.fromPayload(payload)) : undefined;
 }
 
-/** Anybody who can reach Temporal can start a workflow of this name. */
+/** Validates the result, because anyone with Temporal access can start a workflow with this name. */
 function lookIn(result: unknown): HealthCheckResult | undefined {
   const { at, findings } = fieldsOf(result) ?? {};
   const isLook = typeof at === 'string' && Array.isArray(findings) && findings.every(isFinding);

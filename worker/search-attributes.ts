@@ -10,8 +10,8 @@ export interface OperatorConnection {
 }
 
 /**
- * Registers missing search attributes and returns their names. Several workers may do this at once. Without the
- * attributes a run's first workflow task fails again and again, and the run just seems to hang.
+ * Registers missing search attributes and returns their names. Safe to run concurrently. Without the attributes, a
+ * run's first workflow task fails repeatedly and the run appears to hang.
  */
 export async function registerSearchAttributes(
   connection: OperatorConnection,

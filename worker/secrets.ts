@@ -1,8 +1,8 @@
 const removed = '[secret removed]';
 
 /**
- * The last check before a text enters a log or Temporal. It removes only what is certainly a secret (private keys, also
- * in base64 as in kubeconfigs, and JSON Web Tokens): other evidence must arrive unchanged.
+ * The last filter before text reaches a log or Temporal. Removes only definite secrets (private keys, including base64
+ * ones from kubeconfigs, and JSON Web Tokens), so that other evidence is unchanged.
  */
 export function removeSecrets(text: string): string {
   return text
@@ -11,7 +11,7 @@ export function removeSecrets(text: string): string {
     .replace(/\bLS0tLS1CRUdJTi[A-Za-z0-9+/]{26,}={0,2}/g, (body) => (isPrivateKey(body) ? removed : body));
 }
 
-/** The base64 of a certificate begins with the same letters. */
+/** A base64 certificate has the same prefix. */
 function isPrivateKey(base64: string): boolean {
   return Buffer.from(base64.slice(0, 40), 'base64').includes('PRIVATE KEY');
 }

@@ -7,12 +7,12 @@ import { Decrypter } from 'age-encryption';
 import { digestOf, listCopies, type StoredCopy, writeAll } from '../activities/connections/copy-store.ts';
 import { writtenText } from '../domain/written-text.ts';
 
-/** Lists, checks and decrypts the encrypted copies of snapshots, for a person on the worker's host. */
+/** Lists, verifies and decrypts encrypted snapshot copies on the worker's host. */
 
 export { listCopies, type StoredCopy };
 
 export interface CopyCheck {
-  /** Whether it was decrypted. Without a private key only its size and hash are checked. */
+  /** Whether the copy was decrypted. Without a private key, only its size and hash are checked. */
   opened: boolean;
   /** One sentence each. Empty when the copy matches its record. */
   faults: string[];
@@ -20,28 +20,26 @@ export interface CopyCheck {
 
 const trailerBytes = 32;
 
-/**
- * With `identities` the copy is decrypted in memory, and its snapshot is checked as `etcdutl snapshot restore` would
- * do.
- */
+/** With `identities`, also decrypts the copy in memory and verifies the snapshot as `etcdutl snapshot restore` does. */
 export async function checkCopy(copy: StoredCopy, identities: string[] = []): Promise<CopyCheck> {
   const { path, record } = copy;
   const faults: string[] = [];
   const head = await headOf(path);
-  if (!head.startsWith('age-encryption.org/v1\n')) faults.push('it is not encrypted by age');
+  if (!head.startsWith('age-encryption.org/v1\n')) faults.push('the file is not age-encrypted');
   const is = await digestOf(path);
-  if (is.bytes !== record.fileBytes) faults.push(`it has ${is.bytes} bytes, not ${record.fileBytes}`);
-  else if (is.sha256 !== record.fileSha256) faults.push('its SHA-256 is not the one of its record');
+  if (is.bytes !== record.fileBytes)
+    faults.push(`the file has ${is.bytes} bytes, expected ${record.fileBytes}`);
+  else if (is.sha256 !== record.fileSha256) faults.push('the SHA-256 of the file does not match its record');
   if (identities.length === 0) return { opened: false, faults };
   const plain = await decrypt(copy, identities, async () => {}).catch((error: Error) => error);
   if (plain instanceof Error)
-    return { opened: false, faults: [...faults, `it cannot be opened: ${plain.message}`] };
+    return { opened: false, faults: [...faults, `the file cannot be decrypted: ${plain.message}`] };
   return { opened: true, faults: [...faults, ...plain] };
 }
 
 /**
- * Decrypts a copy to a new file, which gets its name only after all checks. Throws when that file exists, or when the
- * copy does not match its record.
+ * Decrypts a copy to a new file, which gets its final name only after all checks pass. Throws if the file exists or
+ * the copy does not match its record.
  */
 export async function decryptCopy(copy: StoredCopy, identities: string[], to: string): Promise<void> {
   const unfinished = `${to}.part`;
@@ -57,18 +55,18 @@ export async function decryptCopy(copy: StoredCopy, identities: string[], to: st
   }
 }
 
-/** The private keys in a file of `age-keygen`. Throws when there is none. */
+/** Reads the private keys from an `age-keygen` file. Throws if there are none. */
 export async function readIdentities(path: string): Promise<string[]> {
   const lines = writtenText(await readFile(path))
     .split('\n')
     .map((line) => line.trim());
   const keys = lines.filter((line) => line.startsWith('AGE-SECRET-KEY-'));
-  if (keys.length === 0) throw new Error(`${path} holds no private key of age (AGE-SECRET-KEY-1…)`);
-  if (!keys.every(isIdentity)) throw new Error(`a private key in ${path} is damaged`);
+  if (keys.length === 0) throw new Error(`${path} contains no age private key (AGE-SECRET-KEY-1…)`);
+  if (!keys.every(isIdentity)) throw new Error(`a private key in ${path} is corrupt`);
   return keys;
 }
 
-/** The library's own error would show the key. */
+/** Swallows the library's error, which would include the key. */
 function isIdentity(key: string): boolean {
   try {
     new Decrypter().addIdentity(key);
@@ -78,7 +76,7 @@ function isIdentity(key: string): boolean {
   }
 }
 
-/** Passes the decrypted bytes to `take`, and returns the faults that it found. */
+/** Streams the decrypted bytes to `take` and returns any verification failures. */
 async function decrypt(
   { path, record }: StoredCopy,
   identities: string[],
@@ -97,10 +95,10 @@ async function decrypt(
     await take(chunk);
   }
   return [
-    ...(bytes === record.bytes ? [] : [`the snapshot has ${bytes} bytes, not ${record.bytes}`]),
+    ...(bytes === record.bytes ? [] : [`the snapshot has ${bytes} bytes, expected ${record.bytes}`]),
     ...(whole.digest('hex') === record.sha256
       ? []
-      : ['the snapshot’s SHA-256 is not the one that was verified']),
+      : ['the snapshot’s SHA-256 does not match the verified hash']),
     ...(trailer.matches() ? [] : ['the snapshot’s integrity trailer does not match']),
   ];
 }

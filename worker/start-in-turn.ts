@@ -10,9 +10,9 @@ import { workflowsHash } from './version.ts';
 
 interface Turns {
   askEveryMs: number;
-  /** After such a silence a worker counts as gone. */
+  /** A worker that has not polled for this long is considered gone. */
   silentMs: number;
-  /** Nobody takes the runs' tasks, whatever the server remembers of workers. */
+  /** A backlog this old means that no worker is taking tasks, even if the server still lists pollers. */
   waitingMs: number;
 }
 
@@ -21,15 +21,15 @@ const usualTurns: Turns = { askEveryMs: 2_000, silentMs: SILENT_MS, waitingMs: 1
 interface Place {
   client: Client;
   options: WorkersOptions & { logger: Logger };
-  /** With this ends the version of workers that have the same workflows. */
+  /** The version suffix shared by workers with the same workflow code. */
   codeId: string;
   turns: Turns;
 }
 
 /**
- * Like `startWorkers`, but workers with other workflows keep the runs for as long as they serve them; meanwhile this one serves its
- * clusters. Side by side they would take tasks of the same run in turn. What a newer one has continued an older one may be unable
- * to, and after each failed task the server waits longer before it offers the run to anybody, up to ten minutes.
+ * Like `startWorkers`, but serves only the cluster queues while workers with different workflow code serve the runs.
+ * Otherwise both versions would take tasks of the same run. The older version may fail to replay what the newer one
+ * wrote, and the server backs off after each failed task, for up to ten minutes.
  */
 export async function startInTurn(
   options: WorkersOptions & { logger: Logger },
@@ -53,7 +53,7 @@ export async function startInTurn(
     if (stopping.signal.aborted) return undefined;
     if (left.length > 0) logger.warn(standStill(left));
     const workers = await startWorkers({ ...options, only: 'runbooks' });
-    logger.info({ queues: workers.queues }, 'worker serves the runs, too');
+    logger.info({ queues: workers.queues }, 'worker now also serves runs');
     return workers;
   });
   const stop = async () => {
@@ -61,17 +61,17 @@ export async function startInTurn(
     await Promise.all([clusters.stop(), runs.then((workers) => workers?.stop())]);
   };
   const finished = Promise.all([clusters.finished, runs.then((workers) => workers?.finished)]).then(() => {});
-  // One kind of queue alone helps nobody.
+  // If either group of workers fails, stop both: one is useless without the other.
   finished.catch(() => void stop().catch(() => {}));
   return { queues: clusters.queues, finished, stop };
 }
 
-/** True once nobody else serves the runs; false when `signal` aborts first. */
+/** Returns true once no other version serves the runs, or false if `signal` aborts first. */
 async function ourTurn(place: Place, signal: AbortSignal): Promise<boolean> {
   for (;;) {
     await sleep(place.turns.askEveryMs, undefined, { signal }).catch(() => {});
     if (signal.aborted) return false;
-    // Where Temporal does not answer, nobody's turn changes.
+    // Do not take over while Temporal is unresponsive.
     const others = await otherWorkers(place).catch(() => undefined);
     if (others?.length === 0) return true;
   }
@@ -80,15 +80,18 @@ async function ourTurn(place: Place, signal: AbortSignal): Promise<boolean> {
 async function stuckRuns({ client, options: { bundle, logger }, codeId }: Place): Promise<OpenRun[]> {
   try {
     const { stuck, unknown } = await replayOpenRuns(client, bundle, codeId);
-    for (const sentence of unknown) logger.warn(`Not known whether this worker can carry on ${sentence}`);
+    for (const sentence of unknown)
+      logger.warn(`Could not determine whether this worker can continue ${sentence}`);
     return stuck;
   } catch (error) {
-    logger.warn(`Not known whether this worker can carry on the open runs: ${(error as Error).message}`);
+    logger.warn(
+      `Could not determine whether this worker can continue the open runs: ${(error as Error).message}`,
+    );
     return [];
   }
 }
 
-/** The names of the workers that serve the runs with other workflows than ours. */
+/** Returns the identities of workers that serve the runs with different workflow code. */
 async function otherWorkers({ client, options, codeId, turns }: Place): Promise<string[]> {
   const { pollers, stats } = await client.workflowService.describeTaskQueue({
     namespace: options.namespace,
@@ -104,11 +107,11 @@ async function otherWorkers({ client, options, codeId, turns }: Place): Promise<
     .filter((identity) => !wasOnThisHost(identity));
 }
 
-/** Whether a worker ran on this host, under the name that `startWorkers` gives it, and has ended: the usual upgrade. */
+/** Whether the identity belongs to a cpr worker on this host that has exited, as in a typical upgrade. */
 function wasOnThisHost(identity: string): boolean {
   const [, host, pid] = /^cpr-worker\/([^/]+)\/(\d+)/.exec(identity) ?? [];
   if (host !== hostname()) return false;
-  // In a container that was started again.
+  // A restarted container reuses the PID.
   if (Number(pid) === process.pid) return true;
   try {
     process.kill(Number(pid), 0);
@@ -119,14 +122,14 @@ function wasOnThisHost(identity: string): boolean {
 }
 
 function leftToOthers(stuck: readonly OpenRun[], others: readonly string[]): string {
-  const turn = `Workers of another version serve the runs: ${others.join(', ')}. This one serves only its clusters, and takes over the runs when they have stopped.`;
-  return stuck.length === 0 ? turn : `${turn} Let these end before you stop them: ${cannot(stuck)}`;
+  const turn = `Workers of another version are serving the runs: ${others.join(', ')}. This worker serves only its clusters and takes over the runs once those workers stop.`;
+  return stuck.length === 0 ? turn : `${turn} Before you stop them, let these runs finish: ${cannot(stuck)}`;
 }
 
 function standStill(stuck: readonly OpenRun[]): string {
-  return `These runs stand still until a worker of the version that began them serves them: ${cannot(stuck)} What to do: \`cpr explain upgrade\`.`;
+  return `These runs are stalled until a worker of the version that started them is available: ${cannot(stuck)} See \`cpr explain upgrade\`.`;
 }
 
 function cannot(stuck: readonly OpenRun[]): string {
-  return `${stuck.map(({ workflowId }) => workflowId).join(', ')}, which this version cannot carry on.`;
+  return `${stuck.map(({ workflowId }) => workflowId).join(', ')}. This version cannot continue them.`;
 }

@@ -1,16 +1,16 @@
 import type { X509Certificate } from 'node:crypto';
 import { clientCertificate, type Handshake, placeIn, shakeHands, type TlsSettings } from './temporal-tls.ts';
 
-/** Why Temporal was not reached, as it is. The SDK says the same of all of these. */
+/** The actual cause of a Temporal connection failure. The SDK reports the same error for all of them. */
 export interface TemporalFault {
-  /** Completes "Temporal cannot be reached: …". */
+  /** Completes "Temporal is unreachable: …". */
   reason: string;
   next: string;
-  /** It is the client's certificate that the server does not take. */
+  /** The server rejected the client certificate. */
   isRefusal?: true;
 }
 
-/** Asks the server once more, by TLS alone. Undefined: that tells no more than the SDK's own error. */
+/** Probes the server with a bare TLS handshake. Returns undefined if that adds nothing to the SDK's error. */
 export async function findFault(
   address: string,
   settings: TlsSettings,
@@ -35,15 +35,15 @@ function isAlert({ ended = '' }: Handshake): boolean {
 }
 
 const needsTls: TemporalFault = {
-  reason: 'the server speaks TLS, and the profile has none',
-  next: 'Add `tls` to the profile, with the certificates that the server asks for.',
+  reason: 'the server uses TLS, but the profile has no TLS settings',
+  next: 'Add `tls` to the profile, with the certificates that the server requires.',
 };
 
 function speaksNoTls({ ended = '' }: Handshake): TemporalFault | undefined {
   if (!/WRONG_VERSION|PACKET_LENGTH|RECORD|ECONNRESET/.test(ended)) return undefined;
   return {
-    reason: 'the server speaks no TLS, and the profile asks for it',
-    next: 'Check the port. If the server really has no TLS, remove `tls` and `api_key` from the profile.',
+    reason: 'the server does not use TLS, but the profile requires it',
+    next: 'Check the port. If the server really does not use TLS, remove `tls` and `api_key` from the profile.',
   };
 }
 
@@ -59,22 +59,22 @@ function distrusted(
     const name = own?.serverNameOverride ?? placeIn(address).host;
     return {
       reason: `the server's certificate is for ${namesOf(server)}, not for ${name}`,
-      next: 'If that is the right server, set `server_name` under `tls` in the profile to a name of its certificate.',
+      next: 'If this is the correct server, set `server_name` under `tls` in the profile to a name in its certificate.',
     };
   }
   if (why === 'CERT_HAS_EXPIRED' && server.validToDate < now)
     return {
-      reason: `the server's certificate ended on ${dayOf(server.validToDate)}`,
-      next: 'Renew it on the server. Nothing is lost: runs continue when the server is back.',
+      reason: `the server's certificate expired on ${dayOf(server.validToDate)}`,
+      next: 'Renew the certificate on the server. Nothing is lost: runs continue when the server is back.',
     };
   if (why === 'CERT_NOT_YET_VALID')
     return {
-      reason: `the server's certificate is valid only from ${dayOf(server.validFromDate)} on`,
-      next: 'Compare the clocks of this host and of the server.',
+      reason: `the server's certificate is not valid before ${dayOf(server.validFromDate)}`,
+      next: 'Compare the clocks of this host and the server.',
     };
   return {
-    reason: `the server's certificate is signed by ${oneLine(server.issuer)}, which ${own?.serverRootCACertificate ? 'is not the authority in the profile' : 'this host does not know'}`,
-    next: 'Set `server_ca_cert_path` under `tls` in the profile to the file of the authority that signs for the server.',
+    reason: `the server's certificate is signed by ${oneLine(server.issuer)}, which ${own?.serverRootCACertificate ? 'is not the CA in the profile' : 'this host does not trust'}`,
+    next: 'Set `server_ca_cert_path` under `tls` in the profile to the CA that signed the server certificate.',
   };
 }
 
@@ -82,30 +82,30 @@ function refusedClient(settings: TlsSettings, now: Date): TemporalFault {
   const own = clientCertificate(settings);
   if (!own)
     return {
-      reason: 'the server asks for a client certificate, and the profile has none',
+      reason: 'the server requires a client certificate, but the profile has none',
       next: 'Set `client_cert_path` and `client_key_path` under `tls` in the profile.',
       isRefusal: true,
     };
   if (own.validToDate < now)
     return {
-      reason: `the profile's client certificate ended on ${dayOf(own.validToDate)}`,
-      next: 'Renew it, and put it where `client_cert_path` of the profile says.',
+      reason: `the profile's client certificate expired on ${dayOf(own.validToDate)}`,
+      next: 'Renew the certificate and save it at the `client_cert_path` set in the profile.',
       isRefusal: true,
     };
   return {
-    reason: `the server does not take the profile's client certificate (${oneLine(own.subject)}, signed by ${oneLine(own.issuer)})`,
-    next: 'Use one that is signed by an authority that the server knows.',
+    reason: `the server rejects the profile's client certificate (${oneLine(own.subject)}, signed by ${oneLine(own.issuer)})`,
+    next: 'Use a certificate signed by a CA that the server trusts.',
     isRefusal: true,
   };
 }
 
-/** "temporal.prod, localhost": whom the certificate is for. */
+/** The names that the certificate is valid for: "temporal.prod, localhost". */
 export function namesOf({ subjectAltName, subject }: X509Certificate): string {
   const names = subjectAltName?.split(', ').map((name) => name.replace(/^(DNS|IP Address):/, ''));
   return names?.join(', ') ?? oneLine(subject);
 }
 
-/** A certificate's subject or issuer has a line for each part. */
+/** Node prints each component of a subject or issuer on its own line. */
 export function oneLine(name: string): string {
   return name.replaceAll('\n', ', ');
 }

@@ -5,18 +5,18 @@ import type { ClientConnectConfig } from '@temporalio/envconfig';
 
 export type TlsSettings = ClientConnectConfig['connectionOptions']['tls'];
 
-/** What came of one TLS connection to Temporal. No request is sent, and no key. */
+/** The result of one TLS handshake with Temporal. No request or API key is sent. */
 export interface Handshake {
-  /** What the server showed. Absent: it speaks no TLS, or nobody answered. */
+  /** The server's certificate. Absent if the server does not use TLS or did not respond. */
   server?: X509Certificate;
-  /** Why its certificate is not trusted, as Node names it. */
+  /** Node's error code if the certificate is not trusted. */
   distrust?: string;
-  /** Why the connection ended, as Node or OpenSSL names it. */
+  /** The Node or OpenSSL error code that closed the connection. */
   ended?: string;
 }
 
 const ANSWER_MS = 3000;
-/** With TLS 1.3 a server refuses a client's certificate only after the handshake. */
+/** With TLS 1.3, a server rejects a client certificate only after the handshake. */
 const REFUSAL_MS = 1000;
 
 export function shakeHands(address: string, settings: TlsSettings): Promise<Handshake> {
@@ -40,7 +40,7 @@ export function shakeHands(address: string, settings: TlsSettings): Promise<Hand
     socket.on('secureConnect', () => {
       const server = socket?.getPeerX509Certificate();
       if (server) seen.server = server;
-      // Typed as an Error, but it is the code of one.
+      // Typed as an Error, but actually an error code.
       const distrust = socket?.authorizationError as unknown as string | undefined;
       if (distrust) seen.distrust = distrust;
       clearTimeout(timer);
@@ -58,7 +58,7 @@ function optionsFor(address: string, settings: TlsSettings): ConnectionOptions {
     host,
     port,
     ALPNProtocols: ['h2'],
-    // What is wrong with the certificate is wanted, too.
+    // Complete the handshake even with an invalid certificate, to report what is wrong with it.
     rejectUnauthorized: false,
     ...(isIP(name) === 0 ? { servername: name } : {}),
     ...(tls.serverRootCACertificate ? { ca: Buffer.from(tls.serverRootCACertificate) } : {}),
@@ -71,7 +71,7 @@ export function placeIn(address: string): { host: string; port: number } {
   return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || 7233 };
 }
 
-/** The first one of a file, which is the client's own. */
+/** Returns the first certificate in the file, which is the client's own. */
 export function clientCertificate(settings: TlsSettings): X509Certificate | undefined {
   const pair = typeof settings === 'object' ? settings?.clientCertPair : undefined;
   return pair && new X509Certificate(Buffer.from(pair.crt));

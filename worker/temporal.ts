@@ -11,9 +11,9 @@ const connectTimeoutMs = 10_000;
 export interface TemporalPlace {
   profile?: string | undefined;
   env?: NodeJS.ProcessEnv;
-  /** Its `temporal` names the profile that is used where nobody has chosen another. */
+  /** Its `temporal.profile` is used unless the user selects another profile. */
   inventory?: Pick<Site, 'temporal'>;
-  /** A server on this machine without TLS and keys, instead of a profile. */
+  /** A local server without TLS or credentials. Overrides the profile. */
   address?: string;
 }
 
@@ -21,15 +21,15 @@ export interface WorkerConnection {
   connection: NativeConnection;
   address: string;
   namespace: string;
-  /** The namespace's retention, for closed runs; 0: not known. */
+  /** The namespace's retention period for closed runs; 0 if unknown. */
   keepsRunsForMs: number;
-  /** Settings of the profile that have no effect here. */
+  /** Warnings about profile settings that have no effect. */
   ignored: string[];
 }
 
 /**
- * Connects with the profile that the `temporal` command would use. Throws a `WorkerError` with address, profile and
- * remedy; the SDK's own errors are hard to read.
+ * Connects with the profile that the `temporal` CLI would use. Throws a `WorkerError` with the address, profile and
+ * fix, because the SDK's errors are hard to read.
  */
 export async function connectToTemporal(place: TemporalPlace): Promise<WorkerConnection> {
   const {
@@ -41,14 +41,14 @@ export async function connectToTemporal(place: TemporalPlace): Promise<WorkerCon
     assumed,
   } = place.address ? devServer(place.address) : readProfile(place);
   const address = connectionOptions.address ?? defaultAddress;
-  const ignored = [...(assumed ? [`${assumed}, so ${address} is asked`] : []), ...withoutEffect];
+  const ignored = [...(assumed ? [`${assumed}; using ${address}`] : []), ...withoutEffect];
   const where = [`${address}, namespace ${namespace}, ${label}`, ...ignored].join('; ');
   const connection = await inTime(NativeConnection.connect({ ...connectionOptions, address })).catch(
     async (error: unknown) => {
       const fault = await findFault(address, connectionOptions.tls);
       if (!fault) throw connectFailure(error, where);
       const code = fault.isRefusal ? 'NotAuthenticated' : 'TemporalUnreachable';
-      throw workerError(code, `Temporal cannot be reached (${where}): ${fault.reason}. ${fault.next}`, error);
+      throw workerError(code, `Temporal is unreachable (${where}): ${fault.reason}. ${fault.next}`, error);
     },
   );
   const found = connection.workflowService.describeNamespace({ namespace });
@@ -73,18 +73,18 @@ function readProfile({ profile, inventory, env = process.env }: TemporalPlace): 
   } catch (error) {
     throw workerError(
       'BadConfiguration',
-      `The Temporal profile ${profileName(search)} cannot be used: ${(error as Error).message}. \`cpr explain temporal\` says where it comes from.`,
+      `The Temporal profile ${profileName(search)} cannot be used: ${(error as Error).message}. See \`cpr explain temporal\` for how the profile is selected.`,
       error,
     );
   }
 }
 
-/** When a firewall drops packets the SDK would wait for minutes. */
+/** The SDK would wait for minutes if a firewall drops packets. */
 async function inTime<T>(connecting: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(
-      () => reject(new Error(`no answer within ${connectTimeoutMs / 1000} s`)),
+      () => reject(new Error(`no response within ${connectTimeoutMs / 1000} s`)),
       connectTimeoutMs,
     );
   });
@@ -106,7 +106,7 @@ function noNamespace(
 ): Error {
   return workerError(
     'BadConfiguration',
-    `Temporal has no such namespace (${where}). Correct the profile, or create it with \`${cli} operator namespace create -n ${namespace} --retention 90d\`; without that option it forgets closed runs after three days.`,
+    `The Temporal namespace does not exist (${where}). Fix the profile, or create the namespace with \`${cli} operator namespace create -n ${namespace} --retention 90d\`. Without --retention, closed runs are deleted after three days.`,
     error,
   );
 }
@@ -120,22 +120,22 @@ function connectFailure(error: unknown, where: string): Error {
   ) {
     return workerError(
       'NotAuthenticated',
-      `Temporal does not accept our credentials (${where}). Check the profile: API key or client certificate, and the namespace they are for.`,
+      `Temporal rejected the credentials (${where}). Check the profile's API key or client certificate, and that it is valid for this namespace.`,
       error,
     );
   }
   return workerError(
     'TemporalUnreachable',
-    `Temporal cannot be reached (${where}): ${reason(message)}. Check the address (--profile, TEMPORAL_ADDRESS) and that the server runs; on one machine, \`cpr dev\` starts a server and a worker.`,
+    `Temporal is unreachable (${where}): ${reason(message)}. Check the address (--profile, TEMPORAL_ADDRESS) and that the server is running. For a single machine, \`cpr dev\` starts a server and a worker.`,
     error,
   );
 }
 
-/** The readable part of the SDK's error. */
+/** Extracts the readable part of the SDK's error. */
 function reason(message: string): string {
-  // `cpr` itself takes such a certificate.
+  // The CLI accepts such a certificate, but the worker does not.
   if (message.includes('CaUsedAsEndEntity'))
-    return "the server's certificate is that of an authority; a worker takes only one that an authority has signed";
+    return "the server's certificate is a CA certificate; the worker accepts only a leaf certificate signed by a CA";
   const said = /(?:message|error): "([^"]+)"/.exec(message)?.[1] ?? message;
   return said.charAt(0).toLowerCase() + said.slice(1);
 }

@@ -14,14 +14,14 @@ export function version(): string {
   return current;
 }
 
-/** `0.1.0+3f9a0b12`: two workers with the same one carry on each other's runs. The second part is a hash of the workflows. */
+/** `0.1.0+3f9a0b12`, where the suffix hashes the workflow code. Equal versions can continue each other's runs. */
 export function workerVersion(bundle: WorkflowBundle): string {
   return `${version()}+${workflowsHash(bundle)}`;
 }
 
 export function workflowsHash({ codePath }: WorkflowBundle): string {
   const bundle = readFileSync(codePath, 'utf8');
-  // The source map that follows the code names the directory in which it was made.
+  // Exclude the trailing source map, which contains the build directory.
   const code = bundle.slice(0, bundle.lastIndexOf('//# sourceMappingURL='));
   return createHash('sha256').update(code).digest('hex').slice(0, 8);
 }

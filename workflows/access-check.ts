@@ -5,16 +5,16 @@ import { fieldsOf } from '../domain/people/input.ts';
 import { type AccessCheckInput, clusterQueue } from './messages.ts';
 import { labelled } from './temporal/activities.ts';
 
-/** What the worker's host can tell about its own access to a cluster, for whoever asks from elsewhere. Changes nothing. */
+/** Checks the worker host's access to a cluster on behalf of a remote client. Read-only. */
 export async function AccessCheck(input: AccessCheckInput): Promise<Check[]> {
   const { cluster } = fieldsOf(input) ?? {};
   if (typeof cluster !== 'string' || cluster === '')
-    throw ApplicationFailure.nonRetryable('Input is for example {"cluster":"prod-eu-1"}', 'BadRequest');
+    throw ApplicationFailure.nonRetryable('Example input: {"cluster":"prod-eu-1"}', 'BadRequest');
   const { checkAccess } = proxyActivities<AccessActivities>({
     taskQueue: clusterQueue(cluster),
     scheduleToCloseTimeout: '40s',
     heartbeatTimeout: '5s',
     retry: { initialInterval: '1s', maximumAttempts: 3 },
   });
-  return checkAccess.executeWithOptions(labelled(`Check the access to ${cluster}`), [{ cluster }]);
+  return checkAccess.executeWithOptions(labelled(`Check access to ${cluster}`), [{ cluster }]);
 }

@@ -21,8 +21,8 @@ import { now, rendered } from './run/run.ts';
 import { randomnessSeed } from './temporal/seed.ts';
 
 /**
- * The brake of one cluster. While this workflow is open, no run of the cluster begins another act; a `release` that counts ends
- * it. Where approvals are signed, an unsigned pause fails at once: it never counted.
+ * Pauses recoveries of one cluster. While this workflow is open, no run on the cluster starts another action; a valid
+ * `release` ends it. If approvals are signed, an unsigned pause fails immediately and never takes effect.
  */
 export async function Brake(input: BrakeRequest): Promise<BrakeState> {
   const request = readPause(input);
@@ -30,7 +30,7 @@ export async function Brake(input: BrakeRequest): Promise<BrakeState> {
   const seed = randomnessSeed();
   const show = () => setCurrentDetails(rendered(() => renderBrake(state)));
   const refuseCancel = listenForRelease(state, show);
-  // A cancel request carries no name and no signature, so it cannot release the brake.
+  // A cancel request has no name or signature, so it cannot resume recoveries.
   CancellationScope.current().cancelRequested.catch(refuseCancel);
   return await CancellationScope.nonCancellable(async () => {
     show();
@@ -43,10 +43,10 @@ export async function Brake(input: BrakeRequest): Promise<BrakeState> {
     show();
     await condition(() => state.released !== undefined);
     await condition(allHandlersFinished);
-    // After a Reset an old brake receives its old release again. It must not end as the newest one: once failed, it releases nothing.
+    // A reset redelivers the old release to an old pause. Fail, so that it cannot count as the latest release.
     if (randomnessSeed() !== seed)
       throw ApplicationFailure.nonRetryable(
-        'This brake was reset, so its release may be an old one: pause again, then resume',
+        'This pause workflow was reset, so its resume request may be stale: pause again, then resume',
         'BrakeReset',
       );
     mark(request.cluster, 'released');
@@ -62,11 +62,8 @@ function readPause(input: unknown): BrakeRequest {
   const { cluster } = judged.counts;
   const { workflowId } = workflowInfo();
   if (workflowId === brakeWorkflowId(cluster)) return judged.counts;
-  const sentence = `expected the workflow id ${brakeWorkflowId(cluster)}, got ${workflowId}: no run would look there`;
-  throw ApplicationFailure.nonRetryable(
-    `${sentence}. Input is for example ${pausePayload(cluster)}`,
-    'BadRequest',
-  );
+  const sentence = `expected the workflow ID ${brakeWorkflowId(cluster)}, got ${workflowId}: runs do not check any other ID`;
+  throw ApplicationFailure.nonRetryable(`${sentence}. Example input: ${pausePayload(cluster)}`, 'BadRequest');
 }
 
 function openBrake({ cluster, by, reason }: BrakeRequest): BrakeState {

@@ -4,7 +4,7 @@ import { cleanupStages } from './cleanup/stages.ts';
 import type { RecoveryInput, RecoveryResult } from './messages.ts';
 import { runRunbook } from './run/run-runbook.ts';
 
-/** The runbook itself is `domain/cleanup/`; docs/runbooks/cleanup.md is its page for people. */
+/** Implemented in `domain/cleanup/`; documented in docs/runbooks/cleanup.md. */
 export function Cleanup(input: RecoveryInput): Promise<RecoveryResult> {
   return runRunbook({ runbook: cleanup, look: lookForLeftovers, stages: cleanupStages }, input);
 }

@@ -4,14 +4,14 @@ import { quorumStages } from './etcd-quorum-restore/stages.ts';
 import type { RecoveryInput, RecoveryResult } from './messages.ts';
 import { runRunbook } from './run/run-runbook.ts';
 
-/** The runbook itself is `domain/etcd-quorum-restore/`; docs/runbooks/etcd-quorum-restore.md is its page for people. */
+/** Implemented in `domain/etcd-quorum-restore/`; documented in docs/runbooks/etcd-quorum-restore.md. */
 export function EtcdQuorumRestore(input: RecoveryInput): Promise<RecoveryResult> {
   return runRunbook(
     {
       runbook: etcdQuorumRestore,
       look: lookForQuorum(),
       stages: quorumStages,
-      // Longer than the inventory can make the decision wait.
+      // Longer than any wait that the inventory can configure for the decision.
       pace: () => ({ everyMs: 20_000, atMostMs: 2 * 3_600_000 }),
     },
     input,

@@ -4,7 +4,7 @@ import { etcdStages } from './etcd-recovery/stages.ts';
 import type { RecoveryInput, RecoveryResult } from './messages.ts';
 import { runRunbook } from './run/run-runbook.ts';
 
-/** The runbook itself is `domain/etcd-recovery/`; docs/runbooks/etcd-recovery.md is its page for people. */
+/** Implemented in `domain/etcd-recovery/`; documented in docs/runbooks/etcd-recovery.md. */
 export function EtcdRecovery(input: RecoveryInput): Promise<RecoveryResult> {
   const memory: Memory = {};
   return runRunbook(

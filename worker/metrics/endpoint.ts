@@ -7,9 +7,9 @@ import { whyNotReady } from './readiness.ts';
 import type { ServingWorker } from './serving-worker.ts';
 
 export interface Endpoint {
-  /** Where the SDK is to serve its own metrics: they are part of the answer here. */
+  /** Where the SDK serves its own metrics, which this endpoint includes in its response. */
   sdkAddress: string;
-  /** Until this is called the worker counts as starting. */
+  /** The worker is reported as starting until this is called. */
   report(worker: ServingWorker): void;
   close(): Promise<void>;
 }
@@ -42,8 +42,8 @@ export async function openEndpoint(at: string): Promise<Endpoint> {
     const path = (request.url ?? '').replace(/\?.*/, '');
     const answer = Object.hasOwn(answers, path) ? answers[path] : undefined;
     if (request.method !== 'GET' && request.method !== 'HEAD')
-      return send(response, { status: 405, text: 'Only GET is answered here.\n' });
-    if (!answer) return send(response, { status: 404, text: 'Here are /metrics and /healthz.\n' });
+      return send(response, { status: 405, text: 'Only GET is supported.\n' });
+    if (!answer) return send(response, { status: 404, text: 'Not found. Use /metrics or /healthz.\n' });
     answer().then(
       (given) => send(response, given),
       (error: unknown) => send(response, { status: 500, text: `${(error as Error).message}\n` }),
@@ -74,17 +74,17 @@ function placeOf(at: string): { host: string; port: number } {
 }
 
 function cannotListen(at: string, error: unknown): Error {
-  const cannot = `Metrics cannot be served on ${at}`;
+  const cannot = `Cannot serve metrics on ${at}`;
   if ((error as NodeJS.ErrnoException | undefined)?.code === 'EADDRINUSE')
-    return workerError('PortTaken', `${cannot}: the port is taken.`, error);
-  return workerError('BadConfiguration', `${cannot}: expected IP:PORT of this machine.`, error);
+    return workerError('PortTaken', `${cannot}: the port is already in use.`, error);
+  return workerError('BadConfiguration', `${cannot}: expected a local IP:PORT.`, error);
 }
 
 function send(response: ServerResponse, { status, text }: Answer): void {
   response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }).end(text);
 }
 
-/** However many ask at once, the work is done once. */
+/** Concurrent callers share a single execution. */
 function shared<T>(work: () => Promise<T>): () => Promise<T> {
   let running: Promise<T> | undefined;
   return () =>
@@ -101,7 +101,7 @@ async function sdkMetrics(address: string): Promise<string> {
   );
 }
 
-/** The SDK does not tell which port it got, so it must be given one. */
+/** The SDK does not report which port it bound, so the port is chosen in advance. */
 async function freePort(): Promise<number> {
   const server = createTcpServer().listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -9,12 +9,12 @@ const prefix = clusterQueue('');
 const isClusterQueue = (queue: string) => queue.startsWith(prefix);
 const clusterOf = (queue: string) => queue.slice(prefix.length);
 
-/** Half of the time that Prometheus usually gives a worker to answer. */
+/** Half of Prometheus's default scrape timeout. */
 const READ_MS = 5000;
 
 /**
- * How things stand. All of it is read from Temporal, so that several workers say the same, and one that has just started
- * knows what the last one knew. What cannot be read is left out: the readiness says why.
+ * All state is read from Temporal, so every worker reports the same values, even right after a restart. Values that
+ * cannot be read are omitted; the readiness check reports why.
  */
 export function createGauges(): (worker: ServingWorker | undefined, isReady: boolean) => Promise<string> {
   const registry = new Registry();
@@ -22,27 +22,35 @@ export function createGauges(): (worker: ServingWorker | undefined, isReady: boo
   const gauge = <Label extends string>(name: string, help: string, ...labelNames: Label[]) =>
     new Gauge({ name: `cpr_${name}`, help, labelNames, registers: [registry] });
 
-  const ready = gauge('worker_ready', '1 while this worker is connected to Temporal and asks for work');
-  const info = gauge('worker_info', 'Workers of the same version carry on the same runs', 'version');
-  const served = gauge('cluster_served', 'The clusters that this worker reaches', 'cluster');
+  const ready = gauge('worker_ready', '1 while this worker is connected to Temporal and polling for tasks');
+  const info = gauge(
+    'worker_info',
+    'Worker version; workers with the same version can continue the same runs',
+    'version',
+  );
+  const served = gauge('cluster_served', 'Clusters served by this worker', 'cluster');
   const since = {
-    gate: gauge('gate_opened_timestamp_seconds', 'Since when a plan waits for approval', 'cluster'),
-    blocked: gauge('run_blocked_timestamp_seconds', 'Since when a failed step waits for a person', 'cluster'),
-    brake: gauge('brake_on_timestamp_seconds', 'Since when the brake is on', 'cluster'),
+    gate: gauge('gate_opened_timestamp_seconds', 'When a plan started waiting for approval', 'cluster'),
+    blocked: gauge(
+      'run_blocked_timestamp_seconds',
+      'When a failed step started waiting for a decision',
+      'cluster',
+    ),
+    brake: gauge('brake_on_timestamp_seconds', 'When recoveries were paused', 'cluster'),
   };
   const interval = gauge(
     'health_check_interval_seconds',
-    'How often the cluster is looked at; 0: nothing is scheduled, or it is paused',
+    'Health check interval; 0 if there is no schedule or it is paused',
     'cluster',
   );
   const looked = gauge(
     'health_check_timestamp_seconds',
-    'When the newest scheduled health check looked at the cluster; 0: never',
+    'When the latest scheduled health check ran; 0 if never',
     'cluster',
   );
   const findings = gauge(
     'findings',
-    'What the newest scheduled health check found',
+    'Findings of the latest scheduled health check',
     'cluster',
     'code',
     'severity',

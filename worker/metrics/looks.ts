@@ -4,13 +4,13 @@ import { type CheckRef, listScheduledChecks, readLook } from '../scheduled-check
 
 /** The scheduled health checks of one cluster. */
 export interface Checks {
-  /** 0: paused. */
+  /** 0 if paused. */
   everyMs: number;
-  /** The newest that has ended. */
+  /** The result of the latest completed check. */
   newest: HealthCheckResult | undefined;
 }
 
-/** Reads each result once: between two checks of a cluster, one call for all clusters is enough. */
+/** Caches each result, so a scrape between two checks needs only one call for all clusters. */
 export function createLooks(): (
   client: Client,
   clusters: ReadonlySet<string>,

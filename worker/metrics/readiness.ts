@@ -6,9 +6,9 @@ const ANSWER_MS = 3000;
 const grpcPermissionDenied = 7;
 
 /**
- * Why the worker cannot do its work, in a sentence; undefined if it can. Temporal itself is asked whether the worker asks for
- * work. One queue stands for all, since they share a connection; it need not be that of the runs, which a worker leaves to those
- * of another version until they have stopped.
+ * Returns why the worker is not ready, or undefined if it is. Asks Temporal whether this worker is polling. One queue
+ * is enough because all share a connection. It need not be the runbook queue, which is left to workers of another
+ * version until they stop.
  */
 export async function whyNotReady(worker: ServingWorker): Promise<string | undefined> {
   const { connection, address, namespace, queues, signal } = worker;
@@ -18,16 +18,16 @@ export async function whyNotReady(worker: ServingWorker): Promise<string | undef
       connection.workflowService.describeTaskQueue({
         namespace,
         taskQueue: { name: queues[0] ?? '' },
-        // There are activities on each of our queues.
+        // Every cpr queue has activity pollers.
         taskQueueType: queueTypes.activity,
       }),
     );
     const own = pollers?.find(({ identity }) => identity?.startsWith(`${ownIdentity}/`));
     if (own && asksForWork(own)) return undefined;
-    return `The worker has not asked Temporal at ${address} for work yet, or not for over a minute.`;
+    return `The worker has not polled Temporal at ${address} yet, or not for over a minute.`;
   } catch (error) {
-    // It has answered, and some workers may not describe queues.
+    // Temporal responded; some workers are not permitted to describe task queues.
     if ((error as { code?: number }).code === grpcPermissionDenied) return undefined;
-    return `Temporal at ${address} does not answer: the worker waits for it.`;
+    return `Temporal at ${address} is not responding. The worker is waiting for it.`;
   }
 }

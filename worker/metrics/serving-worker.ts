@@ -1,12 +1,12 @@
 import type { NativeConnection } from '@temporalio/worker';
 
-/** What the metrics need to know of the worker whose they are. */
+/** The worker state that the metrics endpoint needs. */
 export interface ServingWorker {
   connection: NativeConnection;
   address: string;
   namespace: string;
   version: string;
   queues: readonly string[];
-  /** Stops it. */
+  /** Aborted when the worker is stopping. */
   signal: AbortSignal;
 }

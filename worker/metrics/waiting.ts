@@ -2,7 +2,7 @@ import type { Client, WorkflowExecutionInfo } from '@temporalio/client';
 import type { RunState } from '../../domain/run/run.ts';
 import { brakeWorkflowId, recoveryWorkflowId, stateQuery } from '../../workflows/messages.ts';
 
-/** Something that stays as it is until a person does something. */
+/** A run or pause that is waiting for human action. */
 export interface Waiting {
   what: 'gate' | 'blocked' | 'brake';
   cluster: string;
@@ -11,10 +11,10 @@ export interface Waiting {
 
 const query = `ExecutionStatus = 'Running' AND (RunbookPhase IN ('waiting-for-approval', 'blocked') OR (WorkflowType = 'Brake' AND IncidentState = 'paused'))`;
 
-/** A worker answers in milliseconds. */
+/** A live worker responds to a query within milliseconds. */
 const STATE_MS = 2000;
 
-/** One call, and one more for each run that waits. */
+/** Makes one list call, plus one query per waiting run. */
 export async function listWaiting(client: Client): Promise<Waiting[]> {
   const found: Promise<Waiting>[] = [];
   for await (const run of client.workflow.list({ query })) found.push(waitingSince(client, run));
@@ -26,7 +26,7 @@ async function waitingSince(client: Client, run: WorkflowExecutionInfo): Promise
   if (run.type === 'Brake')
     return { what: 'brake', cluster: workflowId.slice(brakeWorkflowId('').length), since: startTime };
   const what = run.searchAttributes['RunbookPhase']?.[0] === 'blocked' ? 'blocked' : 'gate';
-  // A run that cannot say it has waited since it began at the most: better told of early than late.
+  // If the query fails, fall back to the run's start time: an early alert is better than a late one.
   const state = await client
     .withDeadline(Date.now() + STATE_MS, () =>
       client.workflow.getHandle(workflowId, runId).query<RunState>(stateQuery),

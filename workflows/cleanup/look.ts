@@ -6,7 +6,7 @@ import type { Verdict } from '../../domain/run/verdict.ts';
 import { now, reportApiRoute, type Run, setPolicy } from '../run/run.ts';
 import { decisionOf, handsOn, labelled, runHistory } from '../temporal/activities.ts';
 
-/** Asked by a step, which `label` names, about one kind of leftover. */
+/** Limits an observation to one kind of leftover. `label` identifies the requesting step. */
 type Asked = { label: ActivityOptions } & ({ about: 'node'; node: string } | { about: 'pauses' });
 
 export async function lookForLeftovers(run: Run, asked?: Asked): Promise<Verdict> {
@@ -14,10 +14,10 @@ export async function lookForLeftovers(run: Run, asked?: Asked): Promise<Verdict
   const { cluster } = run.request;
   const { observe } = handsOn(cluster);
   const workflowId = recoveryWorkflowId(cluster);
-  const looking = asked?.label ?? labelled(`Look at ${cluster}`);
+  const looking = asked?.label ?? labelled(`Observe ${cluster}`);
   const [{ policy, scripts }, history, observation] = await Promise.all([
     observe.readPolicy.executeWithOptions(labelled('Read the policy'), [{ cluster }]),
-    runHistory.recoveryHistory.executeWithOptions(labelled('Look which recoveries are open'), [
+    runHistory.recoveryHistory.executeWithOptions(labelled('List open recoveries'), [
       { workflowId, watchdog: watchdogId(cluster) },
     ]),
     observe.observeControlPlane.executeWithOptions(looking, [{ cluster }]),

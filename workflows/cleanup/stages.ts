@@ -14,7 +14,7 @@ import type { Run } from '../run/run.ts';
 import { handsOn } from '../temporal/activities.ts';
 import { lookForLeftovers } from './look.ts';
 
-/** What the steps of Cleanup do besides their acts. */
+/** The Cleanup-specific part of the step context. */
 export function cleanupStages(run: Run, whole: Plan): (label: ActivityOptions) => OwnStage<CleanupStage> {
   const plan = planOf<CleanupPlan>('Cleanup', whole);
   const { cluster } = plan;
@@ -31,8 +31,8 @@ export function cleanupStages(run: Run, whole: Plan): (label: ActivityOptions) =
 }
 
 /**
- * The run may have waited for a person for hours, and a MachineHealthCheck that is resumed would reboot a master that has failed
- * meanwhile.
+ * The run may have waited hours for a decision, and a resumed MachineHealthCheck would reboot a master that failed in
+ * the meantime.
  */
 async function provePausesDue(run: Run, label: ActivityOptions): Promise<void> {
   const verdict = await lookForLeftovers(run, { about: 'pauses', label });
@@ -55,15 +55,15 @@ async function proveClean(run: Run, plan: CleanupPlan, label: ActivityOptions): 
   const proved = proofs.join('; ');
   return {
     changed: false,
-    sentence: proved === '' ? 'All of it was skipped: nothing to prove' : `Proved: ${proved}`,
+    sentence: proved === '' ? 'All steps were skipped: nothing to verify' : `Verified: ${proved}`,
   };
 }
 
 async function proveFree(cluster: string, target: LeaseTargetName, label: ActivityOptions): Promise<string> {
   const reading = await leaseHands(cluster).brief.readLease.executeWithOptions(label, [{ cluster, target }]);
-  if (reading.state === 'free') return `${target} is not set, and no lease is noted`;
+  if (reading.state === 'free') return `${target} is not set, and no temporary override is recorded`;
   const seen = reading.state === 'held' ? [factOfLease(reading.lease)] : reading.evidence;
-  throw notProved(`${target} is as it was before`, seen);
+  throw notProved(`${target} was restored`, seen);
 }
 
 async function proveResumed(
@@ -77,9 +77,10 @@ async function proveResumed(
   const { remediators } = platform;
   const left = remediators.known ? leftPauses(remediators.value, [run.runId]) : [];
   const still = left.filter(({ runs }) => pauses.some((one) => one.runs.some((id) => runs.includes(id))));
-  if (remediators.known && still.length === 0) return 'nothing of the plan is paused by a run that is over';
+  if (remediators.known && still.length === 0)
+    return 'no remediator in the plan is still paused by a finished run';
   throw notProved(
-    'what was left paused goes on',
+    'the paused remediators were resumed',
     remediators.known ? still.map(factOfPause) : [remediators.why],
   );
 }
@@ -92,13 +93,17 @@ async function proveNodeClean(
 ): Promise<string> {
   const verdict = await lookForLeftovers(run, { about: 'node', node, label });
   if (verdict.kind === 'refuse' && verdict.reason === 'NothingLeft')
-    return [`nothing is left on ${node}`, ...verdict.evidence.map(({ fact }) => fact)].join('; ');
+    return [`no leftovers remain on ${node}`, ...verdict.evidence.map(({ fact }) => fact)].join('; ');
   const left =
     verdict.kind === 'proceed' ? verdict.plan.steps.filter(({ id }) => id !== 'verify') : undefined;
-  if (left?.every(({ id }) => skipped.includes(id))) return `nothing is left on ${node} but what was skipped`;
+  if (left?.every(({ id }) => skipped.includes(id)))
+    return `no leftovers remain on ${node} except for skipped steps`;
   throw notProved(`${node} is clean`, left?.map(({ sentence }) => sentence) ?? [verdict.because]);
 }
 
 function notProved(claim: string, seen: string[]): ApplicationFailure {
-  return ApplicationFailure.nonRetryable([`not proved that ${claim}`, ...seen].join('; '), 'NotYetHealthy');
+  return ApplicationFailure.nonRetryable(
+    [`could not verify that ${claim}`, ...seen].join('; '),
+    'NotYetHealthy',
+  );
 }

@@ -5,7 +5,7 @@ import type { Verdict } from '../../domain/run/verdict.ts';
 import { now, type Run, setPolicy } from '../run/run.ts';
 import { decisionOf, handsOn, labelled } from '../temporal/activities.ts';
 
-/** Asks the masters alone: the usual look would wait for an API that is down. */
+/** Queries only the masters, because the standard observation would wait for an API that is down. */
 export function lookForQuorum(): (run: Run) => Promise<Verdict> {
   let first: { at: string; revision: number } | undefined;
   return async (run) => {
@@ -15,13 +15,13 @@ export function lookForQuorum(): (run: Run) => Promise<Verdict> {
     const snapshot = request.restore?.snapshot;
     const [{ policy, etcd: etcdPolicy, scripts }, observation] = await Promise.all([
       observe.readPolicy.executeWithOptions(labelled('Read the policy'), [{ cluster }]),
-      observe.surveyEtcd.executeWithOptions(labelled(`Look what is left of etcd on ${cluster}`), [
+      observe.surveyEtcd.executeWithOptions(labelled(`Inspect the remaining etcd data on ${cluster}`), [
         { cluster, ...(snapshot && { snapshot }) },
       ]),
     ]);
     setPolicy(run, policy);
     const revision = highestRevision(observation);
-    // A write since the first look: there was a quorum in between.
+    // A write since the first observation means that there was quorum in between.
     if (!first || revision > first.revision || observation.apiReads) first = { at: observation.at, revision };
     const question: QuorumDecision = {
       observation,

@@ -14,10 +14,10 @@ import { type Run, tell } from '../run/run.ts';
 import { handsOn, labelled } from '../temporal/activities.ts';
 import { startBeside } from '../temporal/start-beside.ts';
 
-/** The deadline of the lease. */
+/** Maximum duration of the temporary override. */
 const holdMs = 5 * 60_000;
 
-/** What the steps of EtcdQuorumRestore do besides their acts. */
+/** The EtcdQuorumRestore-specific part of the step context. */
 export function quorumStages(
   run: Run,
   whole: Plan,
@@ -34,28 +34,28 @@ async function postGuard({ cluster, pins }: QuorumPlan): Promise<ActResult> {
   const silent = listOf(joiningLater(pins));
   const started = await startBeside('OldMemberGuard', id, { cluster, pins }, [
     `OldMemberGuard ${cluster}: ${silent}`,
-    'When a master comes back that was silent during the restore, this moves its old data into quarantine and lets it join.',
+    'When a master that was unreachable during the restore returns, this workflow quarantines its old data and lets it rejoin.',
   ]);
-  return { changed: started !== undefined, sentence: `Workflow ${id} waits for ${silent}.` };
+  return { changed: started !== undefined, sentence: `Workflow ${id} is waiting for ${silent}.` };
 }
 
-/** With fewer than three members the quorum guard is on, or soon will be: what the operator says of it may be as old as the snapshot. */
+/** With fewer than three members, the quorum guard is or will soon be on. Its status may date from the snapshot. */
 async function bringRevision(run: Run, { cluster, pins }: QuorumPlan, line: string): Promise<void> {
   const { etcd, act } = handsOn(cluster);
   const read = () =>
-    etcd.readEtcdGate.executeWithOptions(labelled(`${line}: read the newest revision`), [{ cluster }]);
+    etcd.readEtcdGate.executeWithOptions(labelled(`${line}: read the latest revision`), [{ cluster }]);
   const { latestAvailableRevision: before, because } = await read();
   if (before === 0)
-    throw ApplicationFailure.nonRetryable(
-      `etcds/cluster could not be read: ${because}`,
-      'PreconditionFailed',
-    );
+    throw ApplicationFailure.nonRetryable(`could not read etcds/cluster: ${because}`, 'PreconditionFailed');
   const leased = await underLease(run, { target: 'etcd-unsafe-override', holdMs }, async () => {
-    await act.forceRedeployment.executeWithOptions(labelled(`${line}: ask for a revision`), [
+    await act.forceRedeployment.executeWithOptions(labelled(`${line}: request a new revision`), [
       { cluster, pins },
     ]);
     while ((await read()).latestAvailableRevision <= before) await sleep('3s');
   });
-  if (!leased.done) throw postpone('stopped while it waited for a revision');
-  tell(run, `A revision newer than ${before} came while the quorum guard was off. ${leased.end.sentence}.`);
+  if (!leased.done) throw postpone('stopped while waiting for a revision');
+  tell(
+    run,
+    `A revision newer than ${before} was created while the quorum guard was disabled. ${leased.end.sentence}.`,
+  );
 }

@@ -10,17 +10,17 @@ import { describeFailure } from '../temporal/failures.ts';
 import type { EtcdRun } from './look.ts';
 import { reachGoal } from './reach-goal.ts';
 
-/** The deadline of the lease. Measured: the operator makes its revision 8 to 12 s after the override is set. */
+/** Maximum duration of the override. The operator was measured to create its revision 8 to 12 s after it is set. */
 const holdMs = 10 * 60_000;
-/** How long to wait for a revision that comes by itself. */
+/** How long to wait for the operator to create a revision unprompted. */
 const unaskedMs = 25_000;
 const revisionMs = 3 * 60_000;
 const readingsAtMost = 6;
 
 /**
- * Has the operator make its new revision. The quorum guard is lifted only if it is seen to be on, and only until the revision is
- * there: from then on the roll-out passes it by itself. A revision that has come since the run looked before its first act is
- * enough.
+ * Makes the operator create a new revision. Disables the quorum guard only if it is observed to be active, and only
+ * until the revision exists; the rollout then proceeds regardless. Any revision created since the last observation
+ * before the run's first action is sufficient.
  */
 export async function bringRevision(etcdRun: EtcdRun, line: string): Promise<ActResult> {
   const { run, memory, plan } = etcdRun;
@@ -30,32 +30,32 @@ export async function bringRevision(etcdRun: EtcdRun, line: string): Promise<Act
     (await foundSo(etcdRun, gate, after, line)) ??
     (gate.gate === 'open' ? await unguarded(etcdRun, after, line) : undefined);
   if (early) return early;
-  tell(run, `The operator’s quorum guard is on, so it is lifted for one revision: ${gate.because}`);
+  tell(run, `The operator’s quorum guard is active, so it is disabled for one revision: ${gate.because}`);
   const leased = await underLease(run, { target: 'etcd-unsafe-override', holdMs }, () =>
     askForRevision(etcdRun, after, line),
   );
-  if (!leased.done) throw postpone(`stopped while ${plan.target} waited for its revision`);
-  const sentence = `A revision newer than ${after} came while the quorum guard was off. ${leased.end.sentence}.`;
+  if (!leased.done) throw postpone(`stopped while waiting for the revision for ${plan.target}`);
+  const sentence = `A revision newer than ${after} was created while the quorum guard was disabled. ${leased.end.sentence}.`;
   return { changed: true, sentence };
 }
 
 async function readGate({ run, plan }: EtcdRun, line: string): Promise<EtcdGate> {
   for (let tries = 1; ; tries++) {
     const gate = await handsOn(plan.cluster).etcd.readEtcdGate.executeWithOptions(
-      labelled(`${line}: is the operator’s quorum guard on?`),
+      labelled(`${line}: check the operator’s quorum guard`),
       [{ cluster: plan.cluster }],
     );
     if (gate.gate !== 'unknown') return gate;
     if (isAborted(run) || tries >= readingsAtMost)
       throw ApplicationFailure.nonRetryable(
-        `it could not be seen whether the operator’s quorum guard is on: ${gate.because}`,
+        `could not determine whether the operator’s quorum guard is active: ${gate.because}`,
         'PreconditionFailed',
       );
-    await condition(() => isAborted(run), 10_000, { summary: 'Waiting to look at the quorum guard again' });
+    await condition(() => isAborted(run), 10_000, { summary: 'Waiting to recheck the quorum guard' });
   }
 }
 
-/** Whether the revision has come already, or is not needed; undefined: it has to be made. */
+/** Returns a result if the revision already exists or is not needed, and undefined if it must be created. */
 async function foundSo(
   etcdRun: EtcdRun,
   { latestAvailableRevision, gate }: EtcdGate,
@@ -65,21 +65,22 @@ async function foundSo(
   if (latestAvailableRevision > after) {
     const newer = { goal: 'revision' as const, after, timeoutMs: revisionMs };
     const { proofs } = await reachGoal(etcdRun, newer, line);
-    return { changed: false, sentence: `The operator has made its revision already: ${proofs.join('; ')}.` };
+    return {
+      changed: false,
+      sentence: `The operator has already created the revision: ${proofs.join('; ')}.`,
+    };
   }
   if (gate !== 'open' || etcdRun.plan.pins.cause !== 'address-changed') return undefined;
-  // If the pod is right already, another revision would only restart members.
+  // If the pod is already correct, another revision would only restart members.
   const arrived = await unlessNotYet(reachGoal(etcdRun, { goal: 'rolled-out', timeoutMs: 1 }, line));
-  return (
-    arrived && { changed: false, sentence: `No other revision is needed: ${arrived.proofs.join('; ')}.` }
-  );
+  return arrived && { changed: false, sentence: `No new revision is needed: ${arrived.proofs.join('; ')}.` };
 }
 
-/** With the guard off a revision passes by itself; undefined: it did not come, and now the guard is on. */
+/** Requests a revision while the guard is inactive. Returns undefined if none appeared and the guard is now active. */
 async function unguarded(etcdRun: EtcdRun, after: number, line: string): Promise<ActResult | undefined> {
   try {
     const { proofs } = await askForRevision(etcdRun, after, line);
-    return { changed: true, sentence: `The quorum guard was off: ${proofs.join('; ')}.` };
+    return { changed: true, sentence: `The quorum guard was inactive: ${proofs.join('; ')}.` };
   } catch (error) {
     if (describeFailure(error).type !== 'NotYetHealthy') throw error;
     if ((await readGate(etcdRun, line)).gate !== 'shut') throw error;
@@ -87,28 +88,29 @@ async function unguarded(etcdRun: EtcdRun, after: number, line: string): Promise
   }
 }
 
-/** A changed address brings a revision by itself; for any other cause the operator needs a new reason to redeploy. */
+/** An address change triggers a revision automatically; any other cause needs a forced redeployment. */
 async function askForRevision(etcdRun: EtcdRun, after: number, line: string): Promise<{ proofs: string[] }> {
   const goal = { goal: 'revision' as const, after };
   if (etcdRun.plan.pins.cause === 'address-changed') {
     const came = await unlessNotYet(reachGoal(etcdRun, { ...goal, timeoutMs: unaskedMs }, line));
     if (came) return came;
-    tell(etcdRun.run, `No revision came by itself within ${unaskedMs / 1_000} s: asking for one`);
+    tell(etcdRun.run, `The operator created no revision within ${unaskedMs / 1_000} s: requesting one`);
   }
   await force(etcdRun, line);
   return await reachGoal(etcdRun, { ...goal, timeoutMs: revisionMs }, line);
 }
 
 /**
- * This is the second act of its step. If the brake stops its first attempt, the step must not look as if it had never started:
- * the first act has been done.
+ * This is the step's second action. If a pause blocks its first attempt, the step must not be reported as not started,
+ * because the first action already ran.
  */
 async function force({ plan }: EtcdRun, line: string): Promise<void> {
   const { cluster, pins } = plan;
   try {
-    await handsOn(cluster).act.forceRedeployment.executeWithOptions(labelled(`${line}: ask for a revision`), [
-      { cluster, pins },
-    ]);
+    await handsOn(cluster).act.forceRedeployment.executeWithOptions(
+      labelled(`${line}: request a new revision`),
+      [{ cluster, pins }],
+    );
   } catch (error) {
     const { type, message, notStarted } = describeFailure(error);
     if (!notStarted) throw error;
