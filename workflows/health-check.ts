@@ -20,8 +20,8 @@ import { describeFailure } from './temporal/failures.ts';
 import { countLook } from './temporal/metrics.ts';
 
 /**
- * Looks at a cluster once and says what it found. With `propose`, it starts the runbook that mends a finding, which then waits
- * for approval. However often this runs there is one recovery at a time: its workflow id is the cluster's lock.
+ * Checks a cluster once and returns the findings. With `propose`, starts the runbook for a finding, which then waits
+ * for approval. Only one recovery runs at a time, because its workflow ID is the cluster's lock.
  */
 export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckResult> {
   const asked = readInput(input);
@@ -32,7 +32,7 @@ export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckR
   Object.assign(result, sinceIn(result));
   const brake = await readBrake(cluster);
   if (brake.state !== 'off') result.paused = pausedBy(brake, result.at);
-  // Last, so that no call is lost: Temporal closes no run that has a message which it has not read.
+  // Checked last so that no trigger is lost: Temporal does not close a run that has unprocessed messages.
   return calls.again && !result.recovery ? lookOnceMore(asked) : result;
 }
 
@@ -77,7 +77,7 @@ function sumOf(one: ObservationCost, other: ObservationCost): ObservationCost {
   };
 }
 
-/** A proposal that fails must not lose the findings. */
+/** A failed proposal must not discard the findings. */
 async function proposeOrSayWhyNot(
   looks: Looks,
   findings: Finding[],
@@ -86,13 +86,14 @@ async function proposeOrSayWhyNot(
 ): Promise<Proposal> {
   const choice = chooseRunbook(findings);
   if (!choice) return {};
-  if (!history.known) return { notProposed: `Whether a recovery is open could not be read: ${history.why}` };
+  if (!history.known)
+    return { notProposed: `Could not determine whether a recovery is open: ${history.why}` };
   try {
     return await proposeRecovery(looks, choice, history.value, asked);
   } catch (error) {
     if (isCancellation(error)) throw error;
     const { message } = describeFailure(error);
-    return { notProposed: `Whether a recovery may be proposed could not be checked: ${message}` };
+    return { notProposed: `Could not determine whether a recovery can be proposed: ${message}` };
   }
 }
 
@@ -104,7 +105,7 @@ async function readHistory(cluster: string): Promise<Reading<RecoveryHistory>> {
   const workflowId = recoveryWorkflowId(cluster);
   const source = `Temporal: runs of ${workflowId}`;
   try {
-    const label = labelled('Look for earlier recoveries');
+    const label = labelled('List earlier recoveries');
     return known(
       await runHistory.recoveryHistory.executeWithOptions(label, [
         { workflowId, watchdog: watchdogId(cluster) },
@@ -117,9 +118,9 @@ async function readHistory(cluster: string): Promise<Reading<RecoveryHistory>> {
   }
 }
 
-/** A cluster that does not answer is a finding, and not waited for: the next check comes by itself. */
+/** An unresponsive cluster is reported as a finding rather than waited for; the next check tries again. */
 async function look(cluster: string): Promise<{ observation: Observation } | { failed: string }> {
-  const options = { ...labelled(`Look at ${cluster}`), scheduleToCloseTimeout: '60s' as const };
+  const options = { ...labelled(`Observe ${cluster}`), scheduleToCloseTimeout: '60s' as const };
   try {
     return {
       observation: await handsOn(cluster).observe.observeControlPlane.executeWithOptions(options, [
@@ -138,7 +139,7 @@ function clusterUnreachable(cluster: string, why: string): Finding {
   return {
     code: 'ApiUnreachable',
     severity: 'critical',
-    sentence: `${cluster} could not be looked at: ${why}`,
+    sentence: `${cluster} could not be checked: ${why}`,
     evidence: [{ fact: why, source: `activity observeControlPlane on queue ${clusterQueue(cluster)}` }],
     remedy: { page: 'docs/findings.md#apiunreachable' },
   };
@@ -150,7 +151,7 @@ function readInput(input: unknown): HealthCheckInput {
   if (typeof cluster === 'string' && cluster.trim() !== '' && typeof propose === 'boolean')
     return { cluster, propose, ...(by === '' ? {} : { calledBy: by }) };
   throw ApplicationFailure.nonRetryable(
-    'Input is for example {"cluster":"prod-eu-1","propose":false}',
+    'Example input: {"cluster":"prod-eu-1","propose":false}',
     'BadRequest',
   );
 }

@@ -4,7 +4,7 @@ import type { RecoveryInput, RecoveryResult } from './messages.ts';
 import { lookAtMasters } from './run/look/look-at-masters.ts';
 import { runRunbook } from './run/run-runbook.ts';
 
-/** The workflow types that the worker serves, by the names in the Web UI. Any other runbook is served by the default export. */
+/** Workflow types, named as in the Web UI. The default export serves all other runbooks. */
 export { AccessCheck } from './access-check.ts';
 export { Brake } from './brake.ts';
 export { Cleanup } from './cleanup.ts';
@@ -18,12 +18,12 @@ export { OldMemberGuard } from './old-member-guard.ts';
 export { OverrideLease } from './override-lease.ts';
 export { ReportCopy } from './report-copy.ts';
 
-/** Temporal calls this for every type that is not named above: a runbook that needs only the usual look and its acts. */
+/** Handles any type not exported above: runbooks that need only the standard observation and step context. */
 // oxlint-disable-next-line import/no-default-export -- the SDK looks for it under this name
 export default function runbookOfThisType(input: RecoveryInput): Promise<RecoveryResult> {
   const { workflowType } = workflowInfo();
   const runbook = runbookNamed(workflowType);
-  // This fails the task, not the workflow: the task is tried again, and a newer worker may know the type.
-  if (!runbook) throw new TypeError(`this worker knows no workflow of type ${workflowType}`);
+  // Fails the task, not the workflow: the task is retried, and a newer worker may support the type.
+  if (!runbook) throw new TypeError(`this worker does not support workflow type ${workflowType}`);
   return runRunbook({ runbook, look: lookAtMasters(runbook) }, input);
 }

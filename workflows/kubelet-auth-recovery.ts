@@ -4,7 +4,7 @@ import type { RecoveryInput, RecoveryResult } from './messages.ts';
 import { lookAtMasters } from './run/look/look-at-masters.ts';
 import { runRunbook } from './run/run-runbook.ts';
 
-/** The runbook itself is `domain/kubelet-auth-recovery/`; docs/runbooks/kubelet-auth-recovery.md is its page for people. */
+/** Implemented in `domain/kubelet-auth-recovery/`; documented in docs/runbooks/kubelet-auth-recovery.md. */
 export function KubeletAuthRecovery(input: RecoveryInput): Promise<RecoveryResult> {
   const look = lookAtMasters(kubeletAuthRecovery);
   return runRunbook({ runbook: kubeletAuthRecovery, look, stages: kubeletStages }, input);

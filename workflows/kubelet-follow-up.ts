@@ -21,28 +21,28 @@ import { decisions, handsOn, labelled } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';
 import { startBeside } from './temporal/start-beside.ts';
 
-/** Directly after a recovery there is nothing new to see. */
+/** Nothing changes immediately after a recovery, so the first check is delayed. */
 const firstMs = 20_000;
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
-/** A certificate that is valid for a month is first renewed after three weeks; one look a day is enough. */
+/** A one-month certificate is first rotated after three weeks, so a daily check is enough. */
 const watchMs = { least: 6 * hourMs, most: 24 * hourMs };
 const looksAtMost = 20;
 
 /**
- * Watches one node after a recovery, without the cluster's lock, until the kubelet has renewed its certificate by itself and any
- * cluster-admin that it was lent is gone. It changes nothing itself. As soon as cluster-admin can be taken back, it starts the
- * recovery, which takes the lock and asks for its own approval; and starts it again if that one ends without success. Other
- * faults of the node are left to the health check.
+ * Monitors a node after a recovery, without the cluster's lock, until the kubelet has rotated its certificate and any
+ * temporary cluster-admin credential is gone. Makes no changes itself. Once cluster-admin can be removed, it starts a
+ * recovery, which takes the lock and needs its own approval, and starts another if that one does not succeed. Other
+ * node faults are left to the health check.
  */
 export async function KubeletFollowUp(input: FollowUpInput): Promise<FollowUpState> {
   const state = begin(input);
-  // Counts recoveries of this node: what was seen before the newest one is out of date.
+  // Counts recoveries of this node. Observations from before the latest one are stale.
   let recoveries = 0;
-  setHandler(debtQuery, () => state, { description: 'What is still owed on this node, as data.' });
+  setHandler(debtQuery, () => state, { description: 'The follow-up still required on this node, as JSON.' });
   setHandler(recoveredSignal, (recovered) => {
     recoveries += 1;
-    // A person may have sent it, without its fields.
+    // A manually sent signal may have no fields.
     Object.assign(state, { lent: fieldsOf(recovered)?.lent === true, debt: unseen });
     delete state.first;
     tell(state);
@@ -50,7 +50,7 @@ export async function KubeletFollowUp(input: FollowUpInput): Promise<FollowUpSta
   for (let looks = 1; ; looks++) {
     const since = recoveries;
     const isNew = () => recoveries !== since;
-    if (await condition(isNew, pauseMs(state), { summary: 'Before looking again' })) continue;
+    if (await condition(isNew, pauseMs(state), { summary: 'Waiting to recheck' })) continue;
     const debt = await look(state);
     if (isNew()) continue;
     state.debt = debt;
@@ -65,7 +65,7 @@ export async function KubeletFollowUp(input: FollowUpInput): Promise<FollowUpSta
   }
 }
 
-const unseen: Debt = { state: 'waiting', because: 'nobody has looked yet' };
+const unseen: Debt = { state: 'waiting', because: 'the node has not been checked yet' };
 
 function pauseMs({ debt, lent, first }: FollowUpState): number {
   if (debt === unseen) return first === undefined ? firstMs : watchMs.least;
@@ -80,10 +80,10 @@ function pauseMs({ debt, lent, first }: FollowUpState): number {
 async function look({ cluster, node, first }: FollowUpState): Promise<Debt> {
   try {
     const observation = await handsOn(cluster).observe.observeControlPlane.executeWithOptions(
-      labelled(`Look at ${node}`),
+      labelled(`Observe ${node}`),
       [{ cluster }],
     );
-    return await decisions.judgeDebt.executeWithOptions(labelled('What is owed?'), [
+    return await decisions.judgeDebt.executeWithOptions(labelled('Determine the required follow-up'), [
       { observation, node, ...(first === undefined ? {} : { first }) },
     ]);
   } catch (error) {
@@ -94,10 +94,10 @@ async function look({ cluster, node, first }: FollowUpState): Promise<Debt> {
 async function propose(state: FollowUpState, requester: string): Promise<void> {
   const { cluster, node } = state;
   const request: RecoveryRequest = { cluster, node, requester, origin: 'health-check' };
-  // If another recovery has the lock, this tries again at the next look.
+  // If another recovery holds the lock, the next check retries.
   const started = await startBeside('KubeletAuthRecovery', recoveryWorkflowId(cluster), request, [
     `KubeletAuthRecovery ${cluster}: ${node}`,
-    `Owed since a recovery of ${node}: ${plain(state.debt.because)}`,
+    `Follow-up required after a recovery of ${node}: ${plain(state.debt.because)}`,
   ]);
   if (started) state.proposals += 1;
   tell(state);
@@ -109,8 +109,9 @@ function goOn({ cluster, node, lent, first, proposals }: FollowUpState, requeste
 }
 
 function tell({ node, debt, proposals }: FollowUpState): void {
-  const asked = proposals === 0 ? '' : ` Asked for it ${proposals} times.`;
-  setCurrentDetails(`**${debt.state}** ${plain(node)}: ${plain(debt.because, 500)}.${asked}`);
+  const asked = proposals === 0 ? '' : ` Recoveries proposed: ${proposals}.`;
+  const labels = { waiting: 'waiting', watching: 'monitoring', owed: 'follow-up required', paid: 'done' };
+  setCurrentDetails(`**${labels[debt.state]}** ${plain(node)}: ${plain(debt.because, 500)}.${asked}`);
 }
 
 function begin(input: unknown): FollowUpState {
@@ -118,7 +119,7 @@ function begin(input: unknown): FollowUpState {
   const { cluster, node, lent, first, proposals = 0 } = given;
   if (typeof cluster !== 'string' || cluster === '' || typeof node !== 'string' || node === '')
     throw ApplicationFailure.nonRetryable(
-      'Input is for example {"cluster":"prod-eu-1","node":"master-1","requester":"you"}',
+      'Example input: {"cluster":"prod-eu-1","node":"master-1","requester":"you"}',
       'BadRequest',
     );
   const seen = first === undefined ? {} : { first };

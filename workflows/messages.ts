@@ -17,8 +17,8 @@ import type {
 } from '../domain/run/run.ts';
 
 /**
- * The messages that every runbook understands. Each exists as a signal and as an update with the same payload: the update answers
- * at once, or says what was expected; the signal works from every client, and the server records who sent it.
+ * Messages that every runbook accepts. Each is both a signal and an update with the same payload. The update returns a
+ * result or validation error immediately; the signal works from any client, and the server records its sender.
  */
 export const voteSignal = defineSignal<[Vote | undefined]>('vote');
 export const voteUpdate = defineUpdate<VoteAnswer, [Vote | undefined]>('vote');
@@ -27,39 +27,39 @@ export const resolveStepUpdate = defineUpdate<string, [ResolveStep | undefined]>
 export const abortSignal = defineSignal<[AbortRequest | undefined]>('abort');
 export const abortUpdate = defineUpdate<string, [AbortRequest | undefined]>('abort');
 
-/** Ends a run that waits for approval, to make room for another one. */
+/** Ends a run that is waiting for approval, so that another can start. */
 export const supersedeSignal = defineSignal<[AbortRequest | undefined]>('supersede');
 export const supersedeUpdate = defineUpdate<string, [AbortRequest | undefined]>('supersede');
 
-/** The names of alerts that are over: the run looks again, and says so. */
+/** Carries the names of resolved alerts. The run logs them and rechecks the cluster. */
 export const alertsResolvedSignal = defineSignal<[string[] | undefined]>('alertsResolved');
 
 export const stateQuery = defineQuery<RunState>('state');
 /** The incident report so far, in Markdown. */
 export const reportQuery = defineQuery<string>('report');
 
-/** Of the workflow `Brake`: lets the cluster's runs go on. */
+/** `Brake` workflow: resumes the cluster's recoveries. */
 export const releaseSignal = defineSignal<[BrakeRelease | undefined]>('release');
 export const releaseUpdate = defineUpdate<string, [BrakeRelease | undefined]>('release');
 export const brakeStateQuery = defineQuery<BrakeState>('state');
 
-/** Of the workflow `OverrideLease`: puts the setting back now. Anybody may send it, since it only restores what was there. */
+/** `OverrideLease` workflow: reverts the override now. Anyone may send it, as it only restores the original value. */
 export const releasedSignal = defineSignal('released');
 export const leaseStateQuery = defineQuery<LeaseState>('state');
 
-/** Of the workflow `KubeletFollowUp`. */
+/** `KubeletFollowUp` workflow. */
 export const debtQuery = defineQuery<FollowUpState>('debt');
-/** The node was recovered once more: its certificate is a new one. */
+/** The node was recovered again and has a new certificate. */
 export const recoveredSignal = defineSignal<[{ lent: boolean }]>('recovered');
 
 export interface FollowUpInput {
   cluster: string;
   node: string;
-  /** Who asked for the recovery that this follows. */
+  /** Who requested the original recovery. */
   requester: string;
-  /** Its kubelet was lent cluster-admin: the graduation is started as soon as that can be taken back. */
+  /** The kubelet has temporary cluster-admin. Credential finalization starts as soon as it can be removed. */
   lent?: boolean;
-  /** The node's own certificate when it was first seen. */
+  /** The node's own certificate when first observed. */
   first?: Watched;
   proposals?: number;
 }
@@ -67,7 +67,7 @@ export interface FollowUpInput {
 export interface FollowUpState extends Omit<FollowUpInput, 'requester'> {
   lent: boolean;
   debt: Debt;
-  /** How often a recovery was started to finish what is owed. */
+  /** The number of recoveries started to complete the follow-up. */
   proposals: number;
 }
 
@@ -87,11 +87,11 @@ export interface RecoveryResult {
 /** Input of every runbook. */
 export type RecoveryInput = RecoveryRequest;
 
-/** Input of the workflow `ReportCopy`: whose report it keeps. */
+/** Input of the `ReportCopy` workflow: the run whose report is archived. */
 export interface ReportCopyInput {
   cluster: string;
   workflow: string;
-  /** Temporal's id of the run. */
+  /** The Temporal run ID. */
   run: string;
 }
 
@@ -101,13 +101,13 @@ export interface AccessCheckInput {
 
 export interface HealthCheckInput {
   cluster: string;
-  /** Start the recovery that fits, which then waits for approval. False: only look (`cpr diagnose`). */
+  /** Start the matching recovery, which then waits for approval. If false, only check (`cpr diagnose`). */
   propose: boolean;
-  /** Who called for this check, `alertmanager (10.0.0.5)`. Absent: it comes by the schedule, and the next one comes by itself. */
+  /** The trigger source, such as `alertmanager (10.0.0.5)`. Absent for scheduled checks. */
   calledBy?: string;
 }
 
-/** Of a `HealthCheck` that was called for: somebody has called again, perhaps about something that it has not seen yet. */
+/** Sent to a triggered `HealthCheck` when another trigger arrives, possibly for a fault it has not observed yet. */
 export const calledAgainSignal = defineSignal('calledAgain');
 
 export interface HealthCheckResult {
@@ -115,34 +115,34 @@ export interface HealthCheckResult {
   at: string;
   healthy: boolean;
   findings: Finding[];
-  /** Since when each scheduled check has found something as bad. Absent: nothing is wrong, or it is not known. */
+  /** Since when every scheduled check has found a problem this severe. Absent if healthy or unknown. */
   since?: string;
-  /** What the next check compares with; only if this one has looked at the members of etcd and their operator. */
+  /** Baseline for the next check. Present only if this check inspected the etcd members and the operator. */
   etcd?: { sighting?: Sighting };
-  /** The recovery that is open, and whether this check started it. */
+  /** The open recovery, and whether this check started it. */
   recovery?: { workflowId: string; started: boolean; sentence: string };
-  /** Why no recovery was started although a runbook mends a finding: it would be refused, or was turned down lately. */
+  /** Why no recovery was started although a runbook applies: it would be refused, or was recently declined. */
   notProposed?: string;
-  /** The cluster's brake is on: a recovery would ask for approval, but not act. */
+  /** Recoveries of the cluster are paused: a run would request approval but make no changes. */
   paused?: Brake;
   cost: ObservationCost;
 }
 
-/** Input of the workflow `Notification`. */
+/** Input of the `Notification` workflow. */
 export interface NotificationInput {
   notice: Notice;
-  /** Who is told, as the inventory names them. Absent: whoever a recovery of the cluster would tell. */
+  /** Notifier names from the inventory. Defaults to the cluster's notifiers. */
   names?: string[];
-  /** After this the message would mislead, and is not sent any more. Absent: a day. */
+  /** After this time, the message is stale and is no longer sent. Defaults to one day. */
   goodForMs?: number;
-  /** An earlier message may still be on its way, and arrive after this one. */
+  /** An earlier message may still be in flight and arrive after this one. */
   mayOvertake?: true;
 }
 
-/** `not-needed`: the run had ended meanwhile, or this kind is not told of such an event. */
+/** `not-needed`: the run ended in the meantime, or this notifier kind does not receive this event. */
 export interface Delivery {
   name: string;
-  /** Absent: no worker has looked it up. */
+  /** Absent if no worker resolved the notifier. */
   kind?: NotifierKind;
   state: 'arrived' | 'not-needed' | 'failed';
   because?: string;
@@ -150,19 +150,19 @@ export interface Delivery {
 
 export const runbookQueue = 'runbooks';
 
-/** The queue on which a cluster's own activities run, next to its credentials. */
+/** The task queue for a cluster's activities, served by the worker that has its credentials. */
 export function clusterQueue(cluster: string): string {
   return `cluster/${cluster}`;
 }
 
 export { recoveryWorkflowId } from '../domain/run/run.ts';
 
-/** One brake per cluster; open means on. */
+/** One pause workflow per cluster. Recoveries are paused while it is open. */
 export function brakeWorkflowId(cluster: string): string {
   return `brake/${cluster}`;
 }
 
-/** One check per cluster at a time, however many alerts call for it. */
+/** One triggered check per cluster at a time, however many alerts fire. */
 export function calledCheckId(cluster: string): string {
   return `alert/${cluster}`;
 }

@@ -7,14 +7,14 @@ import { handsOn, labelled } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';
 
 const dayMs = 24 * 3_600_000;
-/** Longer than one attempt takes. */
+/** Longer than one delivery attempt. */
 const onItsWayMs = 15_000;
-/** Somebody waits at a terminal for the result. */
+/** Short limits, because a user is waiting at a terminal. */
 const test = { goodForMs: 30_000, maximumAttempts: 2 };
 
 /**
- * Sends one notice to all who are to be told, each by itself: one that is down delays no other. It fails if one could not be told, so that
- * the Web UI shows it, and the run that started it.
+ * Sends a notification to each notifier independently, so that one outage does not delay the others. Fails if any
+ * delivery fails, which makes the failure visible in the Web UI and in the parent run.
  */
 export async function Notification(input: NotificationInput): Promise<Delivery[]> {
   const { notice, names, goodForMs = dayMs, mayOvertake } = readInput(input);
@@ -24,7 +24,7 @@ export async function Notification(input: NotificationInput): Promise<Delivery[]
   const failed = deliveries.filter(({ state }) => state === 'failed');
   // `cpr notify --test` reads the result.
   if (failed.length === 0 || notice.event === 'test') return deliveries;
-  const sentence = failed.map(({ name, because }) => `${name} was not told: ${because}`).join('; ');
+  const sentence = failed.map(({ name, because }) => `Could not notify ${name}: ${because}`).join('; ');
   throw ApplicationFailure.nonRetryable(sentence, 'NotDelivered');
 }
 
@@ -46,18 +46,18 @@ function notifierOf(notice: Notice, goodForMs: number): Notify {
   });
   return async (name) => {
     try {
-      const label = labelled(`Tell ${name}`);
+      const label = labelled(`Notify ${name}`);
       const { kind, sent } = await notify.executeWithOptions(label, [{ cluster, name, notice }]);
       return { name, kind, state: sent ? 'arrived' : 'not-needed' };
     } catch (error) {
       const because = describeFailure(error).message;
-      log.warn(`${name} was not told: ${because}`, { cluster, event });
+      log.warn(`Could not notify ${name}: ${because}`, { cluster, event });
       return { name, state: 'failed', because };
     }
   };
 }
 
-/** A message that was on its way when the run ended may open its alert after it was resolved. */
+/** A message that was in flight when the run ended could reopen the alert after it was resolved. */
 async function resolveTwice(name: string, notify: Notify): Promise<Delivery> {
   const delivery = await notify(name);
   if (delivery.kind !== 'pagerduty' || delivery.state !== 'arrived') return delivery;
@@ -71,7 +71,7 @@ async function namesOf(cluster: string): Promise<string[]> {
   return policy.notify ?? [];
 }
 
-/** Anybody who can reach Temporal can start this with anything. */
+/** Anyone with Temporal access can start this workflow with arbitrary input. */
 function readInput(input: unknown): NotificationInput {
   const { notice, names, goodForMs } = fieldsOf(input) ?? {};
   const { cluster, sentence, details } = fieldsOf(notice) ?? {};
@@ -80,7 +80,7 @@ function readInput(input: unknown): NotificationInput {
   const isLimit = goodForMs === undefined || (typeof goodForMs === 'number' && goodForMs > 0);
   if (isNotice && isAddressed && isLimit) return input as NotificationInput;
   throw ApplicationFailure.nonRetryable(
-    'This is started by recoveries, and by `cpr notify --test`',
+    'This workflow is started only by recoveries and by `cpr notify --test`',
     'BadRequest',
   );
 }

@@ -17,19 +17,19 @@ import { describeFailure } from './temporal/failures.ts';
 
 interface Watch {
   silent: string[];
-  /** Back, and no voters yet. */
+  /** Masters that have returned but are not voting members yet. */
   fenced: string[];
   told: string[];
 }
 
 /**
- * Meets the masters that were silent, or whose kubelet had no certificate, while the quorum was restored, for as long as that takes
- * and without the cluster's lock. The plan that two people approved has named them. Returns what it has done.
+ * Fences and readmits masters that were unreachable, or whose kubelet had no certificate, during a quorum restore. Runs
+ * as long as needed, without the cluster's lock. The plan, approved by two people, lists them. Returns its action log.
  */
 export async function OldMemberGuard(input: QuorumActInput & { watch?: Watch }): Promise<string[]> {
   if (!Array.isArray(fieldsOf(fieldsOf(input)?.['pins'])?.['silent']))
     throw ApplicationFailure.nonRetryable(
-      'Only a run of EtcdQuorumRestore starts this workflow.',
+      'This workflow is started only by EtcdQuorumRestore.',
       'BadRequest',
     );
   const { cluster, pins, watch = { silent: joiningLater(pins), fenced: [], told: [] } } = input;
@@ -42,7 +42,7 @@ export async function OldMemberGuard(input: QuorumActInput & { watch?: Watch }):
       if (watch.fenced.length > 0) await admit({ cluster, pins }, watch);
     } catch (error) {
       if (isCancellation(error)) throw error;
-      show(watch, `It tries again after: ${describeFailure(error).message}`);
+      show(watch, `Retrying after an error: ${describeFailure(error).message}`);
       await sleep('15s');
     }
   }
@@ -69,22 +69,22 @@ async function fenceWhoIsBack(approved: QuorumActInput, watch: Watch): Promise<v
 }
 
 async function admit(approved: QuorumActInput, watch: Watch): Promise<void> {
-  // With those of the run, which may not have joined yet: never two at once.
+  // Include the run's own masters, which may not have joined yet, so that two never join at the same time.
   const nodes = [...joining(approved.pins), ...watch.fenced];
   const { waiting } = await handsOn(approved.cluster).act.admitNext.executeWithOptions(
-    { ...labelled(`Let ${listOf(watch.fenced)} join`), ...upTo(5) },
+    { ...labelled(`Add ${listOf(watch.fenced)} to the etcd cluster`), ...upTo(5) },
     [{ ...approved, nodes }],
   );
   watch.told.push(
-    ...watch.fenced.filter((node) => !waiting.includes(node)).map((node) => `${node} is a voter.`),
+    ...watch.fenced.filter((node) => !waiting.includes(node)).map((node) => `${node} is a voting member.`),
   );
   watch.fenced = watch.fenced.filter((node) => waiting.includes(node));
 }
 
 function show({ silent, fenced, told }: Watch, ...more: string[]): void {
   const open = [
-    ...silent.map((node) => `${node} is silent, and may still have old data.`),
-    ...fenced.map((node) => `${node} waits until the operator adds it.`),
+    ...silent.map((node) => `${node} is unreachable and may still have old data.`),
+    ...fenced.map((node) => `${node} is waiting for the operator to add it.`),
   ];
   setCurrentDetails(list([...told, ...open, ...more].map((line) => safe(line, 800))));
 }

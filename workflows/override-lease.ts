@@ -31,20 +31,22 @@ const lookAgainAfterMs = 30_000;
 const tryAgainAfterMs = 15_000;
 
 /**
- * The watchdog of one lease, which puts its setting back: when the owner releases it, when the owner's run has ended, or at
- * the deadline. It is open before the setting is changed. It needs no approval and ignores the brake, since it only restores
- * what was there, and it never gives up.
+ * The watchdog of a temporary override. It starts before the setting is changed and reverts it when the owner releases
+ * it, when the owner's run ends, or at the deadline. It retries indefinitely, needs no approval and ignores pauses,
+ * because it only restores the original value.
  */
 export async function OverrideLease(input: LeaseRequest): Promise<LeaseState> {
   const request = readRequest(input);
   const { cluster, target, owner, deadline } = request;
   const lease: Lease = { target, id: workflowInfo().firstExecutionRunId, owner, deadline };
   const state: LeaseState = { ...lease, cluster, phase: 'watching' };
-  setHandler(leaseStateQuery, () => state, { description: 'Everything about this lease, as data.' });
-  setHandler(releasedSignal, () => void (state.because ??= 'released'), {
-    description: 'Put back what the lease changed, now. No input.',
+  setHandler(leaseStateQuery, () => state, {
+    description: 'The full state of this temporary override, as JSON.',
   });
-  // Cancelling the watchdog makes it put the setting back.
+  setHandler(releasedSignal, () => void (state.because ??= 'released'), {
+    description: 'Revert the override now. Takes no input.',
+  });
+  // Canceling the watchdog reverts the override.
   CancellationScope.current().cancelRequested.catch(() => void (state.because ??= 'cancelled'));
   return await CancellationScope.nonCancellable(async () => {
     enter(state, 'watching');
@@ -59,36 +61,35 @@ function readRequest(input: unknown): LeaseRequest {
   const judged = judgeLeaseRequest(input, workflowInfo().workflowId, Date.now());
   if ('wrong' in judged) throw badRequest(judged.wrong);
   const objection = objectionToNewLease(judged);
-  // The history of a watchdog that an earlier release opened has no such marker: that one goes on to its end.
+  // Watchdogs started by an earlier release have no patch marker and run to completion.
   if (objection !== undefined && patched('retired-lease-targets')) throw badRequest(objection);
   return judged;
 }
 
 function badRequest(why: string): ApplicationFailure {
-  const message = `${why}. A lease is opened by the run that needs it, not by hand`;
+  const message = `${why}. A temporary override is started by the run that needs it, not manually`;
   return ApplicationFailure.nonRetryable(message, 'BadRequest');
 }
 
-/** If Temporal does not answer about the owner, the lease ends at its deadline. */
+/** If Temporal cannot report the owner's status, the override ends at its deadline. */
 async function endingOf(state: LeaseState): Promise<LeaseEnding> {
   const forMs = Math.max(1, Date.parse(state.deadline) - Date.now());
   const owner = beginLook(() =>
-    ownerWatch.awaitRunOver.executeWithOptions(labelled(`Is ${state.owner.workflow} over?`), [
+    ownerWatch.awaitRunOver.executeWithOptions(labelled(`Wait for ${state.owner.workflow} to end`), [
       { ...state.owner, forMs },
     ]),
   );
   const isOver = () => owner.result !== undefined && 'value' in owner.result && owner.result.value.over;
   await condition(() => state.because !== undefined || isOver(), forMs, {
-    summary: 'The deadline of the lease',
+    summary: 'Override deadline',
   });
   owner.stop();
   return state.because ?? (isOver() ? 'owner-over' : 'deadline');
 }
 
 /**
- * The memo is written before the object is read, so that no new attempt sets this lease any more. An attempt that has passed
- * that check could still set it: if there was nothing to put back, the watchdog waits longer than such an attempt lasts, and
- * looks again.
+ * Writes the memo before reading the object, so that no new attempt can set this override. An attempt already past that
+ * check still could, so if there was nothing to revert, the watchdog outwaits any such attempt and rechecks.
  */
 async function finish(state: LeaseState, lease: Lease, request: LeaseRequest): Promise<LeaseEnd> {
   upsertMemo({ [leaseEndingMemo]: state.because });
@@ -96,18 +97,18 @@ async function finish(state: LeaseState, lease: Lease, request: LeaseRequest): P
   const first = await putBack(state, lease, request);
   if (first.changed) return first;
   enter(state, 'looking-again');
-  await sleep(request.lookAgainMs ?? lookAgainAfterMs, { summary: 'Before looking once more' });
+  await sleep(request.lookAgainMs ?? lookAgainAfterMs, { summary: 'Waiting to recheck' });
   const second = await putBack(state, lease, request);
   return second.changed ? second : first;
 }
 
-/** Repeats for as long as it takes, even while an API server is down for a night. */
+/** Retries indefinitely, even through an overnight API server outage. */
 async function putBack(state: LeaseState, lease: Lease, request: LeaseRequest): Promise<LeaseEnd> {
   const { cluster } = state;
   for (;;) {
     try {
       return await leaseHands(cluster).patient.restoreLease.executeWithOptions(
-        labelled(`Put back ${lease.target}`),
+        labelled(`Revert ${lease.target}`),
         [{ cluster, lease }],
       );
     } catch (error) {
@@ -116,7 +117,7 @@ async function putBack(state: LeaseState, lease: Lease, request: LeaseRequest): 
     }
     if (workflowInfo().continueAsNewSuggested)
       await continueAsNew<typeof OverrideLease>({ ...request, because: state.because! });
-    await sleep(tryAgainAfterMs, { summary: 'Before trying again to put back' });
+    await sleep(tryAgainAfterMs, { summary: 'Waiting to retry the revert' });
   }
 }
 

@@ -2,9 +2,9 @@ import { defaultPayloadConverter, type PayloadConverter } from '@temporalio/comm
 import { unreadable } from '../domain/people/input.ts';
 
 /**
- * Decodes like the SDK, but never throws. A signal whose bytes do not match its encoding makes the SDK fail the workflow task,
- * and the server delivers it again for ever: one stray `temporal workflow signal` would stall a recovery half-way. What cannot be
- * decoded arrives as this marker instead, which never counts as a vote.
+ * Decodes like the SDK but never throws. A malformed signal would fail the workflow task and be redelivered
+ * indefinitely, so one stray `temporal workflow signal` could stall a recovery. Undecodable payloads become a marker
+ * value that never counts as an approval response.
  */
 export const payloadConverter: PayloadConverter = {
   toPayload: (value, context) => defaultPayloadConverter.toPayload(value, context),

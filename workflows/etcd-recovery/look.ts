@@ -11,15 +11,15 @@ import { now, reportApiRoute, type Run, setPolicy } from '../run/run.ts';
 import type { Pace } from '../run/story.ts';
 import { decisionOf, handsOn, labelled } from '../temporal/activities.ts';
 
-/** What the next look and the steps must know of earlier looks. */
+/** State from earlier observations that later observations and steps need. */
 export interface Memory {
-  /** Whether a fault was seen twice follows from it. */
+  /** Used to determine whether a fault was observed twice. */
   sighting?: Sighting;
-  /** The operator's newest revision when the run last looked before it acted; a newer one has come since. */
+  /** The operator's latest revision at the last observation before the first action. */
   revision?: number;
   scripts?: Record<string, string>;
   policy?: EtcdPolicy;
-  /** What the newest verdict that waits is about. */
+  /** The reason of the latest `wait` verdict. */
   waitsFor?: string;
 }
 
@@ -33,7 +33,7 @@ function etcdPolicyOf({ policy }: Memory): EtcdPolicy {
   return policy ?? defaultEtcdPolicy;
 }
 
-/** A fault counts only if every look has seen it, so one that has not starts the time over. */
+/** A fault counts only if every observation shows it, so one that does not resets the timer. */
 export async function observeEtcd(
   run: Run,
   memory: Memory,
@@ -56,7 +56,7 @@ export function questionOn(run: Run, observation: EtcdObservation, memory: Memor
   return { observation, request, policy: etcdPolicyOf(memory), runId, scripts, owner: ownerOf(), now: now() };
 }
 
-/** As a lease names it: an override that this run itself holds does not stop it. */
+/** The owner as an override records it. An override held by this run does not block the run. */
 function ownerOf(): { workflow: string; run: string } {
   const { workflowId, runId } = workflowInfo();
   return { workflow: workflowId, run: runId };
@@ -67,7 +67,7 @@ export async function lookAtEtcd(run: Run, memory: Memory): Promise<Verdict> {
   const reading = labelled('Read the policy');
   const [{ policy, etcd, scripts }, observation] = await Promise.all([
     handsOn(cluster).observe.readPolicy.executeWithOptions(reading, [{ cluster }]),
-    observeEtcd(run, memory, labelled(`Look at etcd on ${cluster}`)),
+    observeEtcd(run, memory, labelled(`Observe etcd on ${cluster}`)),
   ]);
   setPolicy(run, policy);
   Object.assign(memory, { scripts, policy: etcd });
@@ -80,7 +80,7 @@ export async function lookAtEtcd(run: Run, memory: Memory): Promise<Verdict> {
 
 const lookEveryMs = 20_000;
 
-/** Each look takes seconds on every master over ssh, so what takes half an hour is looked at less often. */
+/** Each observation takes seconds per master over SSH, so long operations are polled less often. */
 const seldomMs: Record<string, number | undefined> = {
   RollOutInProgress: 30_000,
   MachineLags: 30_000,
@@ -89,8 +89,8 @@ const seldomMs: Record<string, number | undefined> = {
 };
 
 /**
- * Some waits take half an hour: a roll-out, an upgrade, a Machine that follows. The decision says when that was too long, so the
- * run must wait for longer than the decision does. Each look adds some 100 kB to the history.
+ * A rollout, an upgrade or a lagging Machine can take half an hour. The decision logic enforces those timeouts, so the
+ * run must wait longer than it does. Each observation adds about 100 kB to the history.
  */
 export function paceOf(memory: Memory): Pace {
   const { patienceMs, machinePatienceMs, operatorGraceMs } = etcdPolicyOf(memory);

@@ -13,9 +13,9 @@ import { unlessAborted } from '../temporal/looking.ts';
 import { type EtcdRun, observeEtcd, questionOn } from './look.ts';
 
 /**
- * The approval may be hours old. So directly before a member is touched everything that was approved is checked once more,
- * through every survivor. If three looks in a row object and the decision now refuses the plan, the plan is withdrawn: what was
- * done is put back, and the run ends. Otherwise, or if the member may have been removed already, the step blocks with
+ * The approval may be hours old, so all preconditions are rechecked through every surviving member immediately before a
+ * member is changed. If three consecutive checks fail and the decision now refuses the plan, the plan is withdrawn and
+ * rolled back, and the run ends. Otherwise, or if the member may already have been removed, the step blocks with
  * `PreconditionFailed`. An abort postpones the step.
  */
 export async function proveStillDue(
@@ -29,13 +29,13 @@ export async function proveStillDue(
     hold: async () => (await holdWhilePaused(run)) === 'released',
     now: () => Date.now(),
   });
-  if (mustStop(run) || !mayAct(run)) throw postpone('stopped directly before the act', 'notStarted');
+  if (mustStop(run) || !mayAct(run)) throw postpone('stopped immediately before the action', 'notStarted');
 }
 
-/** Returns the time at which the look that passed began, in ms. */
+/** Returns the start time of the observation that passed, in ms. */
 async function proveOnce(etcdRun: EtcdRun, line: string, touches: Touches): Promise<number> {
   const { run, plan } = etcdRun;
-  const answer = await askAgain(run, `Not going on with ${plan.target}`, () => ask(etcdRun, line, touches));
+  const answer = await askAgain(run, `Not proceeding with ${plan.target}`, () => ask(etcdRun, line, touches));
   const { because, began, observation } = answer;
   return because === undefined ? began : await giveUp(etcdRun, observation, because);
 }
@@ -46,13 +46,13 @@ async function ask(
   touches: Touches,
 ): Promise<{ began: number; observation: EtcdObservation; because?: string }> {
   const began = Date.now();
-  const looking = labelled(`${line}: look at every member once more`);
+  const looking = labelled(`${line}: recheck all members`);
   const seen = await unlessAborted(run, () => observeEtcd(run, memory, looking));
-  if (!seen) throw postpone('stopped directly before the act', 'notStarted');
+  if (!seen) throw postpone('stopped immediately before the action', 'notStarted');
   const observation = seen.value;
   const decision = questionOn(run, observation, memory);
   const answer = await decisions.objectToMemberChange.executeWithOptions(
-    labelled(`${line}: decide whether it may be done now`),
+    labelled(`${line}: run preflight checks`),
     [{ observation, plan, decision, touches }],
   );
   return { began, observation, ...answer };
@@ -64,13 +64,13 @@ async function giveUp(
   because: string,
 ): Promise<never> {
   const question = questionOn(run, observation, memory);
-  const verdict = await decisionOf(etcdRecovery, labelled('Decide anew'), question);
+  const verdict = await decisionOf(etcdRecovery, labelled('Re-evaluate the plan'), question);
   if (verdict.kind !== 'refuse' || run.state.pastPointOfNoReturn)
     throw ApplicationFailure.nonRetryable(
-      `the member of ${plan.target} is not touched now: ${because}`,
+      `not changing the etcd member on ${plan.target} now: ${because}`,
       'PreconditionFailed',
     );
   run.withdrawn = { verdict, faultGone: verdict.reason === 'EtcdHealthy' };
-  tell(run, `The plan is withdrawn, and what was done for it is put back: ${verdict.because}`);
+  tell(run, `Withdrawing the plan and rolling back its changes: ${verdict.because}`);
   throw postpone(because, 'notStarted');
 }

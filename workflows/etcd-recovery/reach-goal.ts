@@ -4,12 +4,12 @@ import { handsOn, labelled } from '../temporal/activities.ts';
 import { unlessAborted } from '../temporal/looking.ts';
 import type { EtcdRun } from './look.ts';
 
-/** Added to the time for the goal, for a worker that is away for a while. */
+/** Added to the goal's timeout to tolerate a worker outage. */
 const workerAwayMs = 30 * 60_000;
 
 /**
- * Waits for what the operator, the kubelet or etcd itself must do. It only looks, so an abort is obeyed at once and postpones the
- * step. Throws what `awaitEtcd` throws.
+ * Waits for the operator, the kubelet or etcd to reach a goal. Read-only, so an abort takes effect immediately and
+ * postpones the step. Rethrows errors from `awaitEtcd`.
  */
 export async function reachGoal(
   { run, plan }: EtcdRun,
@@ -25,6 +25,6 @@ export async function reachGoal(
   const seen = await unlessAborted(run, () =>
     handsOn(cluster).etcd.awaitEtcd.executeWithOptions(options, [{ cluster, pins, soakMs: 0, ...what }]),
   );
-  if (!seen) throw postpone('stopped while it waited');
+  if (!seen) throw postpone('stopped while waiting');
   return seen.value;
 }

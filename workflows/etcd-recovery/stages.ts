@@ -14,7 +14,7 @@ import { type EtcdRun, type Memory, observeEtcd } from './look.ts';
 import { proveStillDue } from './prove-still-due.ts';
 import { reachGoal } from './reach-goal.ts';
 
-/** What the steps of EtcdRecovery do besides their acts. */
+/** The EtcdRecovery-specific part of the step context. */
 export function etcdStages(
   run: Run,
   whole: Plan,
@@ -33,10 +33,10 @@ export function etcdStages(
         const what = { goal, soakMs, timeoutMs: timeoutMs + soakMs };
         const { proofs } = await reachGoal(etcdRun, what, line);
         if (goal === 'recovered') run.proofs = proofs;
-        return { changed: false, sentence: `Proved: ${proofs.join('; ')}` };
+        return { changed: false, sentence: `Verified: ${proofs.join('; ')}` };
       },
       standingOfTarget: async () => {
-        const looking = { ...label, summary: `${line}: look at the member first` };
+        const looking = { ...label, summary: `${line}: check the member first` };
         const { standings } = assess(await observeEtcd(run, memory, looking));
         const found = standings.find(({ master }) => master.name === plan.target);
         return found?.standing ?? 'unknown';
@@ -44,7 +44,7 @@ export function etcdStages(
       bringRevision: () => bringRevision(etcdRun, line),
       proveGateRestored: () => proveGateRestored(plan.cluster, label),
       withdraw: (reason, because, fact) => {
-        const evidence = [{ fact, source: `the snapshot through ${plan.pins.executor.node}` }];
+        const evidence = [{ fact, source: `the snapshot taken on ${plan.pins.executor.node}` }];
         run.withdrawn = { verdict: refuseFor({ reason, because, evidence }), faultGone: false };
         return postpone(fact);
       },
@@ -52,15 +52,18 @@ export function etcdStages(
   };
 }
 
-/** The watchdog of the lease puts the override back; this only checks, so that the run's report is true. */
+/** The watchdog reverts the override. This only verifies that, so that the report is accurate. */
 async function proveGateRestored(cluster: string, label: ActivityOptions): Promise<UndoReport> {
   const target = 'etcd-unsafe-override';
   const reading = await leaseHands(cluster).brief.readLease.executeWithOptions(label, [{ cluster, target }]);
   if (reading.state === 'free') {
     const sentence =
-      'The override is as it was before. A revision that it let through is rolled out by the operator.';
+      'The override was reverted. The operator still rolls out any revision created while it was set.';
     return { changed: false, sentence };
   }
   const seen = reading.state === 'held' ? [reading.back] : reading.evidence;
-  throw ApplicationFailure.nonRetryable(`the override is not as it was: ${seen.join('; ')}`, 'LeaseForeign');
+  throw ApplicationFailure.nonRetryable(
+    `the override is not in its original state: ${seen.join('; ')}`,
+    'LeaseForeign',
+  );
 }

@@ -1,20 +1,20 @@
 import { continueAsNew, setHandler, sleep } from '@temporalio/workflow';
 import { calledAgainSignal, type HealthCheckInput } from '../messages.ts';
 
-/** The alerts of one incident come soon after each other, and one look is enough for all of them. */
+/** Alerts for one incident arrive close together, and one check covers them all. */
 const gatherMs = 10_000;
 
-/** `again`: somebody called after this check had begun, and it may have looked too early to see why. */
+/** `again`: another trigger arrived after this check started, so the check may have missed its cause. */
 export function listenForCalls({ calledBy }: HealthCheckInput): { again: boolean } {
   const calls = { again: false };
   if (calledBy !== undefined)
     setHandler(calledAgainSignal, () => void (calls.again = true), {
-      description: 'Somebody called for this check again: if it starts no recovery, it looks once more.',
+      description: 'Trigger this check again. Unless it starts a recovery, it rechecks the cluster.',
     });
   return calls;
 }
 
-/** In a new run, so that no number of calls fills a history. */
+/** Continues as new, so that repeated triggers cannot fill the history. */
 export async function lookOnceMore(input: HealthCheckInput): Promise<never> {
   await sleep(gatherMs, { summary: 'Waiting for more alerts' });
   return continueAsNew<(input: HealthCheckInput) => Promise<unknown>>(input);

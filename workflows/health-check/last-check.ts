@@ -3,14 +3,14 @@ import { type Judged, sinceWhen } from '../../domain/diagnosis/since.ts';
 import { fieldsOf } from '../../domain/people/input.ts';
 import type { HealthCheckResult } from '../messages.ts';
 
-/** Since when the scheduled checks have found something as bad. Only they know the result of the check before. */
+/** When scheduled checks first found a problem this severe. Only scheduled checks have the previous result. */
 export function sinceIn(result: HealthCheckResult): Pick<HealthCheckResult, 'since'> {
   const before = checkBefore(result.cluster);
   const since = before && sinceWhen(result, before);
   return since === undefined ? {} : { since };
 }
 
-/** It may come from an older version, so its form is checked. */
+/** Validates the result, which may come from an older version. */
 function checkBefore(cluster: string): Judged | undefined {
   const last = fieldsOf(workflowInfo().lastResult);
   const { at, since, findings } = last ?? {};

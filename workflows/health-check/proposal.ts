@@ -17,7 +17,7 @@ export interface Looks {
   etcd?: EtcdObservation;
 }
 
-/** Starts the recovery, or says why not. One that would be refused is not started. */
+/** Starts the recovery, or returns why not. A recovery that would be refused is not started. */
 export async function proposeRecovery(
   looks: Looks,
   choice: Choice,
@@ -43,8 +43,8 @@ export async function proposeRecovery(
 }
 
 /**
- * Decides as the recovery would. A plan with the digest of one that was turned down lately is not proposed again. A recovery that would wait
- * is left to the next scheduled check; but whoever called may not call again, so then it is started, and waits by itself.
+ * Runs the same decision as the recovery. A recently declined plan (same digest) is not proposed again. If the recovery
+ * would wait, a scheduled check leaves it to the next check; a trigger may not fire again, so it starts the recovery.
  */
 async function reasonNotToPropose(
   { observation, etcd }: Looks,
@@ -64,13 +64,13 @@ async function reasonNotToPropose(
   const asked = { observation, ...closer, request, policy, runId: proposalRunId, scripts, now };
   const more = { ...(etcd === undefined ? {} : { etcd }), etcdPolicy: read.etcd, leaseWatched };
   const question = runbook.question?.(asked, more) ?? asked;
-  const verdict = await decisionOf(runbook, labelled(`Decide as ${runbook.name} would`), question);
+  const verdict = await decisionOf(runbook, labelled(`Evaluate ${runbook.name}`), question);
   const isCalledFor = request.origin === 'trigger';
   if (verdict.kind === 'wait' && !isCalledFor)
-    return `${verdict.because} A recovery that is started now waits for that by itself.`;
+    return `${verdict.because} A recovery started now would wait for this automatically.`;
   if (verdict.kind === 'refuse') return verdict.because;
   if (policy.approvals === 'none')
-    return `The inventory does not say how ${cluster} is approved: "approvals" is absent.`;
+    return `No approval mode is configured for ${cluster}: "approvals" is not set in the inventory.`;
   return verdict.kind === 'wait'
     ? dampedBeforePlan(closed, runbook.name, policy, now)
     : dampedBecause(closed, { runbook: runbook.name, digest: verdict.digest }, policy, now);
@@ -80,14 +80,14 @@ async function start(workflowId: string, request: RecoveryRequest, choice: Choic
   const { runbook, finding } = choice;
   const { name } = runbook;
   const { cluster, node = runbook.oneAfterAnother ? cluster : 'the affected node', requester } = request;
-  const called = request.origin === 'trigger' ? `, which ${safe(requester, 200)} called for` : '';
+  const called = request.origin === 'trigger' ? `, triggered by ${safe(requester, 200)}` : '';
   const run = await startBeside(name, workflowId, request, [
     `${name} ${cluster}: ${node}`,
-    `Proposed by the health check${called}. ${finding.sentence}\n\nThe current details show what it asks for.`,
+    `Proposed by the health check${called}. ${finding.sentence}\n\nSee Current Details for the required action.`,
   ]);
   const started = run !== undefined;
   const sentence = started
-    ? `${name} of ${node} was started; it changes nothing before its plan is approved.`
-    : 'Another recovery was started at the same moment.';
+    ? `Started ${name} for ${node}. Nothing is changed until its plan is approved.`
+    : 'Another recovery was started at the same time.';
   return { recovery: { workflowId, started, sentence } };
 }

@@ -11,8 +11,8 @@ import type { HealthCheckResult } from '../messages.ts';
 import { handsOn, labelled } from '../temporal/activities.ts';
 
 /**
- * Looks at the members of etcd, their files and their operator, but only if the first look found something wrong with them: it takes
- * some seconds. Undefined: it did not look, or could not.
+ * Inspects the etcd members, their files and the operator. This takes several seconds, so it runs only if the first
+ * observation found a member problem. Returns undefined if it was skipped or failed.
  */
 export async function lookAtMembers(observation: Observation): Promise<EtcdObservation | undefined> {
   if (areMembersWell(memberLooks(observation))) return undefined;
@@ -24,17 +24,17 @@ export async function lookAtMembers(observation: Observation): Promise<EtcdObser
     ...(before === undefined ? {} : { before }),
     silent: silentIn(observation),
   };
-  const options = { ...labelled(`Look at etcd on ${cluster}`), scheduleToCloseTimeout: '60s' as const };
+  const options = { ...labelled(`Observe etcd on ${cluster}`), scheduleToCloseTimeout: '60s' as const };
   try {
     return await handsOn(cluster).etcd.observeEtcd.executeWithOptions(options, [input]);
   } catch (error) {
     if (isCancellation(error)) throw error;
-    // The first look is useful without it.
+    // The first observation is still useful on its own.
     return undefined;
   }
 }
 
-/** What did not answer a moment ago would only be waited for as long once more. */
+/** Lists what just failed to respond, to avoid waiting for the same timeouts again. */
 function silentIn({ api, masters }: Observation): Silent {
   const unreached = masters.flatMap((master) =>
     master.kubelet.known || isReached(master) ? [] : [[master.name, master.kubelet] as const],
@@ -43,8 +43,8 @@ function silentIn({ api, masters }: Observation): Silent {
 }
 
 /**
- * Kept in the result, where the next scheduled check finds it: a fault must be seen twice, minutes apart. Nothing without an operator:
- * then no runbook repairs a member.
+ * Stored in the result for the next scheduled check, because a fault must be observed twice, minutes apart. Empty
+ * without the etcd operator, since no runbook can then repair a member.
  */
 export function seenIn(etcd: EtcdObservation | undefined): Pick<HealthCheckResult, 'etcd'> {
   if (!etcd?.operator.known) return {};
@@ -52,7 +52,7 @@ export function seenIn(etcd: EtcdObservation | undefined): Pick<HealthCheckResul
   return { etcd: sighting === undefined ? {} : { sighting } };
 }
 
-/** What the check before this one has seen. Its result may come from an older version, so its form is checked. */
+/** Returns the previous check's sighting. Validates it, because it may come from an older version. */
 function sightingBefore(cluster: string): Sighting | undefined {
   const last = fieldsOf(workflowInfo().lastResult);
   const sighting = last?.cluster === cluster ? fieldsOf(fieldsOf(last.etcd)?.sighting) : undefined;

@@ -6,7 +6,7 @@ import { type FollowUpInput, recoveredSignal } from '../messages.ts';
 import type { Run } from '../run/run.ts';
 import { startBeside } from '../temporal/start-beside.ts';
 
-/** Starts to watch one node. If it is being watched already, that starts over, because the certificate is a new one. */
+/** Starts monitoring a node. An existing follow-up is restarted, because the certificate is new. */
 export async function openFollowUp(
   { request }: Run,
   { cluster, target, pins }: KubeletPlan,
@@ -16,11 +16,11 @@ export async function openFollowUp(
   const input: FollowUpInput = { cluster, node: target, requester: request.requester, lent };
   const started = await startBeside('KubeletFollowUp', workflowId, input, [
     `KubeletFollowUp ${cluster}: ${target}`,
-    `Watches ${target} without the lock of ${cluster}, until its kubelet has its own identity and has renewed its certificate by itself.`,
+    `Monitors ${target} until its kubelet uses its own identity and has rotated its certificate. Does not hold the lock on ${cluster}.`,
   ]);
-  if (started) return { workflowId, changed: true, sentence: `${workflowId} watches ${target}` };
-  // If it ends at this moment, the step fails, and a retry starts another.
+  if (started) return { workflowId, changed: true, sentence: `${workflowId} is monitoring ${target}` };
+  // If the follow-up closes right now, the step fails and a retry starts a new one.
   await getExternalWorkflowHandle(workflowId).signal(recoveredSignal, { lent });
-  const sentence = `${workflowId} was open already, and starts over`;
+  const sentence = `${workflowId} was already running and has restarted monitoring`;
   return { workflowId, changed: true, sentence };
 }

@@ -6,8 +6,8 @@ import { decisions, handsOn, labelled } from '../temporal/activities.ts';
 import { unlessAborted } from '../temporal/looking.ts';
 
 /**
- * The approval may be hours old. So before a kubelet is restarted the other masters and the signer are looked at once more. If
- * three looks in a row object, the step blocks. Returns early when the run is aborted.
+ * The approval may be hours old, so the other masters and the signer are rechecked before a kubelet restart. The step
+ * blocks after three consecutive failed checks. Returns early if the run is aborted.
  */
 export async function proveOthersWell(
   run: Run,
@@ -20,9 +20,9 @@ export async function proveOthersWell(
     ...(rung === undefined ? {} : { rung }),
     ...(lending ? { lending: true as const } : {}),
   };
-  const what = lending ? `Not lending ${node} anything` : `Not restarting ${node}`;
+  const what = lending ? `Not giving ${node} temporary credentials` : `Not restarting ${node}`;
   const { because } = await askAgain(run, what, async () => {
-    const looking = labelled(`${line}: look at the other masters`);
+    const looking = labelled(`${line}: check the other masters`);
     const seen = await unlessAborted(run, () =>
       handsOn(cluster).observe.observeControlPlane.executeWithOptions(looking, [
         { cluster, ...(lending ? {} : { beforeRestartOf: node }) },
@@ -30,14 +30,13 @@ export async function proveOthersWell(
     );
     if (!seen) return {};
     reportApiRoute(run, seen.value.api);
-    return await decisions.objectToRestart.executeWithOptions(
-      labelled(`${line}: decide whether it may be done now`),
-      [{ observation: seen.value, ...about }],
-    );
+    return await decisions.objectToRestart.executeWithOptions(labelled(`${line}: run preflight checks`), [
+      { observation: seen.value, ...about },
+    ]);
   });
   if (because === undefined) return;
   throw ApplicationFailure.nonRetryable(
-    `the kubelet on ${node} is not ${lending ? 'lent cluster-admin' : 'restarted'} now: ${because}`,
+    `not ${lending ? 'granting temporary cluster-admin to' : 'restarting'} the kubelet on ${node} now: ${because}`,
     'PreconditionFailed',
   );
 }

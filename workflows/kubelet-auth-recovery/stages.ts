@@ -13,18 +13,18 @@ import { openFollowUp } from './open-follow-up.ts';
 import { proveOthersWell } from './prove-others-well.ts';
 
 /**
- * Time for the identity, the lease, Ready and the mirror pods to appear, before the time for which they must stay. The kubelet
- * looks for its Node again after up to 60 s, creates a lost mirror pod after up to 90 s, and writes its status after 10 s.
+ * Time for the identity, Lease, Ready condition and mirror pods to appear, before the soak time starts. The kubelet
+ * retries its Node within 60 s, recreates a lost mirror pod within 90 s, and posts its status after 10 s.
  */
 const recoveryTimeMs = 240_000;
 
-/** A revision that was held up takes three to six minutes on a node, one after another, on up to five masters. */
+/** A delayed revision takes three to six minutes per node, sequentially, on up to five masters. */
 const operatorsTakeMs = 40 * 60_000;
 
-/** Added to the time for a proof, for a worker that is away for a while. */
+/** Added to verification timeouts to tolerate a worker outage. */
 const workerAwayMs = 30 * 60_000;
 
-/** What the steps of KubeletAuthRecovery do besides their acts. */
+/** The KubeletAuthRecovery-specific part of the step context. */
 export function kubeletStages(run: Run, whole: Plan): (label: ActivityOptions) => OwnStage<KubeletStage> {
   const plan = planOf<KubeletPlan>('KubeletAuthRecovery', whole);
   const { cluster, target: node, pins } = plan;
@@ -34,10 +34,10 @@ export function kubeletStages(run: Run, whole: Plan): (label: ActivityOptions) =
     memory,
     proveOthersWell: async (lending) => {
       await proveOthersWell(run, plan, label.summary ?? '', lending);
-      if (lending && isAborted(run)) throw postpone('stopped directly before the act', 'notStarted');
+      if (lending && isAborted(run)) throw postpone('stopped immediately before the action', 'notStarted');
     },
     prove: async (stage) => {
-      // The soak time is over by then, and the running kubelet does not read the bootstrap file that was changed since.
+      // The soak time has already passed, and the running kubelet does not reread the changed bootstrap kubeconfig.
       const soakMs = stage === 'graduated' ? 0 : run.policy.soakMs;
       const timeoutMs = recoveryTimeMs + soakMs;
       const { runId, server, bootstrapOwed, etcdWasUnhealthy } = pins;
@@ -79,7 +79,7 @@ export function kubeletStages(run: Run, whole: Plan): (label: ActivityOptions) =
       return proved(proofs);
     },
     conclude: (how) =>
-      act.concludeRun.executeWithOptions(labelled(`${label.summary}: say so on the node`), [
+      act.concludeRun.executeWithOptions(labelled(`${label.summary}: record the result on the node`), [
         { cluster, node, runId: pins.runId, scripts: pins.scripts, how },
       ]),
     openFollowUp: () => openFollowUp(run, plan),
@@ -87,5 +87,5 @@ export function kubeletStages(run: Run, whole: Plan): (label: ActivityOptions) =
 }
 
 function proved(proofs: string[]): ActResult {
-  return { changed: false, sentence: `Proved: ${proofs.join('; ')}` };
+  return { changed: false, sentence: `Verified: ${proofs.join('; ')}` };
 }

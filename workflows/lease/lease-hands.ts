@@ -4,10 +4,10 @@ import type { LeaseActivities } from '../../activities/lease/contract.ts';
 import { clusterQueue } from '../messages.ts';
 import { nonRetryableErrorTypes } from '../temporal/activities.ts';
 
-/** An attempt makes few calls of at most five seconds each. One that takes longer is stuck, and must not act much later. */
+/** An attempt makes a few calls of at most five seconds each. A longer attempt is stuck and must not act late. */
 const one = { startToCloseTimeout: '20s', heartbeatTimeout: '5s' } as const;
 
-/** The activities of a lease, on the cluster's own queue. `patient` repeats for ever. */
+/** Temporary override activities, on the cluster's queue. `patient` retries indefinitely. */
 export function leaseHands(cluster: string) {
   const taskQueue = clusterQueue(cluster);
   return {
@@ -29,7 +29,7 @@ export function leaseHands(cluster: string) {
   };
 }
 
-/** May wait for as long as the longest lease. After a killed worker another one continues. */
+/** May run as long as the longest override. If the worker is killed, another one continues. */
 export const ownerWatch = proxyActivities<Pick<RunHistoryActivities, 'awaitRunOver'>>({
   startToCloseTimeout: '2h',
   heartbeatTimeout: '5s',

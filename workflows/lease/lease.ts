@@ -24,26 +24,26 @@ type Watchdog = ChildWorkflowHandle<typeof OverrideLease>;
 
 export interface LeaseTerms {
   target: OpenTargetName;
-  /** The setting is put back after this time at the latest; an hour at most. */
+  /** The override is reverted after this time at the latest. Maximum: one hour. */
   holdMs: number;
-  /** How long to wait for the end of the cluster's previous lease. Absent: a minute. */
+  /** How long to wait for the cluster's previous override to end. Defaults to one minute. */
   waitMs?: number;
-  /** As in `LeaseRequest`. */
+  /** See `lookAgainMs` in the watchdog's input. */
   lookAgainMs?: number;
 }
 
 export interface Leased<T> {
-  /** The result of the work; absent when the run was aborted first. */
+  /** The result of the work; absent if the run was aborted first. */
   done?: { value: T };
   end: LeaseEnd;
 }
 
 /**
- * Does the work while the setting is lent. It is put back however the work ends, even when this run or its worker dies: the
- * watchdog, which is open before the setting is changed, does that.
+ * Runs `work` under a temporary override. The watchdog starts before the setting is changed and reverts it however the
+ * work ends, even if this run or its worker dies.
  *
- * Throws what the work throws; `LeaseOpen` while another lease of the cluster is open, `LeaseForeign` when somebody else has
- * set the key, `LeaseOver` when the time is over.
+ * Rethrows errors from `work`. Throws `LeaseOpen` if the cluster has another active override, `LeaseForeign` if
+ * someone else set the key, and `LeaseOver` if the deadline passes.
  */
 export async function underLease<T>(
   run: Pick<Run, 'request' | 'stop'>,
@@ -59,7 +59,7 @@ export async function underLease<T>(
   return { ...worked, end };
 }
 
-/** A child that outlives its parent, started before anything is changed. */
+/** Starts the watchdog before anything is changed, as a child that outlives its parent. */
 async function openWatchdog(
   run: Pick<Run, 'request' | 'stop'>,
   { target, holdMs, waitMs = 60_000, lookAgainMs }: LeaseTerms,
@@ -78,22 +78,22 @@ async function openWatchdog(
         parentClosePolicy: ParentClosePolicy.ABANDON,
         cancellationType: ChildWorkflowCancellationType.ABANDON,
         workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE,
-        staticSummary: `Lease of ${target} on ${cluster}`,
-        staticDetails: `Puts ${leaseTargets[target].key} back, at ${deadline} at the latest, or as soon as ${workflowId} is over.`,
+        staticSummary: `Temporary override of ${target} on ${cluster}`,
+        staticDetails: `Reverts ${leaseTargets[target].key} as soon as ${workflowId} ends, or at ${deadline} at the latest.`,
       });
       return { watchdog, lease: { target, id: watchdog.firstExecutionRunId, owner, deadline } };
     } catch (error) {
       if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
       if (Date.now() >= giveUpAt || isAborted(run))
-        throw leaseFailure('LeaseOpen', `${watchdogId(cluster)} has not put an earlier lease back yet`);
+        throw leaseFailure('LeaseOpen', `${watchdogId(cluster)} has not reverted an earlier override yet`);
       await condition(() => isAborted(run), 2_000, {
-        summary: 'An earlier lease is being put back',
+        summary: 'Waiting for an earlier override to be reverted',
       });
     }
   }
 }
 
-/** An abort stops the work without waiting for it; an observation shows later how far it got. */
+/** An abort cancels the work without waiting for it; a later observation shows how far it got. */
 async function attempt<T>(
   run: Pick<Run, 'request' | 'stop'>,
   lease: Lease,
@@ -109,7 +109,7 @@ async function attempt<T>(
   const leftMs = Math.max(1, Date.parse(lease.deadline) - Date.now());
   try {
     const isOver = () => working.result !== undefined || isAborted(run);
-    await condition(isOver, leftMs, { summary: 'The deadline of the lease' });
+    await condition(isOver, leftMs, { summary: 'Override deadline' });
   } catch (error) {
     return { failed: error };
   }
@@ -118,22 +118,22 @@ async function attempt<T>(
   working.stop();
   return isAborted(run)
     ? {}
-    : { failed: leaseFailure('LeaseOver', `the time until ${lease.deadline} ran out`) };
+    : { failed: leaseFailure('LeaseOver', `the temporary override expired at ${lease.deadline}`) };
 }
 
 const waitForWatchdogMs = 60_000;
 
-/** Leaves it to the watchdog; does it here when that was terminated, or does not answer. */
+/** Lets the watchdog revert the override. Reverts it directly if the watchdog was terminated or does not respond. */
 async function putBack(watchdog: Watchdog, cluster: string, lease: Lease): Promise<LeaseEnd> {
-  // After the deadline the watchdog has ended, and cannot be signalled; its result is enough.
+  // After the deadline, the watchdog has finished and cannot be signaled; its result is enough.
   await watchdog.signal(releasedSignal).catch(() => {});
   const ending = beginLook(() => watchdog.result());
   await condition(() => ending.result !== undefined, waitForWatchdogMs, {
-    summary: 'The watchdog puts the setting back',
+    summary: 'Waiting for the watchdog to revert the override',
   });
   const { result } = ending;
   if (result && 'value' in result && result.value.end) return result.value.end;
-  const label = labelled(`Put back ${lease.target}, since its watchdog does not say that it has`);
+  const label = labelled(`Revert ${lease.target} (not confirmed by its watchdog)`);
   return await leaseHands(cluster).brief.restoreLease.executeWithOptions(label, [{ cluster, lease }]);
 }
 

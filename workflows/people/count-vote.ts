@@ -12,10 +12,10 @@ import type { Proof } from '../../domain/people/signed-fields.ts';
 import type { VoteAnswer } from '../messages.ts';
 import { now, type Run, tell } from '../run/run.ts';
 
-/** Only for a vote that was judged. Nothing is awaited here, so two votes at once are counted one after the other. */
+/** Expects a validated response. Synchronous, so concurrent responses are recorded one at a time. */
 export function countVote(run: Run, vote: Vote, proof?: Proof): VoteAnswer {
   const { gate } = run.state;
-  if (!gate) throw ApplicationFailure.nonRetryable('no gate is open', 'NoGateOpen');
+  if (!gate) throw ApplicationFailure.nonRetryable('no plan is waiting for approval', 'NoGateOpen');
   const cast: CastVote = proof ? { ...vote, at: now(), proof } : { ...vote, at: now() };
   if (vote.decision === 'withdraw') withdraw(gate, cast);
   gate.votes.push(cast);
@@ -34,11 +34,11 @@ function withdraw(gate: Gate, { by, at }: CastVote): void {
 }
 
 function meaning(gate: Gate, decision: Vote['decision']): string {
-  if (decision === 'reject') return 'Rejected: nothing will be done.';
+  if (decision === 'reject') return 'Rejected: the plan will not be executed.';
   const missing = votesMissing(gate);
-  if (decision === 'withdraw') return `Withdrawn: ${missing} more needed before anything is done.`;
-  if (missing > 0) return `Counted; ${missing} more needed.`;
-  return 'Approved: the cluster is looked at once more, then the plan is carried out.';
+  if (decision === 'withdraw') return `Withdrawn: ${missing} more needed before the plan is executed.`;
+  if (missing > 0) return `Approval recorded; ${missing} more needed.`;
+  return 'Approved: rechecking the cluster, then executing the plan.';
 }
 
 export function who(by: string, proof?: Proof): string {

@@ -23,14 +23,14 @@ import { countVote, who } from './count-vote.ts';
 import { receiveAs, type Receiver, refuse } from './receive-message.ts';
 
 /**
- * Registers everything that a run listens to. Called before the first await, so that no message is ever lost. The Web UI lists
- * every handler with its description.
+ * Registers all of a run's handlers. Called before the first await, so that no message is lost. The Web UI lists each
+ * handler with its description.
  *
- * There is no default handler on purpose: with one, a signal named `__temporal_…` makes the SDK fail the workflow task, and the
- * server delivers it again for ever. Without one, a misspelt signal is dropped and a misspelt update is refused.
+ * There is deliberately no default handler: with one, a signal named `__temporal_…` fails the workflow task and is
+ * redelivered indefinitely. Without one, a misspelled signal is dropped and a misspelled update is rejected.
  */
 export function listen(run: Run): void {
-  setHandler(stateQuery, () => run.state, { description: 'Everything about this run, as data.' });
+  setHandler(stateQuery, () => run.state, { description: 'The full state of this run, as JSON.' });
   setHandler(reportQuery, () => rendered(() => renderReport(run.state)), {
     description: 'The incident report so far, in Markdown.',
   });
@@ -52,7 +52,7 @@ function listenForVotes(run: Run, receiver: Receiver): void {
       accept: (vote, proof) => countVote(run, vote, proof),
     },
     [voteUpdate, voteSignal],
-    'Approve or reject the plan at the open gate, or withdraw an approval. Current details show the exact JSON to paste: {"gate":"plan-1","nonce":"…","decision":"approve","by":"you","reason":"…"}',
+    'Approve or reject the pending plan, or withdraw an approval. Current Details shows the exact JSON to paste: {"gate":"plan-1","nonce":"…","decision":"approve","by":"you","reason":"…"}',
   );
 }
 
@@ -62,9 +62,9 @@ function receiverOf(run: Run): Receiver {
 }
 
 const answers: Record<ResolveAction, string> = {
-  retry: 'The step is tried again.',
-  skip: 'The run goes on without the step.',
-  abort: 'The run stops and puts back what can be; its end names what stays.',
+  retry: 'Retrying the step.',
+  skip: 'Skipping the step and continuing.',
+  abort: 'Stopping the run and rolling back where possible. The outcome lists any changes that remain.',
 };
 
 function listenForResolutions(run: Run, receiver: Receiver): void {
@@ -76,14 +76,14 @@ function listenForResolutions(run: Run, receiver: Receiver): void {
       mustSign: ({ action }) => mustSign(run.state, { kind: 'resolveStep', action }),
       accept: ({ action, by, reason }, proof) => {
         run.resolution = { action, by, reason };
-        tell(run, `${who(by, proof)} decided: ${action} the blocked step (${reason})`);
-        // Of two decisions at once the second is told that nothing is blocked any more: it must not overrule the first.
+        tell(run, `${who(by, proof)} chose to ${action} the blocked step (${reason})`);
+        // Clear the block now, so that a concurrent second decision is refused instead of overriding this one.
         delete run.state.blocked;
         return answers[action];
       },
     },
     [resolveStepUpdate, resolveStepSignal],
-    'Decide what becomes of a blocked step: {"stepId":"…","action":"retry","by":"you","reason":"…"}. Current details show which actions are possible.',
+    'Resolve a blocked step: {"stepId":"…","action":"retry","by":"you","reason":"…"}. Current Details lists the available actions.',
   );
 }
 
@@ -97,7 +97,7 @@ function listenForStops(run: Run, receiver: Receiver): void {
       accept: (request, proof) => acceptAbort(run, request, proof),
     },
     [abortUpdate, abortSignal],
-    'Stop at the next step boundary and put things back: {"by":"you","reason":"…"}. Past the point of no return it puts back less, or is refused; the current details say which.',
+    'Stop at the next step boundary and roll back: {"by":"you","reason":"…"}. Past the point of no return the rollback is partial or the abort is refused; see Current Details.',
   );
   receiveAs(
     receiver,
@@ -107,18 +107,21 @@ function listenForStops(run: Run, receiver: Receiver): void {
       mustSign: () => mustSign(run.state, { kind: 'supersede' }),
       accept: (request, proof) => {
         askToStop(run, { how: 'supersede', ...request });
-        tell(run, `${who(request.by, proof)} needs the cluster for another recovery: ${request.reason}`);
-        return 'The run ends without having done anything, and another one can start.';
+        tell(
+          run,
+          `${who(request.by, proof)} superseded this run to start another recovery: ${request.reason}`,
+        );
+        return 'The run is ending without making changes, and another can start.';
       },
     },
     [supersedeUpdate, supersedeSignal],
-    'End a run that waits for approval, to make room for another: {"by":"you","reason":"…"}.',
+    'End a run that is waiting for approval, so that another can start: {"by":"you","reason":"…"}.',
   );
 }
 
-/** A cancel request means abort, by the same rules; but nobody can sign it, and nobody gets the answer. */
+/** Treats a cancel request as an abort under the same rules, except that it is unsigned and gets no response. */
 export function receiveCancel(run: Run): void {
-  const request = { by: 'cancel request', reason: 'the run was asked to cancel' };
+  const request = { by: 'cancel request', reason: 'workflow cancellation was requested' };
   const judged = judgeAbort(request, run.state, now());
   if ('counts' in judged) return void acceptAbort(run, judged.counts);
   refuse(receiverOf(run), 'cancel', request, judged);
@@ -129,7 +132,7 @@ function acceptAbort(run: Run, request: AbortRequest, proof?: Proof): string {
   askToStop(run, { how: 'abort', ...request });
   tell(
     run,
-    `${who(request.by, proof)} asked to abort (${request.reason}): the run stops at the next step boundary`,
+    `${who(request.by, proof)} requested an abort (${request.reason}): the run will stop at the next step boundary`,
   );
-  return 'The run stops at the next step boundary and puts back what can be; its end names what stays. After the last step there is nothing to stop.';
+  return 'The run will stop at the next step boundary and roll back where possible. The outcome lists any changes that remain. An abort has no effect after the last step.';
 }

@@ -9,29 +9,26 @@ import { type Verifications, verifySignature } from './verify-signature.ts';
 
 type Refused = Extract<Judgement<unknown, string>, { refused: string }>;
 
-/** Whom people send messages to: a run, or the brake. */
+/** The target of user messages: a run or a pause workflow. */
 export interface Receiver {
   state: { cluster: string; refused: RefusedMessage[]; refusedCount: number };
   verifications: Verifications;
   publish: () => void;
-  /** Called before anything is judged: after a Reset no earlier nonce is valid. */
+  /** Called before validation, because a reset invalidates all earlier nonces. */
   noticeReset: () => void;
 }
 
 export interface Message<Said, Answer> {
   what: MessageKind;
-  /** Judges everything but the signature. Synchronous and total. */
+  /** Validates everything except the signature. Synchronous; never throws. */
   judge: (input: unknown) => Judgement<Said, string>;
   mustSign: (said: Said) => boolean;
-  /** Why it does not count although the signature is good: the refusal's name, and a sentence. */
+  /** Returns the refusal name and message if the message is refused despite a valid signature. */
   objectionTo?: (said: Said, proof: Proof) => [string, string] | undefined;
   accept: (said: Said, proof?: Proof) => Answer;
 }
 
-/**
- * As a signal and as an update, with one payload and one set of rules: the update answers at once, the signal works from every
- * client.
- */
+/** Registers a message as both an update (immediate response) and a signal (any client), with the same rules. */
 export function receiveAs<Said, Answer, Input>(
   receiver: Receiver,
   message: Message<Said, Answer>,
@@ -47,24 +44,24 @@ export function receiveAs<Said, Answer, Input>(
 
 type Received<Answer> = { answer: Answer } | Refused;
 
-/** A validator must be synchronous: a promise would be dropped, and its refusal with it. */
+/** Validators must be synchronous: a returned promise, and its refusal, would be ignored. */
 function check<S, A>(message: Message<S, A>, input: unknown): void {
   const judged = message.judge(input);
   if ('refused' in judged) throw refusal(judged);
 }
 
-/** The handler judges again: validators do not run on replay, and another message may have come between. */
+/** Validates again: validators do not run on replay, and another message may have arrived in between. */
 function answer<S, A>(receiver: Receiver, message: Message<S, A>, input: unknown): A | Promise<A> {
   const received = listen(receiver, message, input);
   if (!(received instanceof Promise)) return orThrow(received);
   return received.then((later) => {
-    // Others must see this refusal too: somebody may be trying keys.
+    // Record this refusal in the run's state too, because someone may be trying different keys.
     if ('refused' in later) refuse(receiver, message.what, input, later);
     return orThrow(later);
   });
 }
 
-/** A signal gets no answer, so one that does not count is counted and shown. */
+/** Signals get no response, so refused signals are recorded and displayed. */
 function receive<S, A>(receiver: Receiver, message: Message<S, A>, input: unknown): void | Promise<void> {
   const note = (received: Received<A>) => {
     if ('refused' in received) refuse(receiver, message.what, input, received);
@@ -73,7 +70,7 @@ function receive<S, A>(receiver: Receiver, message: Message<S, A>, input: unknow
   return received instanceof Promise ? received.then(note) : note(received);
 }
 
-/** Synchronous where no signature is needed, so that nothing can happen between judging and counting. */
+/** Synchronous unless a signature is required, so that nothing can happen between validation and acceptance. */
 function listen<S, A>(
   receiver: Receiver,
   message: Message<S, A>,
@@ -92,10 +89,10 @@ async function listenWithProof<S, A>(
   input: unknown,
 ): Promise<Received<A>> {
   const { what } = message;
-  const expected = `This ${what} did not count.`;
+  const expected = `This ${what === 'vote' ? 'approval response' : `${what} request`} was not accepted.`;
   const checked = await verifySignature(receiver, what, input as Record<string, unknown>);
   if ('refused' in checked) return { ...checked, expected };
-  // Meanwhile there may have been another vote, the deadline, a Reset or another plan.
+  // Another response, the deadline, a reset or a new plan may have intervened.
   receiver.noticeReset();
   const again = message.judge(input);
   if ('refused' in again) return again;
@@ -109,7 +106,7 @@ function orThrow<A>(received: Received<A>): A {
   return received.answer;
 }
 
-/** What was expected comes first: the Web UI shows the message in a small box, with a stack trace behind it. */
+/** Puts the expected input first, because the Web UI shows the message in a small box followed by a stack trace. */
 function refusal({ expected, sentence, refused }: Refused): ApplicationFailure {
   const hint = expected.startsWith('{') ? `Expected ${expected}` : expected;
   return ApplicationFailure.nonRetryable(`${hint}\n${sentence}`, refused);

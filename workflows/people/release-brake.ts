@@ -6,10 +6,10 @@ import { now } from '../run/run.ts';
 import { receiveAs, type Receiver, refuse } from './receive-message.ts';
 import { noVerifications } from './verify-signature.ts';
 
-/** Registers what a brake listens to, before the first await, so that no message is lost. Returns what a cancel request does. */
+/** Registers the pause handlers before the first await, so that no message is lost. Returns the cancel handler. */
 export function listenForRelease(state: BrakeState, publish: () => void): () => void {
   setHandler(brakeStateQuery, () => state, {
-    description: 'Who put the brake on, why and since when, as data.',
+    description: 'Who paused recoveries, why and when, as JSON.',
   });
   const receiver: Receiver = { state, verifications: noVerifications(), publish, noticeReset: () => {} };
   receiveAs(
@@ -22,11 +22,11 @@ export function listenForRelease(state: BrakeState, publish: () => void): () => 
         state.phase = 'released';
         state.released = { by, reason, at: now(), ...(proof ? { proof } : {}) };
         publish();
-        return `Released by ${by}: the runs of ${state.cluster} go on where they stopped.`;
+        return `Resumed by ${by}: runs on ${state.cluster} continue where they stopped.`;
       },
     },
     [releaseUpdate, releaseSignal],
-    'Let the cluster\'s runs go on: {"by":"you","reason":"…"}; signed where approvals are signed.',
+    'Resume recoveries of this cluster: {"by":"you","reason":"…"}. Must be signed if approvals are signed.',
   );
   return () =>
     refuse(
@@ -36,7 +36,7 @@ export function listenForRelease(state: BrakeState, publish: () => void): () => 
       {
         refused: 'NoName',
         sentence:
-          'a cancel request names nobody, so it does not release the brake: send `release`, or use `cpr resume`.',
+          'a cancel request does not identify its sender, so it cannot resume recoveries: send `release` or run `cpr resume`.',
       },
     );
 }

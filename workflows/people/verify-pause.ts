@@ -8,7 +8,7 @@ import type { ApprovalMode } from '../../domain/run/policy.ts';
 import { brakeWorkflowId, clusterQueue } from '../messages.ts';
 import { labelled } from '../temporal/activities.ts';
 
-/** Whether whoever puts the brake on may do so. Throws, with the refusal's name, when not. */
+/** Verifies that the sender may pause recoveries. Otherwise throws, with the refusal name as the error type. */
 export async function verifiedPause(request: BrakeRequest): Promise<{ mode: ApprovalMode; proof?: Proof }> {
   const { cluster } = request;
   const mode = await modeOf(cluster);
@@ -17,7 +17,7 @@ export async function verifiedPause(request: BrakeRequest): Promise<{ mode: Appr
     kind: 'pause',
     cluster,
     workflow: brakeWorkflowId(cluster),
-    // It is signed before there is a run whose id it could name.
+    // The request is signed before the workflow has a run ID.
     firstRun: '',
     plan: '',
     nonce: request.nonce ?? '',
@@ -26,7 +26,7 @@ export async function verifiedPause(request: BrakeRequest): Promise<{ mode: Appr
 }
 
 async function proved(said: BrakeRequest, subject: Subject): Promise<Proof> {
-  // Not the time now, because the pause may have waited for a worker.
+  // Use the start time, because the request may have waited for a worker.
   const arrived = workflowInfo().startTime.toISOString();
   const refusal = signedPauseRefusal(said, subject, arrived);
   if (refusal) throw ApplicationFailure.nonRetryable(refusal[1], refusal[0]);
@@ -46,7 +46,7 @@ async function modeOf(cluster: string): Promise<ApprovalMode> {
   return policy.approvals;
 }
 
-/** Tried for as long as it takes: runs wait until it is known whether the pause counts. */
+/** Retries indefinitely, because runs wait until the pause is verified or refused. */
 function approverOf(cluster: string) {
   return proxyActivities<Pick<ObserveActivities, 'readPolicy'> & ApproveActivities>({
     taskQueue: clusterQueue(cluster),
