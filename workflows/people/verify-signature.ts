@@ -13,10 +13,10 @@ export type Verified =
   | { proof: Proof }
   | { refused: SignatureRefusal | VerificationRefusal; sentence: string };
 
-/** What has been checked so far. */
+/** Signature verification state of one workflow. */
 export interface Verifications {
   attempts: Attempts;
-  /** Signatures that are not valid for their statement, the newest few. They are not checked twice. */
+  /** The most recent invalid signatures, which are not verified again. */
   forged: string[];
 }
 
@@ -26,7 +26,7 @@ export function noVerifications(): Verifications {
 
 const forgedKept = 20;
 
-/** Asks the cluster's worker who signed what was sent. Never throws: a handler that throws can end the run. */
+/** Verifies the signature on the cluster's worker. Never throws, because a throwing handler can fail the run. */
 export async function verifySignature(
   { state, verifications }: { state: { cluster: string }; verifications: Verifications },
   kind: MessageKind,
@@ -40,13 +40,13 @@ export async function verifySignature(
   if (forged.includes(text))
     return {
       refused: 'BadSignature',
-      sentence: 'This signature was checked before: it does not match these fields.',
+      sentence: 'This signature was already checked and does not match these fields.',
     };
   const tooMany = spendAttempt(attempts, kind, Date.now());
   if (tooMany !== undefined) return { refused: 'TooManyAttempts', sentence: tooMany };
   try {
-    const label = labelled(`Who signed this ${kind}? It says ${excerpt(fields.by)}`);
-    // A cancel request must not stop the check of what somebody else has sent.
+    const label = labelled(`Verify the signature of ${excerpt(fields.by)} (${kind})`);
+    // A cancel request must not interrupt the verification of someone else's message.
     const verdict = await CancellationScope.nonCancellable(() =>
       approverOf(cluster).verifyStatement.executeWithOptions(label, [{ cluster, ...sent }]),
     );
@@ -58,7 +58,7 @@ export async function verifySignature(
     const { message } = describeFailure(error);
     return {
       refused: 'NotVerified',
-      sentence: `The signature could not be checked. Send it again. ${message}`,
+      sentence: `Could not verify the signature. Send the request again. ${message}`,
     };
   }
 }

@@ -8,12 +8,12 @@ import { unhurried } from '../temporal/history-room.ts';
 import { startBeside } from '../temporal/start-beside.ts';
 import { now, type Run, tell } from './run.ts';
 
-/** A worker may need so long to start, or to find that a service is slow. */
+/** A worker may need this long to start, or to detect a slow service. */
 const goodForAtLeastMs = 60_000;
 
 /**
- * Tells those whom the inventory names, in a workflow of its own. The run goes on at once. Until it ends, each reminder takes the place
- * of the message before, so an old one is not sent late.
+ * Notifies the configured notifiers in a separate workflow, without blocking the run. Until the run ends, each message
+ * expires when the next reminder is due, so that a stale one is never delivered late.
  */
 export function announce(run: Run, event: Happening, reminder = false): void {
   const { notify: names = [], remindEveryMs } = run.policy;
@@ -28,14 +28,14 @@ export function announce(run: Run, event: Happening, reminder = false): void {
   announcements.underWay += 1;
   void follow(
     run,
-    startBeside('Notification', notice.id, input, [`Tell ${names.join(', ')}`, safe(notice.sentence, 600)]),
+    startBeside('Notification', notice.id, input, [`Notify ${names.join(', ')}`, safe(notice.sentence, 600)]),
   );
 }
 
-/** Whoever started the run at a terminal sees how it ends, unless others were told of it since. */
+/** A CLI user sees the outcome directly, so a CLI run notifies only if it sent an earlier notification. */
 export async function announceEnd(run: Run): Promise<void> {
   if (run.announcements.isAny || run.request.origin !== 'cli') announce(run, 'ended');
-  // A run that closes earlier takes the notification with it. After a Reset Temporal may never say that one has started.
+  // Closing before the child starts would drop the notification. After a reset, Temporal may never confirm the start.
   const isAccepted = () => run.announcements.starting === 0;
   if (!isAccepted()) await condition(isAccepted, '30s');
   await condition(allHandlersFinished);

@@ -4,7 +4,7 @@ import { describeFailure } from '../temporal/failures.ts';
 import { startBeside } from '../temporal/start-beside.ts';
 import { now, type Run } from './run.ts';
 
-/** Starts it for a run that is about to end. Never throws: without a copy the run is as good. */
+/** Starts `ReportCopy` for a run that is about to end. Never throws, because the copy does not affect the outcome. */
 export async function copyReport({ policy, state: { cluster } }: Run): Promise<void> {
   if (!policy.keepReports) return;
   const { workflowId: workflow, runId: run } = workflowInfo();
@@ -12,12 +12,12 @@ export async function copyReport({ policy, state: { cluster } }: Run): Promise<v
   let isOver = false;
   void startBeside('ReportCopy', `report/${cluster}/${now()}`, input, [
     `ReportCopy ${cluster}`,
-    `Keeps the report of ${workflow} on the host of its worker.`,
+    `Archives the report of ${workflow} on its worker's host.`,
   ])
     .catch((error: unknown) =>
-      log.warn(`The report is not kept: ${describeFailure(error).message}`, { cluster }),
+      log.warn(`Could not archive the report: ${describeFailure(error).message}`, { cluster }),
     )
     .finally(() => (isOver = true));
-  // After a Reset Temporal may never say that it has started, and the run would hold the cluster's lock for ever.
+  // After a reset, Temporal may never confirm the start, and the run would hold the cluster's lock indefinitely.
   await condition(() => isOver, '30s');
 }

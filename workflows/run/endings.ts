@@ -9,7 +9,7 @@ import type { Achieved } from '../../domain/run/runbook.ts';
 import type { Proceed, Refuse, Verdict } from '../../domain/run/verdict.ts';
 import type { Ending, Run, Stop, Withdrawal } from './run.ts';
 
-/** What a run does next: carry out this plan, show this plan to people first, or end. */
+/** What a run does next: execute this plan, request approval for it, or end. */
 export type Next = { next: 'act'; proposal: Proceed } | AskOrEnd;
 
 export type AskOrEnd = { next: 'ask'; proposal: Proceed } | { next: 'end'; ending: Ending };
@@ -18,7 +18,7 @@ export function end(ending: Ending): { next: 'end'; ending: Ending } {
   return { next: 'end', ending };
 }
 
-/** Every way in which a run ends. All of them are results, none is an error. */
+/** All possible endings of a run. Each is a result, not an error. */
 
 export function refused(verdict: Refuse): Ending {
   const { reason, because, evidence, handOver } = verdict;
@@ -29,12 +29,12 @@ export function resolved(verdict: Refuse): Ending {
   return {
     status: 'resolved',
     reason: 'FaultGone',
-    sentence: `The fault is gone, and this run does nothing more: ${verdict.because}`,
+    sentence: `The fault has cleared, so this run takes no further action: ${verdict.because}`,
     evidence: verdict.evidence,
   };
 }
 
-/** Withdrawn after its approval, and before anything that cannot be taken back: what had been done has been put back. */
+/** The plan was withdrawn after approval but before any irreversible action, and its changes were rolled back. */
 export function withdrew(state: RunState, { verdict, faultGone }: Withdrawal): Ending {
   const stands = whatStands(state);
   const ending = faultGone ? resolved(verdict) : refused(verdict);
@@ -45,7 +45,7 @@ export function expired(state: RunState, gate: Gate): Ending {
   return {
     status: 'expired',
     reason: 'GateExpired',
-    sentence: `Gate ${gate.id} did not get its approvals before ${gate.deadline}. ${whatStands(state)}`,
+    sentence: `Approval request ${gate.id} did not receive enough approvals before ${gate.deadline}. ${whatStands(state)}`,
     evidence: [],
     handOver: whatNow(state),
   };
@@ -56,7 +56,7 @@ const stops = {
   supersede: {
     status: 'superseded',
     reason: 'SupersededByHuman',
-    did: 'ended the run to make room for another one',
+    did: 'ended the run so that another can start',
   },
   reject: { status: 'rejected', reason: 'RejectedByHuman', did: 'rejected the plan' },
 } as const;
@@ -73,8 +73,8 @@ export function stopped(state: RunState, { how, by, reason: why }: Stop): Ending
 }
 
 /**
- * Whoever aborted during the last step was told that the run stops, so the end says that it came too late. Where a step was
- * skipped, the runbook has not achieved everything: a quorum guard that is still off must not be reported as put back.
+ * An abort during the last step was acknowledged, so the outcome states that it came too late. If a step was skipped,
+ * the runbook's success message does not apply: a quorum guard that is still disabled must not be reported as restored.
  */
 export function healed(
   { stop, state }: Pick<Run, 'stop' | 'state'>,
@@ -86,9 +86,9 @@ export function healed(
   const skipped = plan.steps.filter(({ id }) => isSkipped(id));
   const stays = skipped.map(({ id, skipMeans }) => (skipMeans === undefined ? id : `${id} (${skipMeans})`));
   const what =
-    skipped.length === 0 ? achieved.sentence : `Done, except for what was skipped: ${stays.join('; ')}.`;
+    skipped.length === 0 ? achieved.sentence : `Completed except for skipped steps: ${stays.join('; ')}.`;
   const late = stop
-    ? ` The abort by ${stop.by} (${stop.reason}) came too late: the last step was under way, and nothing was put back.`
+    ? ` The abort by ${stop.by} (${stop.reason}) came too late: the last step was already running, and nothing was rolled back.`
     : '';
   const { owed, serving, handOver } = achieved;
   return {
@@ -113,7 +113,7 @@ export function approvalsNotConfigured(state: RunState, verdict: Proceed): Endin
   return {
     status: 'refused',
     reason: 'ApprovalsNotConfigured',
-    sentence: `The inventory does not say how ${cluster} is approved, so this run observes and plans but never acts.`,
+    sentence: `No approval mode is configured for ${cluster} in the inventory, so this run observes and plans but makes no changes.`,
     evidence: verdict.evidence,
     handOver: `${commonRefusals.ApprovalsNotConfigured.handOver} Then run "${commandOf(state)}" again.`,
   };
@@ -123,36 +123,37 @@ function incomplete(sentence: string, handOver: string, evidence: Evidence[] = [
   return { status: 'refused', reason: 'EvidenceIncomplete', sentence, evidence, handOver };
 }
 
-/** If plans are out of date faster than people can read them, nothing is done. */
+/** Plans became outdated faster than they could be approved. */
 export function unsettled(gates: number): Ending {
   return incomplete(
-    `The cluster kept changing: ${gates} plans in a row were out of date before they could be carried out.`,
-    'Find out what changes the node (the timeline names it), stop that, and start again.',
+    `The cluster kept changing: ${gates} consecutive plans became outdated before they could be executed.`,
+    'Find what keeps changing the node (see the timeline), stop it, then start a new run.',
   );
 }
 
 export function couldNotLook(cluster: string, message: string): Ending {
   return incomplete(
-    `${cluster} could not be looked at: ${message}`,
-    `Mend what the message names; "cpr diagnose ${cluster}" shows whether it helped.`,
+    `${cluster} could not be checked: ${message}`,
+    `Fix the reported error, then run "cpr diagnose ${cluster}" to check the result.`,
   );
 }
 
 export function waitedInVain({ because, evidence }: Verdict): Ending {
   return incomplete(
-    `Waited in vain: ${because}`,
-    'Find out why that does not happen. "cpr diagnose" shows when it has.',
+    `Timed out waiting: ${because}`,
+    'Investigate why the condition has not cleared. Run "cpr diagnose" to see when it does.',
     evidence,
   );
 }
 
-/** Workers of two versions are running. Checked before anything is done: afterwards no retry could mend it. */
+/** Workers of two versions are running. Checked before any action, because no retry could fix it later. */
 export function notUnderstood(what: string): Ending {
   return {
     status: 'refused',
     reason: 'ClassNotSupported',
-    sentence: `The plan was made by a worker of another version: this one does not know ${what}.`,
+    sentence: `The plan was created by a worker of another version. This worker does not support ${what}.`,
     evidence: [],
-    handOver: 'Workers of different versions serve this queue: run one version, then start again.',
+    handOver:
+      'Workers of different versions are serving this queue. Run a single version, then start a new run.',
   };
 }

@@ -13,7 +13,7 @@ export async function withNextRunbook(run: Run, ending: Ending): Promise<Ending>
   const { cluster, runbook, plan } = run.state;
   const advise = (advice: string) => ({ ...ending, handOver: `${advice} ${ending.handOver ?? ''}`.trim() });
   try {
-    // What this run has left undone is already in its ending.
+    // The ending already covers anything that this run left unfinished.
     const findings = (await diagnose(run)).filter(
       ({ remedy }) => 'page' in remedy || remedy.runbook !== runbook || remedy.target !== plan?.target,
     );

@@ -8,8 +8,8 @@ import { recoveryWorkflowId } from '../messages.ts';
 const example = '{"cluster":"prod-eu-1","requester":"you","origin":"web-ui"}';
 
 /**
- * A run may be started from anywhere, also by hand in the Web UI, so its input is checked before anything else. Its workflow id
- * is the cluster's lock: under any other id two runs could act on one control plane.
+ * Validates the input first, because a run can be started from anywhere, including the Web UI. The workflow ID is the
+ * cluster's lock: with any other ID, two runs could change one control plane.
  */
 export function readRequest(input: unknown, workflowId: string): RecoveryRequest {
   const fields = fieldsOf(input) ?? {};
@@ -17,7 +17,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
   const requester = nameIn(fields, 'requester');
   if (workflowId !== recoveryWorkflowId(cluster)) {
     throw badRequest(
-      `expected the workflow id ${recoveryWorkflowId(cluster)}, got ${workflowId}: the id is the cluster's lock`,
+      `expected the workflow ID ${recoveryWorkflowId(cluster)}, got ${workflowId}: the ID is the cluster's lock`,
     );
   }
   const { origin } = fields;
@@ -27,7 +27,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
     origin: origin === 'cli' || origin === 'health-check' || origin === 'trigger' ? origin : 'web-ui',
   };
   if (fields['node'] !== undefined) request.node = nameIn(fields, 'node');
-  // Whatever it is, it must not keep a recovery from starting.
+  // Sanitize rather than reject: a bad reason must not block a recovery.
   const reason = textOf(fields['reason']).replaceAll(invisible, ' ').slice(0, 500);
   if (reason !== '') request.reason = reason;
   for (const flag of ['dryRun', 'breakGlass'] as const) {
@@ -53,5 +53,5 @@ function nameIn(fields: Record<string, unknown>, field: string): string {
 }
 
 function badRequest(what: string): ApplicationFailure {
-  return ApplicationFailure.nonRetryable(`${what}. Input is for example ${example}`, 'BadRequest');
+  return ApplicationFailure.nonRetryable(`${what}. Example input: ${example}`, 'BadRequest');
 }

@@ -7,16 +7,16 @@ export function wasReset(run: Run): boolean {
 }
 
 /**
- * `temporal workflow reset` replays a run up to a point, and by default delivers again every message that came afterwards. Those
- * messages were about the run as it was then: after a Reset no earlier vote counts, and every nonce is new. Called before
- * anything is judged, and before each act.
+ * `temporal workflow reset` replays a run up to a point and, by default, redelivers every later message. Those messages
+ * refer to the old state, so a reset invalidates all approvals and renews every nonce. Called before validating any
+ * message and before each action.
  */
 export function noticeReset(run: Run): void {
   if (!wasReset(run)) return;
   run.seed = randomnessSeed();
   const { state } = run;
   state.nonce = uuid4();
-  // It may have gone back to a point before its acts, and then it does not remember them.
+  // The reset point may precede actions that the run no longer has a record of.
   state.actedBefore = true;
   if (state.blocked) state.blocked.nonce = uuid4();
   if (state.gate) {
@@ -26,13 +26,13 @@ export function noticeReset(run: Run): void {
   }
   tell(
     run,
-    'The run was reset: no earlier vote or command counts any more, and nothing is done without new ones',
+    'The run was reset: earlier approvals and commands are no longer valid, and no action is taken without new ones',
   );
 }
 
 /**
- * A run may be blocked or acting for hours when it is reset. If it noticed only when the next message comes, it would always
- * refuse that message: whoever signed it was shown the old nonce.
+ * A run may stay blocked or busy for hours after a reset. If it detected the reset only on the next message, it would
+ * always refuse that message, because the sender saw the old nonce.
  */
 export async function watchForResets(run: Run): Promise<void> {
   await CancellationScope.nonCancellable(async () => {

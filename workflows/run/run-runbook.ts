@@ -19,14 +19,14 @@ import { readRequest } from './request.ts';
 import { type Ending, enter, now, openRun, rendered, type Run, showPlan } from './run.ts';
 import type { Story } from './story.ts';
 
-/** How many plans in a row may be out of date before they are carried out; then the run gives up. */
+/** The run gives up after this many consecutive plans become outdated before execution. */
 const gatesAtMost = 10;
 
 /**
- * Runs any runbook: observe, decide, plan, ask, observe and decide again, act step by step, verify, report.
+ * Runs any runbook: observe, decide, plan, request approval, recheck, execute step by step, verify, report.
  *
- * It cannot be cancelled from outside: a cancel request means abort, which is obeyed between steps while it is still possible, so
- * that no node is ever left between two states.
+ * The run is not cancelable. A cancel request is treated as an abort, which takes effect between steps while that is
+ * still possible, so that no node is left in an intermediate state.
  */
 export async function runRunbook(story: Story, input: RecoveryInput): Promise<RecoveryResult> {
   const request = readRequest(input, workflowInfo().workflowId);
@@ -36,7 +36,7 @@ export async function runRunbook(story: Story, input: RecoveryInput): Promise<Re
   CancellationScope.current().cancelRequested.catch(() => receiveCancel(run));
   return await CancellationScope.nonCancellable(async () => {
     const reached = await recover(story, run);
-    // Closed first: whoever sent an abort whose signature is still being checked must not be told that the run stops.
+    // Close first, so that an abort whose signature is still being verified is not acknowledged.
     run.state.phase = 'closed';
     const ending = await withNextRunbook(run, reached);
     await copyReport(run);
@@ -52,7 +52,7 @@ async function recover(story: Story, run: Run): Promise<Ending> {
   enter(
     run,
     'observing',
-    `${request.requester} asked to recover ${request.node ?? request.cluster}${request.reason === undefined ? '' : `: ${request.reason}`}`,
+    `${request.requester} requested recovery of ${request.node ?? request.cluster}${request.reason === undefined ? '' : `: ${request.reason}`}`,
   );
 
   let judged = await judge(story, run);
@@ -69,22 +69,22 @@ async function recover(story: Story, run: Run): Promise<Ending> {
 
 function endBeforeGate({ name, steps }: Runbook, run: Run, proposal: Proceed): Ending | undefined {
   const strange = proposal.plan.steps.find(({ id }) => findStep(steps, id) === undefined);
-  if (strange) return notUnderstood(`its step ${strange.id}`);
+  if (strange) return notUnderstood(`the step ${strange.id}`);
   if (proposal.plan.runbook !== name) return notUnderstood(`the runbook ${proposal.plan.runbook}`);
   if (run.request.dryRun) return dryRun(proposal);
   if (run.policy.approvals === 'none') return approvalsNotConfigured(run.state, proposal);
   return undefined;
 }
 
-/** Returns when the plan was carried out, or when another plan needs a gate of its own. */
+/** Returns when the plan has been executed, or when a new plan needs its own approval. */
 async function approveAndAct(story: Story, run: Run, proposal: Proceed, gate: Gate): Promise<AskOrEnd> {
   for (;;) {
     const approved = await awaitApproval(story, run, proposal, gate);
     if (approved.next !== 'act') return approved;
     const acted = await executePlan(story, run, approved.proposal);
     if (acted.next === 'end') return acted;
-    // The gate stays open when an approval was withdrawn, or the brake was on, before the first act. After it only a Reset leads here,
-    // and what the run remembers of its acts cannot be relied on then.
+    // The approval request stays open after a withdrawal or a pause before the first action. After that action, only a
+    // reset leads here, and the run's record of its actions is then unreliable.
     if (gate.closed === undefined) continue;
     delete run.state.pastPointOfNoReturn;
     return await judge(story, run);

@@ -20,37 +20,37 @@ import { noVerifications, type Verifications } from '../people/verify-signature.
 import { countPhase, type EnteredPhase } from '../temporal/metrics.ts';
 import { randomnessSeed } from '../temporal/seed.ts';
 
-/** One run of a runbook: what people may see (`state`), and what only the workflow needs. */
+/** One run of a runbook: the user-visible `state`, plus workflow-internal fields. */
 export interface Run {
   state: RunState;
   request: RecoveryRequest;
-  /** Names this run on the node: safe in a path, and the same after a Reset, so that a backup is found again. */
+  /** Identifies this run on the node. Path-safe and stable across resets, so that backups can be found again. */
   runId: string;
   policy: Policy;
-  /** Set once somebody, or a cancel request, stops the run; obeyed before the next step. */
+  /** Set when a user or a cancel request stops the run. Takes effect before the next step. */
   stop?: Stop;
-  /** Set once a step finds, directly before its act, that the plan must not be carried out any more. */
+  /** Set when a step's final preflight check finds that the plan must no longer be executed. */
   withdrawn?: Withdrawal;
-  /** A person's answer to the step that is blocked. */
+  /** The user's decision on the blocked step. */
   resolution?: { action: ResolveAction; by: string; reason: string };
-  /** From the newest check that passed. */
+  /** Results of the latest successful verification. */
   proofs: string[];
-  /** What people should know or do once all is healed, as the newest check that passed has found. */
+  /** Next steps after recovery, from the latest successful verification. */
   next?: string;
-  /** What the run leaves on purpose, by what it is. */
+  /** What the run deliberately leaves in place, keyed by kind. */
   kept: Map<string, string>;
-  /** The votes that counted, for the report: the newest 200, of void gates too. */
+  /** The latest 200 accepted approval responses, including those for outdated plans. Used in the report. */
   votes: CastVote[];
   verifications: Verifications;
   announcements: Announcements;
-  /** The seed of this run's randomness when it was last checked: another seed means that there was a Reset. */
+  /** The randomness seed at the last check. A different seed indicates a reset. */
   seed: string;
   attributes: Partial<Record<SearchAttributeName, string>>;
-  /** Somebody has told the run, while it waits at its gate, that the fault may be gone. */
+  /** Set when a signal reports that the fault may have cleared while the run is waiting for approval. */
   lookNow?: boolean;
-  /** For the metrics: the newest phase, and since when. */
+  /** The current phase and its start time, for metrics. */
   entered?: EnteredPhase;
-  /** The master through which the API was reached at the last look; absent: by its endpoint. */
+  /** The master used to reach the API in the last observation. Absent if the API endpoint was used. */
   detour?: string;
 }
 
@@ -62,20 +62,20 @@ export interface Stop {
 
 export interface Withdrawal {
   verdict: Refuse;
-  /** The refusal says that there is nothing left to mend. */
+  /** The refusal indicates that there is nothing left to fix. */
   faultGone: boolean;
 }
 
-/** What a run knows of the notifications that it has started. */
+/** Tracks the notifications that a run has started. */
 export interface Announcements {
   isAny: boolean;
   /** Not yet accepted by Temporal. */
   starting: number;
-  /** Not everybody has got it yet. */
+  /** Not yet delivered to all notifiers. */
   underWay: number;
 }
 
-/** How a run ends, before the votes and the time are added. */
+/** A run's outcome without the approvals and the end time. */
 export type Ending = Omit<Outcome, 'votes' | 'endedAt'>;
 
 /** The state is queried, rendered and returned, so it must stay small. */
@@ -118,7 +118,7 @@ export function setPolicy(run: Run, policy: Policy): void {
   run.state.approvals = policy.approvals;
 }
 
-/** Tells, once for each change, when the API is not reached by the endpoint of the inventory. */
+/** Logs each switch between the inventory's API endpoint and a master's local API server. */
 export function reportApiRoute(run: Run, api: Reading<ApiEndpoint>): void {
   if (!api.known) return;
   const { server, through } = api.value;
@@ -127,15 +127,15 @@ export function reportApiRoute(run: Run, api: Reading<ApiEndpoint>): void {
     run.detour = through.master;
     tell(
       run,
-      `The API endpoint ${server} does not answer (${through.because}): the cluster is read through the API server on ${through.master}`,
+      `The API endpoint ${server} is not responding (${through.because}): reading the cluster through the API server on ${through.master}`,
     );
     return;
   }
   delete run.detour;
-  tell(run, `The API endpoint ${server} answers again`);
+  tell(run, `The API endpoint ${server} is responding again`);
 }
 
-/** Workflow time: the same on replay. */
+/** Workflow time, which is deterministic on replay. */
 export function now(): string {
   return new Date().toISOString();
 }
@@ -143,7 +143,7 @@ export function now(): string {
 export function tell(run: Run, text: string): void {
   const { timeline } = run.state;
   timeline.push({ at: now(), text });
-  // Entries are dropped from the middle: the beginning tells what was wrong, and the end what is going on.
+  // Drop entries from the middle: the start shows the original fault, and the end shows the current state.
   if (timeline.length > timelineKept) timeline.splice(timelineKept / 2, 1);
   log.info(text, { cluster: run.state.cluster, phase: run.state.phase });
   publish(run);
@@ -161,7 +161,7 @@ export function showPlan(run: Run, proposal: Proceed): void {
   state.verdict = proposal;
   state.plan = plan;
   state.digest = digest;
-  // A plan for the cluster as a whole names no node.
+  // A cluster-wide plan has no target node.
   if (plan.target === plan.cluster) delete state.node;
   else state.node = plan.target;
   if (mayHaveActed(state)) state.actedBefore = true;
@@ -169,7 +169,7 @@ export function showPlan(run: Run, proposal: Proceed): void {
   tell(run, `Plan ${digest.slice(0, 12)}: ${because}`);
 }
 
-/** Updates what the Web UI shows: the page of this run, and its row in the list. */
+/** Updates the run's details page and its search attributes in the Web UI. */
 export function publish(run: Run): void {
   setCurrentDetails(rendered(() => renderDetails(run.state)));
   const wanted = attributesOf(run.state);
@@ -186,12 +186,12 @@ export function publish(run: Run): void {
   );
 }
 
-/** A page that cannot be rendered must never stop a recovery: any error but Temporal's own would stall the run for ever. */
+/** A rendering error must never stop a recovery: any non-Temporal error would stall the run indefinitely. */
 export function rendered(render: () => string): string {
   try {
     return render();
   } catch (error) {
-    return `This page could not be rendered (${String(error)}). The query \`state\` has all of its data.`;
+    return `This page could not be rendered (${String(error)}). Use the \`state\` query to get the full data.`;
   }
 }
 

@@ -4,14 +4,14 @@ import type { Runbook } from '../../domain/run/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import type { Run } from './run.ts';
 
-/** What `runRunbook` must know besides the runbook itself. */
+/** A runbook and the workflow-side hooks that `runRunbook` needs. */
 export interface Story {
   runbook: Runbook;
-  /** Looks at the cluster once and decides. Reads the policy too: the inventory may change while a gate is open. */
+  /** Observes the cluster once and decides. Rereads the policy, which may change while waiting for approval. */
   look: (run: Run) => Promise<Verdict>;
-  /** What its steps may do besides what every step may. Called once each time a plan is carried out. */
+  /** Builds the runbook-specific part of the step context. Called once per plan execution. */
   stages?: (run: Run, plan: Plan) => (label: ActivityOptions) => object;
-  /** How often to look again while a verdict waits, and for how long; absent: for minutes. */
+  /** The recheck interval and timeout for a `wait` verdict. Defaults to a timeout of minutes. */
   pace?: () => Pace;
 }
 

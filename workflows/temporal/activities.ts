@@ -25,7 +25,7 @@ type FinalErrorType = {
   [Type in ActivityErrorType]: (typeof activityErrorTypes)[Type]['retryable'] extends false ? Type : never;
 }[ActivityErrorType];
 
-/** Errors that no retry mends. The compiler checks that these are exactly the ones that the contract calls final. */
+/** The compiler checks that these are exactly the error types that the contract marks as non-retryable. */
 const finalErrors: Record<FinalErrorType, true> = {
   NodeScriptFailed: true,
   PreconditionFailed: true,
@@ -49,12 +49,12 @@ const finalErrors: Record<FinalErrorType, true> = {
 
 export const nonRetryableErrorTypes = Object.keys(finalErrors);
 
-/** How long it takes to notice that a worker was killed. */
+/** How long it takes to detect a killed worker. */
 const heartbeatTimeout = '5s';
 
 /**
- * Reading is tried for ten minutes. Waiting harms nothing before the first act, but if no worker serves the cluster, the run must
- * say so and not show "observing" for ever.
+ * Reads are retried for ten minutes. Waiting is harmless before the first action, but if no worker serves the cluster,
+ * the run must report that instead of showing "observing" indefinitely.
  */
 const look: ActivityOptions = {
   startToCloseTimeout: '60s',
@@ -65,9 +65,9 @@ const look: ActivityOptions = {
 };
 
 /**
- * An act that keeps failing blocks after about two minutes and asks a person. A worker that is away uses up no attempts, so the
- * run goes on by itself when it is back; but not after half an hour, since nobody has looked at the cluster for so long. The
- * longest node script is stopped after 75 s.
+ * An action that keeps failing blocks after about two minutes and waits for a decision. A worker outage uses no
+ * attempts, so the run continues when the worker returns, unless 30 minutes have passed and the last observation is too
+ * old. The longest node script times out after 75 s.
  */
 const act: ActivityOptions = {
   startToCloseTimeout: '90s',
@@ -76,13 +76,13 @@ const act: ActivityOptions = {
   retry: { initialInterval: '1s', maximumInterval: '10s', maximumAttempts: 10, nonRetryableErrorTypes },
 };
 
-/** A pure decision that fails ten times has a bug, and more attempts do not help. */
+/** A pure decision that fails ten times has a bug, so more attempts would not help. */
 const decide: ActivityOptions = {
   startToCloseTimeout: '10s',
   retry: { initialInterval: '500ms', maximumInterval: '10s', maximumAttempts: 10 },
 };
 
-/** The activities that look at this cluster and change it: on its own queue, next to its credentials. */
+/** Activities that observe or change a cluster. They run on the cluster's queue, where its credentials are. */
 export function handsOn(cluster: string) {
   const taskQueue = clusterQueue(cluster);
   return {
@@ -92,12 +92,12 @@ export function handsOn(cluster: string) {
   };
 }
 
-/** Decisions run as activities, so the history records them, and an upgrade during a run cannot change them. */
+/** Decisions run as activities so that the history records them and an upgrade cannot change them mid-run. */
 export const decisions = proxyActivities<DecideActivities & EtcdDecideActivities>(decide);
 
 export function decisionOf({ name }: Runbook, label: ActivityOptions, question: object): Promise<Verdict> {
   type Decide = { executeWithOptions: (options: ActivityOptions, input: [object]) => Promise<Verdict> };
-  // The proxy has a property for any name of an activity.
+  // The proxy has a property for every activity name.
   const byName = decisions as unknown as Record<string, Decide>;
   return byName[`decide${name}`]!.executeWithOptions(label, [question]);
 }
@@ -108,15 +108,17 @@ export const runHistory = proxyActivities<RunHistoryActivities>(readHistory);
 const besideTheRun = proxyLocalActivities<Pick<RunHistoryActivities, 'readBrake'>>(readHistory);
 
 /**
- * The brake is read before each step, so it may not take as long as one: within the run's own workflow task. Runs of the first release go on
- * as they began.
+ * The pause state is read before every step, so it uses a fast local activity. Runs started by the first release keep
+ * using a regular activity.
  */
 export function readBrakeOf(workflowId: string): Promise<BrakeReading> {
   const reads = patched('brake-read-beside-the-run') ? besideTheRun : runHistory;
-  return reads.readBrake.executeWithOptions(labelled('Is the brake on?'), [{ workflowId }]);
+  return reads.readBrake.executeWithOptions(labelled('Check whether recoveries are paused'), [
+    { workflowId },
+  ]);
 }
 
-/** Waits while the brake is on; if its worker is killed, another one goes on waiting. */
+/** Waits while recoveries are paused. If the worker is killed, another one continues the wait. */
 export const brakeWatch = proxyActivities<Pick<RunHistoryActivities, 'awaitBrake'>>({
   startToCloseTimeout: '1h',
   heartbeatTimeout,

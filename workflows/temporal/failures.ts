@@ -1,22 +1,22 @@
 import { ApplicationFailure, TemporalFailure, TimeoutFailure } from '@temporalio/common';
 
-/** What went wrong in an activity: the contract's error type, and its sentence. */
+/** An activity failure: the contract's error type and its message. */
 export interface Failure {
   type: string;
   message: string;
-  /** No attempt of the activity got as far as its act. */
+  /** No attempt of the activity got as far as making a change. */
   notStarted?: true;
 }
 
 /**
- * An activity's failure wraps the error that says why: the innermost of our own. A timeout alone means that no worker answered in
- * time.
+ * Unwraps an activity failure to the innermost `ApplicationFailure`. A timeout without one means that no worker
+ * responded in time.
  */
 export function describeFailure(error: unknown): Failure {
   let own: ApplicationFailure | undefined;
   let timeout: TimeoutFailure | undefined;
   let cause: unknown = error;
-  // Limited, because an endless chain from outside would hang the workflow task.
+  // Bounded, because a cyclic cause chain from outside would hang the workflow task.
   for (let depth = 0; cause instanceof Error && depth < 20; depth++) {
     if (cause instanceof ApplicationFailure) own = cause;
     if (cause instanceof TimeoutFailure) timeout ??= cause;
@@ -29,14 +29,14 @@ export function describeFailure(error: unknown): Failure {
   if (timeout) {
     return {
       type: `Timeout${timeout.timeoutType}`,
-      message: 'no answer in time: is a worker for this cluster running?',
+      message: 'the activity timed out: check that a worker for this cluster is running',
     };
   }
   const message = error instanceof TemporalFailure || error instanceof Error ? error.message : String(error);
   return { type: 'Error', message: shortened(message) };
 }
 
-/** Set by the worker when the brake is on, and by a run that postpones a step. */
+/** Set by the worker while recoveries are paused, and by a run that postpones a step. */
 function isNotStarted({ details }: ApplicationFailure): boolean {
   const [detail] = details ?? [];
   return typeof detail === 'object' && detail !== null && 'unbegun' in detail && detail.unbegun === true;

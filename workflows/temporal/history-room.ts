@@ -1,8 +1,8 @@
 import { workflowInfo } from '@temporalio/workflow';
 
 /**
- * Temporal ends a run whose history has 51,200 events or 50 MB, also one that is past its point of no return. So whatever a run
- * repeats while it waits, it repeats less often as its history fills up. A look adds up to 100 kB, a reminder 5 events, or 14 if others are told.
+ * Temporal terminates a run at 51,200 events or 50 MB, even past the point of no return, so periodic work slows down as
+ * the history grows. An observation adds up to 100 kB; a reminder adds 5 events, or 14 with notifications.
  */
 export function unhurried(everyMs: number): number {
   return pauseFor(everyMs, workflowInfo());
@@ -13,8 +13,8 @@ const eventsAtMost = 51_200;
 const bytesAtMost = 50e6;
 
 /**
- * As wanted until a tenth of the history is used; then twice as long with each further twentieth, but not more than a day.
- * Only the length of a pause may depend on this: a run that is open must replay.
+ * Returns the requested interval until 10% of the history limit is used, then doubles it for every further 5%, up to
+ * one day. Only timer durations may depend on this, because open runs must replay.
  */
 export function pauseFor(
   everyMs: number,

@@ -5,10 +5,9 @@ import { now, publish, type Run } from '../run.ts';
 import { mustStop } from '../stop.ts';
 
 /**
- * The only way to an act that cannot be taken back: marks the last moment at which an abort could put everything back. The step
- * may have waited for hours before this, so the run checks again: an abort that was accepted is obeyed, and after a Reset nothing
- * is done without new votes. The step is then pending again. `abortMeans`: what an abort still does afterwards; absent: it is
- * refused.
+ * Every irreversible action goes through this function, which records the point of no return. The step may have waited
+ * for hours, so it first rechecks for an accepted abort or a reset (which needs new approvals) and postpones the step
+ * in either case. `abortMeans` describes what an abort still does afterward; if absent, an abort is refused.
  */
 export async function beyondReturn<T>(
   run: Run,
@@ -16,7 +15,7 @@ export async function beyondReturn<T>(
   act: () => Promise<T>,
   abortMeans?: string,
 ): Promise<T> {
-  if (mustStop(run) || !mayAct(run)) throw postpone('stopped directly before the act', 'notStarted');
+  if (mustStop(run) || !mayAct(run)) throw postpone('stopped immediately before the action', 'notStarted');
   const isFirst = run.state.pastPointOfNoReturn === undefined;
   const means = abortMeans === undefined ? {} : { abortMeans };
   run.state.pastPointOfNoReturn ??= { stepId, at: now(), ...means };
@@ -24,7 +23,7 @@ export async function beyondReturn<T>(
   try {
     return await act();
   } catch (error) {
-    // Only if no attempt started: one may have done its work although its answer was lost.
+    // Only if no attempt started, because an attempt may have succeeded and lost its response.
     if (isFirst && describeFailure(error).notStarted) delete run.state.pastPointOfNoReturn;
     throw error;
   }
@@ -33,8 +32,8 @@ export async function beyondReturn<T>(
 const postponedType = 'StepPostponed';
 
 /**
- * To be thrown by a step that must not go on now: it is pending again, and the run checks what may be done. `notStarted`: the
- * step has not done anything yet.
+ * Thrown by a step that must not continue now. The step returns to pending and the run re-evaluates. `notStarted`: the
+ * step has made no changes yet.
  */
 export function postpone(message: string, when?: 'notStarted'): ApplicationFailure {
   const details = when === undefined ? [] : [{ unbegun: true }];
@@ -42,12 +41,12 @@ export function postpone(message: string, when?: 'notStarted'): ApplicationFailu
 }
 
 /**
- * The brake was put on after the run had checked it, or the run itself postponed the step. The step has not failed, and the run
- * checks again what may be done.
+ * True if recoveries were paused after the run's own check, or the run postponed the step. The step has not failed, and
+ * the run re-evaluates.
  */
 export function isPostponed({ type }: Failure): boolean {
   return type === 'BrakeOn' || type === postponedType;
 }
 
-/** If the run always finds the brake off and the worker always finds it on, a person must find out why. */
+/** If the worker keeps seeing a pause that the run does not see, a person must investigate. */
 export const postponedAtMost = 3;

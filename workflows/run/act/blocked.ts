@@ -9,10 +9,7 @@ import { mustStop } from '../stop.ts';
 
 export type Decision = NonNullable<Run['resolution']>;
 
-/**
- * A failed step waits here for as long as it takes, and reminds people now and then. Undefined when the run was aborted
- * meanwhile.
- */
+/** Waits indefinitely for a decision on a failed step, with reminders. Returns undefined if the run is aborted. */
 export async function awaitDecision(
   run: Run,
   step: PlanStep,
@@ -22,13 +19,13 @@ export async function awaitDecision(
   const choices: ResolveAction[] = ['retry'];
   if (step.skipMeans !== undefined) choices.push('skip');
   if (isAbortable(run.state)) choices.push('abort');
-  const said = `Step ${step.id} failed and waits for a decision`;
+  const said = `Step ${step.id} failed and is waiting for a decision`;
   return await wait(run, { step, failure, choices, advice, said, untilAborted: true });
 }
 
 /**
- * An undo that fails is never ignored: a person mends what is in its way, or decides to leave things as they are. Without that
- * choice a node that is gone for good would keep the run, and with it the cluster's lock, for ever.
+ * A failed rollback is never ignored: a person fixes the cause or decides to leave the changes in place. Without that
+ * choice, a permanently lost node would hold the run and the cluster's lock indefinitely.
  */
 export async function awaitDecisionOnUndo(
   run: Run,
@@ -36,9 +33,9 @@ export async function awaitDecisionOnUndo(
   failure: Failure,
 ): Promise<Decision | undefined> {
   const advice =
-    'The run is being aborted, and what this step changed could not be put back yet. Mend what the error names, then retry.';
-  const said = `Undoing ${step.id} failed and waits for a decision`;
-  const skipMeans = 'what this step changed stays as it is now, and the report names it.';
+    "The run is aborting, but this step's changes could not be rolled back. Fix the reported error, then retry.";
+  const said = `Rollback of ${step.id} failed and is waiting for a decision`;
+  const skipMeans = "this step's changes stay in place and are listed in the report.";
   const undoing = { id: step.id, skipMeans };
   const choices: ResolveAction[] = ['retry', 'skip'];
   return await wait(run, { step: undoing, failure, choices, advice, said, untilAborted: false });
@@ -70,16 +67,16 @@ async function wait(run: Run, block: Block): Promise<Decision | undefined> {
   enter(run, 'blocked', `${said}: ${failure.type}: ${failure.message}`);
   announce(run, 'decision-needed');
   const isDecided = () => run.resolution !== undefined || (block.untilAborted && mustStop(run));
-  const summary = `Waiting for a decision about ${step.id}`;
+  const summary = `Waiting for a decision on ${step.id}`;
   while (!(await condition(isDecided, unhurried(run.policy.remindEveryMs), { summary }))) {
-    tell(run, `${said} since ${blocked.since}; nothing is done until then`);
+    tell(run, `${said} since ${blocked.since}; no changes are made in the meantime`);
     announce(run, 'decision-needed', true);
   }
   delete run.state.blocked;
   return decisionOf(run);
 }
 
-/** A function, because the compiler does not know that a handler may have set it meanwhile. */
+/** A function, so that the compiler does not narrow away a value that a handler sets in the meantime. */
 function decisionOf(run: Run): Decision | undefined {
   return run.resolution;
 }

@@ -20,8 +20,8 @@ import { putBack } from './put-back.ts';
 import { begin, mark, stateOf, takeBack } from './step-states.ts';
 
 /**
- * Carries out an approved plan, step by step. A step that fails waits for a person; it never ends the run. Goes back to the gate
- * when the votes do not allow the next act any more.
+ * Executes an approved plan step by step. A failed step waits for a decision and never ends the run. Returns to waiting
+ * for approval if the approvals no longer permit the next action.
  */
 export async function executePlan(story: Story, run: Run, proposal: Proceed): Promise<AskOrEnd> {
   const { plan } = proposal;
@@ -54,14 +54,14 @@ export async function executePlan(story: Story, run: Run, proposal: Proceed): Pr
 }
 
 const usual =
-  'Mend what the error names, then retry: the step looks first and does only what is still missing.';
+  'Fix the reported error, then retry. The step checks the current state first and does only the remaining work.';
 
 function adviceOn({ advice, steps }: Runbook, plan: Plan, { id }: PlanStep, errorType: string): string {
   const { step } = findStep(steps, id)!;
   return advice?.[errorType] ?? step.advice?.(plan as never, errorType) ?? usual;
 }
 
-/** Usually the failed step; an earlier one where only that brings what the failed one waits for. */
+/** Usually the failed step, or an earlier one if only that step can produce what the failed step is waiting for. */
 function retryFrom({ steps }: Runbook, plan: Plan, { id }: PlanStep, errorType: string): number {
   const { startsOver } = findStep(steps, id)!.step;
   const isEarlier = startsOver && (startsOver.after?.includes(errorType) ?? true);
@@ -70,17 +70,17 @@ function retryFrom({ steps }: Runbook, plan: Plan, { id }: PlanStep, errorType: 
   return indexOf(plan, isKnown && from !== undefined ? from : id);
 }
 
-/** Whether the run goes on by itself, without asking a person about the step. `postponed`: how often in a row. */
+/** Whether the run continues without asking for a decision. `postponed` counts consecutive postponements. */
 function needsNobody(run: Run, failure: Failure, postponed: number): boolean {
-  // The step has found that the plan must not go on, so there is nothing to retry.
+  // The step withdrew the plan, so there is nothing to retry.
   if (run.withdrawn) return true;
   if (!isPostponed(failure) || postponed > postponedAtMost) return false;
-  // Until the first act begins a vote can be withdrawn, also while the brake is on.
+  // An approval can be withdrawn until the first action starts, even during a pause.
   if (!hasBegun(run)) reopenGate(run);
   return true;
 }
 
-/** Whether the next act may begin. If the brake was on before the first act, the cluster is looked at again first. */
+/** Whether the next action may start. After a pause before the first action, the cluster is rechecked first. */
 async function holdAndAsk(run: Run): Promise<boolean> {
   const held = await holdWhilePaused(run);
   if (mustStop(run)) return false;
@@ -106,7 +106,7 @@ async function attempt(run: Run, perform: Perform, plan: Plan, step: PlanStep): 
   enter(run, verifies ? 'verifying' : 'acting', `Step ${place}: ${step.sentence}`);
   try {
     const report = await own.act(stageFor(labelled(`${place}: ${step.sentence}`)), name);
-    // A second attempt may find what the first one did, whose answer was lost.
+    // A retry may find the work done by an earlier attempt whose response was lost.
     const isDone = report.changed || verifies || before !== undefined;
     remember(run, report);
     mark(state, isDone ? 'done' : 'already-so', report.sentence);
@@ -120,16 +120,16 @@ async function attempt(run: Run, perform: Perform, plan: Plan, step: PlanStep): 
   }
 }
 
-/** For the end: the newest check that says something counts. */
+/** Stores results for the outcome. The latest step that reports a value wins. */
 function remember(run: Run, { proofs, next, lost }: ActResult): void {
   if (lost) run.state.lost = lost;
   if (proofs) run.proofs = proofs;
   if (next !== undefined) run.next = next;
 }
 
-/** A long list of proofs is only in the note of the step. */
+/** Long verification results appear only in the step's note. */
 function provedLine({ sentence }: PlanStep, report: ActResult): string {
-  return report.sentence.length <= 160 ? report.sentence : `${sentence}: all of it is proved`;
+  return report.sentence.length <= 160 ? report.sentence : `${sentence}: all checks passed`;
 }
 
 async function decide(run: Run, step: PlanStep, failure: Failure, advice: string): Promise<ResolveAction> {
@@ -142,9 +142,9 @@ async function decide(run: Run, step: PlanStep, failure: Failure, advice: string
 }
 
 function skip(run: Run, step: PlanStep, { by, reason }: Decision): void {
-  const means = step.skipMeans === undefined ? '' : ` It means: ${step.skipMeans}`;
+  const means = step.skipMeans === undefined ? '' : ` Consequence: ${step.skipMeans}`;
   mark(stateOf(run, step.id)!, 'skipped', `Skipped by ${by}: ${reason}.${means}`);
-  tell(run, `Step ${step.id} is skipped, as ${by} decided (${reason}).${means}`);
+  tell(run, `Step ${step.id} was skipped by ${by} (${reason}).${means}`);
 }
 
 function indexOf(plan: Plan, stepId: string): number {

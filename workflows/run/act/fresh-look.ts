@@ -2,44 +2,44 @@ import { ApplicationFailure, condition } from '@temporalio/workflow';
 import { type Run, tell } from '../run.ts';
 import { isAborted } from '../stop.ts';
 
-/** An older look proves nothing any more. Counted from its beginning, since what it read first is the oldest. */
+/** Maximum age of an observation, measured from its start because the first reading is the oldest. */
 export const lookValidMs = 3 * 60_000;
 
 const looksAtMost = 3;
 
 export interface FreshLook {
-  /** Looks until everything that the act relies on is true; returns when that look began, in ms. */
+  /** Observes until all of the action's preconditions hold. Returns that observation's start time, in ms. */
   prove: () => Promise<number>;
-  /** Waits while the brake is on. Returns whether it had to. */
+  /** Waits while recoveries are paused. Returns whether it waited. */
   hold: () => Promise<boolean>;
   now: () => number;
 }
 
 /**
- * Returns directly after a look that is younger than `lookValidMs`: no act that cannot be taken back relies on an older one. The
- * brake, or a worker that was away, can make a look too old; then it looks again. Throws `PreconditionFailed` after three that
- * were too old.
+ * Returns immediately after an observation younger than `maxObservationAgeMs`; no irreversible action may rely on an
+ * older one. Observes again if a pause or worker outage made it stale. Throws `PreconditionFailed` after three stale
+ * observations.
  */
 export async function lookFreshly({ prove, hold, now }: FreshLook): Promise<void> {
   for (let stale = 0; stale < looksAtMost;) {
     const began = await prove();
-    // A person has put the brake on, so the time until its release does not count.
+    // A deliberate pause does not count toward the limit.
     if (await hold()) stale = 0;
     else if (now() - began <= lookValidMs) return;
     else stale += 1;
   }
   throw ApplicationFailure.nonRetryable(
-    `${looksAtMost} looks in a row were older than ${lookValidMs / 60_000} minutes when they could be acted on`,
+    `${looksAtMost} consecutive observations were more than ${lookValidMs / 60_000} minutes old before the action could start`,
     'PreconditionFailed',
   );
 }
 
-/** What passes by itself within a minute or two is no reason to wake anybody. */
+/** A condition that clears within a minute or two should not page anyone. */
 const passingLooksAtMost = 12;
 
 /**
- * Asks until nothing speaks against the act, up to three times, and returns the last answer. `what`: "Not restarting master-1".
- * `passes`: what speaks against it will soon be over.
+ * Repeats a preflight check until it passes, up to three times, and returns the last result. `what` prefixes the log
+ * line: "Not restarting master-1". `passes` marks a transient failure, which gets more attempts.
  */
 export async function askAgain<Answer extends { because?: string; passes?: true }>(
   run: Run,
@@ -52,6 +52,6 @@ export async function askAgain<Answer extends { because?: string; passes?: true 
     if (answer.because === undefined || asked >= atMost) return answer;
     tell(run, `${what} yet: ${answer.because}`);
     const pause = Math.min(run.policy.reobserveEveryMs, 10_000);
-    await condition(() => isAborted(run), pause, { summary: 'Waiting to look again' });
+    await condition(() => isAborted(run), pause, { summary: 'Waiting to recheck' });
   }
 }

@@ -10,18 +10,18 @@ import { now, type Run, tell } from '../run.ts';
 import { isAborted } from '../stop.ts';
 
 /**
- * `not`: the brake was off. `released`: it was on, maybe for hours, and every earlier look is old. `not-needed`: no act is to
- * follow, and the brake may still be on.
+ * `not`: there was no pause. `released`: there was one, possibly for hours, so earlier observations are stale.
+ * `not-needed`: no action will follow, and recoveries may still be paused.
  */
 export type Held = 'not' | 'released' | 'not-needed';
 
-/** Waits while the cluster's brake is on. Called before each act, and directly before a point of no return. */
+/** Waits while recoveries are paused. Called before each action and immediately before a point of no return. */
 export function holdWhilePaused(run: Run): Promise<Held> {
-  // After a rejection or an abort the run must end and free the cluster's lock, without waiting for the release.
+  // After a rejection or an abort, the run must end and release the cluster's lock without waiting for a resume.
   return hold(run, () => isAborted(run) || !hasApproval(run));
 }
 
-/** Putting things back after an abort is an act too, so it always waits for the release. */
+/** A rollback also changes the cluster, so it always waits until recoveries are resumed. */
 export function holdUndoWhilePaused(run: Run): Promise<Held> {
   return hold(run, () => false);
 }
@@ -35,24 +35,24 @@ async function hold(run: Run, isNotNeeded: () => boolean): Promise<Held> {
     reading = (await nextReading(run, reading, isNotNeeded)) ?? reading;
   }
   delete run.state.paused;
-  if (reading.state === 'off') tell(run, 'The brake was released: going on');
+  if (reading.state === 'off') tell(run, 'Recoveries were resumed: continuing');
   else tell(run, isAborted(run) ? 'Aborted while paused' : 'The plan is no longer approved');
   return reading.state === 'off' ? 'released' : 'not-needed';
 }
 
 interface Shown {
   text: string;
-  /** From when on others hear of it if nothing has changed, in milliseconds since the epoch. */
+  /** When to send the next reminder if nothing changes, in milliseconds since the epoch. */
   remindAt: number;
 }
 
 function show(run: Run, reading: Exclude<BrakeReading, { state: 'off' }>, before?: Shown): Shown {
   const brake = pausedBy(reading, run.state.paused?.since ?? now());
-  const text = `Paused by ${brake.by}: ${brake.reason}. No act begins until it is released`;
+  const text = `Paused by ${brake.by}: ${brake.reason}. No action starts until recoveries are resumed`;
   run.state.paused = brake;
   if (text !== before?.text) {
     tell(run, text);
-    // Whoever put it on knows. Others hear of it if it is still on at the next reading.
+    // The person who paused already knows. Notify others only if the pause is still active at the next reading.
     return { text, remindAt: Date.now() };
   }
   const isDue = Date.now() >= before.remindAt;
@@ -70,7 +70,7 @@ export async function readBrake(cluster: string): Promise<BrakeReading> {
   }
 }
 
-/** Returns when the brake has changed, or when a reminder is due; undefined: there is no need to wait any more. */
+/** Returns when the pause state changes or a reminder is due. Returns undefined if waiting is no longer needed. */
 async function nextReading(
   run: Run,
   unlike: BrakeReading,
@@ -79,7 +79,7 @@ async function nextReading(
   const workflowId = brakeWorkflowId(run.state.cluster);
   const forMs = Math.min(unhurried(run.policy.remindEveryMs), 30 * 60_000);
   const watch = () =>
-    brakeWatch.awaitBrake.executeWithOptions(labelled('Paused: wait for the release'), [
+    brakeWatch.awaitBrake.executeWithOptions(labelled('Paused: wait for resume'), [
       { workflowId, unlike, forMs },
     ]);
   try {

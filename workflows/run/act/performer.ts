@@ -5,7 +5,7 @@ import type { Run } from '../run.ts';
 import type { Story } from '../story.ts';
 import { commonStage } from './stage.ts';
 
-/** A step of the plan, as its runbook has it, and the stage on which it acts. */
+/** A plan step resolved to its runbook implementation and step context. */
 export interface Performed {
   step: Step<never, never>;
   name: string;
@@ -19,7 +19,7 @@ export function performer({ runbook, stages }: Story, run: Run, plan: Plan): Per
   const memory = runbook.newMemory?.();
   return ({ id }) => ({
     ...findStep(runbook.steps, id)!,
-    // The cast: each runbook makes the stage that its own steps ask for.
+    // The cast is safe because each runbook builds the context that its own steps expect.
     stageFor: (label) => ({ ...commonStage(run, plan, id, label), memory, ...ownStage?.(label) }) as never,
   });
 }

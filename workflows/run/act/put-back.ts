@@ -13,8 +13,8 @@ import type { Perform } from './performer.ts';
 import { begin, mark, stateOf } from './step-states.ts';
 
 /**
- * Undoes what was begun, last first; after the point of no return only the steps whose undo is still right. A step that failed
- * half-way is undone too: each undo looks before it acts.
+ * Rolls back started steps in reverse order; past the point of no return, only those whose rollback is still valid.
+ * Partially completed steps are included, because each rollback checks the current state first.
  */
 export async function putBack(run: Run, perform: Perform, plan: Plan): Promise<Ending> {
   const { stop, withdrawn, state } = run;
@@ -35,10 +35,10 @@ async function undoStep(
 ): Promise<void> {
   for (let postponed = 0; ;) {
     await holdUndoWhilePaused(run);
-    enter(run, 'acting', `Undoing: ${step.undo ?? step.sentence}`);
+    enter(run, 'acting', `Rolling back: ${step.undo ?? step.sentence}`);
     const state = begin(run, step.id);
     try {
-      const report = await undo(labelled(`Undo: ${step.sentence}`));
+      const report = await undo(labelled(`Roll back: ${step.sentence}`));
       mark(state, report.kept ? 'done' : 'undone', report.sentence);
       tell(run, report.sentence);
       return;
@@ -53,9 +53,9 @@ async function undoStep(
   }
 }
 
-/** The report must say what is still there, and who decided that. */
+/** The report must state which changes remain and who decided that. */
 function leave(run: Run, step: PlanStep, state: StepState, { by, reason }: Decision): void {
-  const note = `Not put back, as ${by} decided (${reason}); putting back failed with: ${state.note ?? 'no reason given'}`;
+  const note = `Rollback skipped by ${by} (${reason}) after it failed with: ${state.note ?? 'no reason given'}`;
   mark(state, 'skipped', note);
   tell(run, `${step.id}: ${note}`);
 }

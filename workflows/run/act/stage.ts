@@ -7,7 +7,7 @@ import { publish, type Run, tell } from '../run.ts';
 import { beyondReturn } from './beyond-return.ts';
 import { holdWhilePaused } from './hold.ts';
 
-/** What every step may do, whatever its runbook. `label`: the line that the Web UI shows for its activities. */
+/** The step context shared by all runbooks. `label` is the Web UI summary for the step's activities. */
 export function commonStage(
   run: Run,
   plan: Plan,
@@ -17,7 +17,7 @@ export function commonStage(
   return {
     plan,
     soakMs: run.policy.soakMs,
-    // After a Reset the run may not remember its earlier attempts, but time has gone on since.
+    // A timestamp, because a reset can erase earlier attempts from the run's state but time always advances.
     attempt: Date.now(),
     do: actsFor(plan.cluster, label),
     beyondReturn: (act, abortMeans) => beyondReturn(run, stepId, act, abortMeans),
@@ -42,7 +42,7 @@ export function commonStage(
 type Act = { executeWithOptions: (options: ActivityOptions, input: [unknown]) => Promise<unknown> };
 
 function actsFor(cluster: string, label: ActivityOptions): object {
-  // The proxy has a property for any name of an activity.
+  // The proxy has a property for every activity name.
   const acts = handsOn(cluster).act as unknown as Record<string, Act>;
   const named =
     (name: string) =>

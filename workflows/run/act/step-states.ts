@@ -14,7 +14,7 @@ export function begin(run: Run, stepId: string): StepState {
   return state;
 }
 
-/** It did not begin this time. If it began earlier, an abort must still undo that. */
+/** The step did not start this time. Keeps an earlier start time, so that an abort still rolls the step back. */
 export function takeBack(state: StepState, before: string | undefined, note: string): void {
   state.state = 'pending';
   state.note = note;

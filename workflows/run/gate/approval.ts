@@ -3,14 +3,14 @@ import { noticeReset } from '../reset.ts';
 import { now, type Run } from '../run.ts';
 
 /**
- * Called directly before each act: do the votes still allow it? The first act closes the gate. False when an approval was
- * withdrawn before that, or after a Reset.
+ * Called immediately before each action to check that the approvals still permit it. The first action closes the
+ * approval request. Returns false if an approval was withdrawn before that, or after a reset.
  */
 export function mayAct(run: Run): boolean {
   noticeReset(run);
   const { gate } = run.state;
   if (!gate || !hasApproval(run)) return false;
-  gate.closed ??= 'its plan is being carried out';
+  gate.closed ??= 'its plan is being executed';
   return true;
 }
 
@@ -18,7 +18,7 @@ export function hasApproval({ state: { gate } }: Run): boolean {
   return gate !== undefined && votesMissing(gate) === 0 && gateStateAt(gate, now()) === 'approved';
 }
 
-/** Nothing has been done yet and the cluster is looked at again, so votes can be withdrawn until then. */
+/** No action has run yet and the cluster will be rechecked, so approvals can still be withdrawn. */
 export function reopenGate(run: Run): void {
   if (run.state.gate) delete run.state.gate.closed;
 }

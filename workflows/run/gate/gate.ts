@@ -22,8 +22,8 @@ import { hasApproval } from './approval.ts';
 import { keepLookout } from './lookout.ts';
 
 /**
- * Waits until people have approved this plan, and a new look shows that the cluster still needs exactly this one. If an approval
- * is withdrawn meanwhile, the gate waits again.
+ * Waits until the plan is approved and a fresh observation yields exactly the same plan. Resumes waiting if an approval
+ * is withdrawn in the meantime.
  */
 export async function awaitApproval(story: Story, run: Run, proposal: Proceed, gate: Gate): Promise<Next> {
   for (;;) {
@@ -32,15 +32,15 @@ export async function awaitApproval(story: Story, run: Run, proposal: Proceed, g
       enter(
         run,
         'waiting-for-approval',
-        `Gate ${gate.id} is open again: ${isApproved ? 'time has passed before the first act' : 'its approvals do not count any more'}`,
+        `Approval request ${gate.id} reopened: ${isApproved ? 'the first action was delayed' : 'its approvals are no longer valid'}`,
       );
       if (!isApproved) announce(run, 'approval-needed', true);
     }
     const answer = await awaitAnswer(story, run, proposal, gate);
     if (answer.next === 'end') return answer;
     if (answer.next === 'ask') return overtaken(run, gate, proposal, answer.proposal);
-    // The plan may be hours old: what was approved must still be what is needed.
-    enter(run, 'deciding', 'Approved: looking once more before the first act');
+    // The plan may be hours old, so confirm that it still applies.
+    enter(run, 'deciding', 'Approved: rechecking the cluster before the first action');
     const seen = await judgeUnpaused(story, run);
     noticeReset(run);
     if (seen.next === 'end') return seen;
@@ -52,8 +52,8 @@ export async function awaitApproval(story: Story, run: Run, proposal: Proceed, g
 }
 
 /**
- * Shows the plan and waits for people. Nothing has been done yet, so every way out of here is safe: approval, rejection, abort,
- * the deadline, or a fault that has gone by itself. Only people approve.
+ * Shows the plan and waits for a response. Nothing has been changed yet, so every exit is safe: approval, rejection,
+ * abort, the deadline, or the fault clearing. Only people can approve.
  */
 async function awaitAnswer(story: Story, run: Run, proposal: Proceed, gate: Gate): Promise<Next> {
   const deadline = Date.parse(gate.deadline);
@@ -75,7 +75,7 @@ async function awaitAnswer(story: Story, run: Run, proposal: Proceed, gate: Gate
     if (Date.now() >= remindAt) {
       tell(
         run,
-        `Still waiting for approval of ${gate.id}; without it the run ends at ${gate.deadline} and does nothing`,
+        `Still waiting for approval of ${gate.id}; if not approved, the run ends at ${gate.deadline} without making changes`,
       );
       announce(run, 'approval-needed', true);
       remindAt = Date.now() + unhurried(run.policy.remindEveryMs);
@@ -86,7 +86,7 @@ async function awaitAnswer(story: Story, run: Run, proposal: Proceed, gate: Gate
 export function openGate(run: Run, { digest, plan }: Proceed, number: number): Gate {
   const { policy } = run;
   const { cluster, workflow, firstRun } = run.state;
-  // A Reset changes it too, so that a vote which Temporal delivers again does not count.
+  // A reset also changes the nonce, so that a redelivered approval does not count.
   const nonce = uuid4();
   const gate: Gate = {
     id: `plan-${number}`,
@@ -105,7 +105,7 @@ export function openGate(run: Run, { digest, plan }: Proceed, number: number): G
   enter(
     run,
     'waiting-for-approval',
-    `Gate ${gate.id} opened: ${approvals(votesMissing(gate))} needed until ${gate.deadline}`,
+    `Approval request ${gate.id} opened: ${approvals(votesMissing(gate))} needed by ${gate.deadline}`,
   );
   announce(run, 'approval-needed');
   return gate;
@@ -119,7 +119,7 @@ function isAnswered(run: Run, gate: Gate): boolean {
   return run.stop !== undefined || gateStateAt(gate, now()) !== 'open';
 }
 
-/** Of several answers at once the safest one counts: an abort first, then a rejection, then an approval. */
+/** If several responses arrive together, the safest wins: abort, then rejection, then approval. */
 function answerOf(run: Run, gate: Gate, proposal: Proceed): Next {
   const stop = stopAt(run, gate);
   if (stop) return end(stopped(run.state, stop));
@@ -127,16 +127,16 @@ function answerOf(run: Run, gate: Gate, proposal: Proceed): Next {
   return end(expired(run.state, gate));
 }
 
-/** The votes were for another plan, or given under other rules. */
+/** The approvals were given for another plan or under another policy. */
 function overtaken(run: Run, gate: Gate, before: Proceed, after: Proceed): Next {
   const changed = rulesChanged(run.policy, after.plan, gate);
   const why = [
     ...(changed === undefined ? [] : [changed]),
     ...(before.digest === after.digest ? [] : whatChanged(before.plan, after.plan)),
   ].join('; ');
-  gate.closed = 'another plan took its place';
+  gate.closed = 'its plan was replaced';
   if (before.digest !== after.digest) (run.state.drifts ??= []).push(driftOf(gate, before, after, why));
-  tell(run, `Gate ${gate.id} is void, its votes do not count any more: ${why}`);
+  tell(run, `Approval request ${gate.id} is outdated and its approvals no longer count: ${why}`);
   return { next: 'ask', proposal: after };
 }
 

@@ -9,17 +9,17 @@ import { type Run, tell } from '../run.ts';
 import type { Story } from '../story.ts';
 
 interface Lookout {
-  /** When the next look is due, in milliseconds since the epoch; never while one is under way. */
+  /** When the next check is due, in milliseconds since the epoch. Infinity while one is running. */
   dueAt: () => number;
   hasNews: () => boolean;
-  /** Handles what was seen, begins the next look when it is due, and returns what ends the wait, if anything. */
+  /** Processes the latest result, starts the next check if due, and returns a value if the wait should end. */
   news: () => AskOrEnd | undefined;
   stop: () => void;
 }
 
 /**
- * Looks at the cluster now and then while the gate is open. The gate does not wait for a look: a cluster that does not answer
- * must delay neither a person's vote nor the deadline.
+ * Rechecks the cluster periodically while waiting for approval. Checks run in the background, so that an unresponsive
+ * cluster delays neither an approval nor the deadline.
  */
 export function keepLookout(story: Story, run: Run, { digest }: Proceed, gate: Gate): Lookout {
   let dueAt = nextLook(run.policy);
@@ -39,9 +39,8 @@ export function keepLookout(story: Story, run: Run, { digest }: Proceed, gate: G
       }
       if (!looking?.result) return undefined;
       const { overtaken, text } = meaningOf(looking.result, stands, story.runbook.healthy);
-      // Only when something changed: nobody reads a run that says every minute that nothing did.
-      if (!overtaken && text !== told)
-        tell(run, text === '' ? 'The plan is again the one that is shown' : text);
+      // Log only changes, to keep the timeline readable.
+      if (!overtaken && text !== told) tell(run, text === '' ? 'The displayed plan applies again' : text);
       told = text;
       looking = undefined;
       dueAt = nextLook(run.policy);
@@ -52,9 +51,9 @@ export function keepLookout(story: Story, run: Run, { digest }: Proceed, gate: G
 }
 
 /**
- * Each look adds to the history, and Temporal ends a run whose history has 51,200 events or 50 MB. Once Temporal suggests to
- * continue as new, the run looks ten times less often; near the limit it stops looking, to keep room for the vote, the look after
- * it and the acts.
+ * Each check grows the history, and Temporal terminates a run at 51,200 events or 50 MB. Once Temporal suggests
+ * continue-as-new, checks run ten times less often. Near the limit they stop, to leave room for the approval, the final
+ * recheck and the actions.
  */
 function nextLook(policy: Policy): number {
   const { historyLength, historySize, continueAsNewSuggested } = workflowInfo();
@@ -63,15 +62,16 @@ function nextLook(policy: Policy): number {
 }
 
 const noMoreLooks =
-  'The history of this run is nearly full, so it does not look at the cluster again until the plan is approved.';
+  'The history of this run is nearly full, so the cluster is not rechecked until the plan is approved.';
 
-/** What ends the wait, or something to tell; an empty text: the plan is still the one that is shown. */
+/** Returns what ends the wait, or text to log. Empty text means that the displayed plan still applies. */
 function meaningOf(
   result: NonNullable<Looking<Verdict>['result']>,
   stands: (seen: Proceed) => boolean,
   healthy: string,
 ): { overtaken?: AskOrEnd; text: string } {
-  if ('failed' in result) return { text: `Could not look again: ${describeFailure(result.failed).message}` };
+  if ('failed' in result)
+    return { text: `Could not recheck the cluster: ${describeFailure(result.failed).message}` };
   const { value: verdict } = result;
   if (verdict.kind === 'proceed') {
     if (stands(verdict)) return { text: '' };
@@ -80,6 +80,6 @@ function meaningOf(
   if (verdict.kind === 'refuse' && verdict.reason === healthy) {
     return { overtaken: end(resolved(verdict)), text: '' };
   }
-  // This does not end the wait: the node may be back before anyone votes, and after the vote there is a new look.
-  return { text: `If this were approved now, nothing would be done. ${verdict.because}` };
+  // Keep waiting: the node may return before anyone responds, and the cluster is rechecked after approval.
+  return { text: `If the plan were approved now, no action would be taken. ${verdict.because}` };
 }

@@ -3,13 +3,13 @@ import { excerpt, shortListOf } from '../../../domain/text.ts';
 import { alertsResolvedSignal } from '../../messages.ts';
 import { type Run, tell } from '../run.ts';
 
-/** Between two looks for which somebody has called. The run looks by itself, too. */
+/** Minimum interval between signal-triggered rechecks. The run also rechecks periodically. */
 const pauseMs = 60_000;
 const toldAtMost = 50;
 
 /**
- * Alerts that are over do not prove that the cluster is well, but are a reason to look: a run at its gate does so at once, and ends if
- * nothing is wrong any more. Anybody may send this, since it can do no more than that.
+ * Resolved alerts do not show that the cluster is healthy, but they justify a recheck. A run waiting for approval
+ * rechecks immediately and ends if the fault has cleared. Anyone may send this signal, because it does nothing else.
  */
 export function listenForResolvedAlerts(run: Run): void {
   const told = new Set<string>();
@@ -23,7 +23,7 @@ export function listenForResolvedAlerts(run: Run): void {
         for (const name of names) told.add(name);
         tell(
           run,
-          `The monitoring says that ${shortListOf(names)} ${names.length === 1 ? 'is' : 'are'} resolved`,
+          `Monitoring reports that ${shortListOf(names)} ${names.length === 1 ? 'is' : 'are'} resolved`,
         );
       }
       if (run.state.phase !== 'waiting-for-approval' || Date.now() < next) return;
@@ -32,7 +32,7 @@ export function listenForResolvedAlerts(run: Run): void {
     },
     {
       description:
-        'Alerts that are over: ["etcdMembersDown"]. A run at its gate then looks at the cluster again.',
+        'Report resolved alerts: ["etcdMembersDown"]. A run that is waiting for approval then rechecks the cluster.',
     },
   );
 }

@@ -9,21 +9,21 @@ import { type Ending, type Run, tell } from '../run.ts';
 import { isAborted } from '../stop.ts';
 import type { Pace, Story } from '../story.ts';
 
-/** What a verdict waits for comes within minutes or not at all; and each look adds to the history. */
+/** A `wait` condition clears within minutes or not at all, and each observation grows the history. */
 const usualPace: Pace = { everyMs: 10_000, atMostMs: 10 * 60_000 };
 
 interface Waiting {
   since: number;
-  /** The newest reason that was told: each is told once, not at every look. */
+  /** The last reason logged, so that it is not repeated at every observation. */
   told: string;
-  /** A verdict that waits has named the fault. */
+  /** A `wait` verdict has identified the fault. */
   hasSeenFault: boolean;
-  /** How many refusals in a row may pass by themselves. */
+  /** The number of consecutive refusals treated as transient. */
   blips: number;
   pace: Pace;
 }
 
-/** Looks and decides until there is a proposal or a reason to end. */
+/** Observes and decides until there is a proposal or a reason to end. */
 export async function judge(story: Story, run: Run): Promise<AskOrEnd> {
   const waiting: Waiting = { since: Date.now(), told: '', hasSeenFault: false, blips: 0, pace: usualPace };
   for (;;) {
@@ -35,7 +35,7 @@ export async function judge(story: Story, run: Run): Promise<AskOrEnd> {
     if (verdict.kind === 'refuse' && !mayPass(story, run, verdict, waiting))
       return end(endingFor(story, run, verdict, waiting.hasSeenFault));
     if (verdict.kind === 'refuse') waiting.blips += 1;
-    // A refusal in between must not shorten a wait of an hour to one of minutes.
+    // An intermittent refusal must not shorten an hour-long wait to minutes.
     else Object.assign(waiting, { hasSeenFault: true, blips: 0, pace: story.pace?.() ?? usualPace });
     if (Date.now() > waiting.since + waiting.pace.atMostMs) return end(waitedInVain(verdict));
     tellOnce(run, waiting, verdict);
@@ -45,7 +45,7 @@ export async function judge(story: Story, run: Run): Promise<AskOrEnd> {
 
 function tellOnce(run: Run, waiting: Waiting, verdict: Exclude<Verdict, Proceed>): void {
   const reason = `${verdict.kind} ${verdict.reason}`;
-  if (reason !== waiting.told) tell(run, `Looking again: ${verdict.because}`);
+  if (reason !== waiting.told) tell(run, `Rechecking: ${verdict.because}`);
   waiting.told = reason;
 }
 
@@ -58,7 +58,7 @@ async function lookOnce(story: Story, run: Run): Promise<{ verdict: Verdict } | 
   }
 }
 
-/** Looks again if the brake was on after the look: it may be hours old. */
+/** Observes again after a pause, because the last observation may be hours old. */
 export async function judgeUnpaused(story: Story, run: Run): Promise<AskOrEnd> {
   for (;;) {
     const judged = await judge(story, run);
@@ -69,8 +69,8 @@ export async function judgeUnpaused(story: Story, run: Run): Promise<AskOrEnd> {
 }
 
 /**
- * Once people have seen a plan, or the run has waited, a moment's trouble must not end it: a lost packet, a lease that changes
- * hands, an API server that restarts. So the run looks up to three times; also when its first look was incomplete.
+ * Once a plan has been shown or the run has waited, a transient fault (a lost packet, a Lease changing holders, an API
+ * server restart) must not end the run. It observes up to three times, also if the first observation was incomplete.
  */
 function mayPass(
   { runbook }: Story,
@@ -84,7 +84,7 @@ function mayPass(
   return lookAgain === 'was-seen' && hasSeenFault;
 }
 
-/** If the run has seen the fault before, "nothing to mend" means that the fault has gone. */
+/** If the run observed the fault earlier, a "healthy" refusal means that the fault has cleared. */
 function endingFor({ runbook }: Story, run: Run, verdict: Refuse, hasSeenFault: boolean): Ending {
   const isGone = verdict.reason === runbook.healthy && (run.state.gate !== undefined || hasSeenFault);
   return isGone ? resolved(verdict) : refused(verdict);
@@ -92,5 +92,5 @@ function endingFor({ runbook }: Story, run: Run, verdict: Refuse, hasSeenFault: 
 
 async function waitToLookAgain(run: Run, everyMs: number): Promise<void> {
   const pause = unhurried(Math.min(run.policy.reobserveEveryMs, everyMs));
-  await condition(() => isAborted(run), pause, { summary: 'Waiting to look again' });
+  await condition(() => isAborted(run), pause, { summary: 'Waiting to recheck' });
 }

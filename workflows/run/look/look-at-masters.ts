@@ -4,7 +4,7 @@ import { decisionOf, handsOn, labelled } from '../../temporal/activities.ts';
 import { now, reportApiRoute, type Run, setPolicy } from '../run.ts';
 import { lookCloser } from './look-closer.ts';
 
-/** The look that most runbooks need, at every master, its kubelet and the platform; and the runbook's own, if it has one. */
+/** The standard observation (every master, its kubelet and the platform), plus the runbook's detailed one, if any. */
 export function lookAtMasters(runbook: Runbook): (run: Run) => Promise<Verdict> {
   return async (run) => {
     const { request, runId } = run;
@@ -12,7 +12,7 @@ export function lookAtMasters(runbook: Runbook): (run: Run) => Promise<Verdict> 
     const { observe } = handsOn(cluster);
     const [{ policy, scripts }, observation, closer] = await Promise.all([
       observe.readPolicy.executeWithOptions(labelled('Read the policy'), [{ cluster }]),
-      observe.observeControlPlane.executeWithOptions(labelled(`Look at ${cluster}`), [{ cluster }]),
+      observe.observeControlPlane.executeWithOptions(labelled(`Observe ${cluster}`), [{ cluster }]),
       lookCloser(runbook, request),
     ]);
     setPolicy(run, policy);

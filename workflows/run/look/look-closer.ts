@@ -6,16 +6,16 @@ import { handsOn, labelled } from '../../temporal/activities.ts';
 
 type Look = { executeWithOptions: (options: ActivityOptions, input: [CloserLookInput]) => Promise<unknown> };
 
-/** The look that only this runbook needs, as a part of its question; nothing, if it needs none. */
+/** Runs the runbook's detailed observation, if it has one, and returns it as part of the decision input. */
 export async function lookCloser(
   { closerLook, name }: Runbook,
   { cluster, node }: Pick<RecoveryRequest, 'cluster' | 'node'>,
   takes: ActivityOptions = {},
 ): Promise<{ closer?: unknown }> {
   if (closerLook === undefined) return {};
-  // The proxy has a property for any name of an activity.
+  // The proxy has a property for every activity name.
   const looks = handsOn(cluster).observe as unknown as Record<string, Look>;
   const input = { cluster, ...(node === undefined ? {} : { node }) };
-  const label = labelled(`Look closer at ${node ?? cluster}, for ${name}`);
+  const label = labelled(`Inspect ${node ?? cluster} for ${name}`);
   return { closer: await looks[closerLook]!.executeWithOptions({ ...label, ...takes }, [input]) };
 }
