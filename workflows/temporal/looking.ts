@@ -2,7 +2,7 @@ import { CancellationScope, condition } from '@temporalio/workflow';
 import type { Run } from '../run/run.ts';
 import { isAborted } from '../run/stop.ts';
 
-/** A look that goes on in the background. */
+/** Cancelable work, usually an observation, that runs in the background. */
 export interface Looking<T> {
   result?: { value: T } | { failed: unknown };
   stop: () => void;
@@ -19,14 +19,14 @@ export function beginLook<T>(look: () => Promise<T>): Looking<T> {
 }
 
 /**
- * Returns what the look finds, or undefined once the run is aborted: where no worker answers, a look takes minutes, and an abort
- * must not wait for it. Throws what the look throws.
+ * Returns the result of the work, or undefined as soon as the run is aborted. Without a worker, an activity can take
+ * minutes, and an abort must not wait for it. Rethrows errors from the work.
  */
 export function unlessAborted<T>(run: Run, look: () => Promise<T>): Promise<{ value: T } | undefined> {
   return unless(() => isAborted(run), look);
 }
 
-/** The same for any other reason not to wait. */
+/** Like `unlessAborted`, for any stop condition. */
 export async function unless<T>(
   isOver: () => boolean,
   look: () => Promise<T>,

@@ -3,8 +3,8 @@ import type { OutcomeStatus, Phase, RunState } from '../../domain/run/run.ts';
 import type { HealthCheckResult } from '../messages.ts';
 
 /**
- * Counts what happens, for Prometheus. The SDK counts nothing while it replays, and one worker counts each event, so the sum
- * over all workers is right. Nothing of this is in histories.
+ * Prometheus metrics. The SDK records nothing during replay and each event is counted by one worker, so sums across
+ * workers are accurate. Metrics are not part of the history.
  */
 
 export interface EnteredPhase {
@@ -13,7 +13,7 @@ export interface EnteredPhase {
   at: number;
 }
 
-/** Every outcome, so that a new one cannot be forgotten. */
+/** A record, so that the compiler catches a missing outcome. */
 const outcomes: Record<OutcomeStatus, true> = {
   healed: true,
   owed: true,
@@ -26,17 +26,17 @@ const outcomes: Record<OutcomeStatus, true> = {
   'dry-run': true,
 };
 
-/** Called when a run enters a phase, with the one that it leaves. */
+/** Called when a run enters a phase. `left` is the previous phase. */
 export function countPhase(state: RunState, left: EnteredPhase | undefined): EnteredPhase {
   const { runbook, cluster, outcome: ended } = state;
   const entered = { phase: state.phase, at: Date.now() };
   if (left)
-    histogram('cpr_run_phase_duration_seconds', 'How long runs were in each phase').record(
+    histogram('cpr_run_phase_duration_seconds', 'Time that runs spent in each phase').record(
       (entered.at - left.at) / 1000,
       { runbook, phase: left.phase },
     );
   const runs = counter('cpr_runs_ended_total', 'Runs that have ended');
-  // Prometheus sees no increase in a series that begins with 1, and runs are rare: so each begins with 0, while the run is open.
+  // Prometheus sees no increase in a series that starts at 1, and runs are rare, so each series is initialized to 0.
   for (const outcome of Object.keys(outcomes))
     runs.add(ended?.status === outcome ? 1 : 0, { runbook, cluster, outcome });
   return entered;
@@ -45,10 +45,10 @@ export function countPhase(state: RunState, left: EnteredPhase | undefined): Ent
 export function countLook({ cluster, findings, healthy, cost }: HealthCheckResult): void {
   const unreachable = findings.some(({ code }) => code === 'ApiUnreachable');
   const result = healthy ? 'healthy' : unreachable ? 'unreachable' : 'findings';
-  counter('cpr_health_checks_total', 'Looks at clusters, by result').add(1, { cluster, result });
+  counter('cpr_health_checks_total', 'Health checks, by result').add(1, { cluster, result });
   counter('cpr_health_check_api_calls_total', 'Calls to API servers').add(cost.apiCalls, { cluster });
-  counter('cpr_health_check_read_bytes_total', 'What API servers answered').add(cost.bytes, { cluster });
-  histogram('cpr_health_check_duration_seconds', 'How long looks took').record(cost.milliseconds / 1000, {
+  counter('cpr_health_check_read_bytes_total', 'Bytes read from API servers').add(cost.bytes, { cluster });
+  histogram('cpr_health_check_duration_seconds', 'Health check duration').record(cost.milliseconds / 1000, {
     result,
   });
 }

@@ -1,16 +1,16 @@
-/** Temporal takes 2 MB. A workflow whose result is larger would never end: its last task is refused again and again. */
+/** Temporal's payload limit is 2 MB. A workflow with a larger result never ends: its last task keeps failing. */
 const roomBytes = 1_900_000;
 
-/** How many items of each list are kept, and how many characters of each text, if it does not fit otherwise. */
+/** Successively stricter limits on list and string length, applied until the value fits. */
 const cuts = [
   { items: 1_000, characters: 100_000 },
   { items: 200, characters: 2_000 },
   { items: 10, characters: 500 },
 ];
-/** People read the report, so it is cut last. */
+/** The report has its own, higher limit because people read it. */
 const reportCharacters = 400_000;
 
-/** The same value if it fits, as all but the strangest do; else its lists and texts are cut until it does. */
+/** Returns an equal value if it fits, as it almost always does. Otherwise truncates lists and strings until it does. */
 export function fitting<T extends object>(value: T): T {
   let text = JSON.stringify(value);
   for (const { items, characters } of cuts) {
@@ -19,7 +19,7 @@ export function fitting<T extends object>(value: T): T {
       if (Array.isArray(part)) return part.slice(0, items);
       const most = key === 'report' ? reportCharacters : characters;
       const isLong = typeof part === 'string' && part.length > most;
-      return isLong ? `${part.slice(0, most)}… (cut off: it was too large for Temporal)` : part;
+      return isLong ? `${part.slice(0, most)}… (truncated: too large for Temporal)` : part;
     });
   }
   return JSON.parse(text) as T;

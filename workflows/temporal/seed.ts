@@ -1,9 +1,9 @@
 import { getActivator } from '@temporalio/workflow/lib/global-attributes.js';
 
 /**
- * A Reset gives the run a new seed at the point to which it was reset. Nothing else tells a workflow about a Reset: the events
- * before that point are replayed, votes included. Not part of the SDK's public interface; test/temporal/votes-reset.test.ts
- * resets real runs.
+ * A reset gives the run a new seed at the reset point. This is the only way for a workflow to detect a reset, since
+ * earlier events, including approvals, are replayed. Not a public SDK API; test/temporal/votes-reset.test.ts covers it
+ * with real resets.
  */
 export function randomnessSeed(): string {
   return getActivator().randomnessSeed.join(' ');

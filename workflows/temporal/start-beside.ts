@@ -6,7 +6,7 @@ import {
   WorkflowIdReusePolicy,
 } from '@temporalio/workflow';
 
-/** Starts a workflow that goes on when this one has ended, and returns it; undefined if one with its id is open already. */
+/** Starts a child workflow that outlives this one. Returns undefined if a workflow with that ID is already open. */
 export async function startBeside(
   type: string,
   workflowId: string,
