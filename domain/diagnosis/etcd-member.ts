@@ -91,5 +91,5 @@ function reserveOf(standings: Standing[]): string {
   if (left < 0) return `${count}, too few for quorum`;
   return left === 0
     ? `${count}, and one more failure causes an outage`
-    : `${count}, and etcd can tolerate ${left} more failing`;
+    : `${count}, and ${left} more can fail without an outage`;
 }
