@@ -1,34 +1,31 @@
 import type { OutcomeStatus } from '../run/run.ts';
 
-/** How somebody is told, in the order of docs/notifications.md. */
+/** The supported notifiers, in the order of docs/notifications.md. */
 export const notifierKinds = ['slack', 'teams', 'pagerduty', 'json'] as const;
 
 export type NotifierKind = (typeof notifierKinds)[number];
 
-/** What a run tells others. `paused`: the brake has held it for long. */
+/** Events that trigger a notification. `paused`: the run has been paused for a long time. */
 export type Happening = 'approval-needed' | 'decision-needed' | 'paused' | 'ended';
 
-/**
- * One message about a run, before it has the form of a service. It holds no secret, nothing that votes, and no address of those who
- * get it.
- */
+/** A service-independent notification about a run. Contains no secrets, approval payloads or recipient addresses. */
 export interface Notice {
-  /** The same for each attempt, so that a receiver knows a repeated one: the id of the workflow that sends it. */
+  /** The ID of the sending workflow. It is the same on every retry, so receivers can deduplicate. */
   id: string;
   event: Happening | 'test';
-  /** The same has been told before, and still stands. */
+  /** Repeats an earlier notification that still applies. */
   reminder?: true;
   /** ISO 8601. */
   at: string;
   cluster: string;
-  /** The cluster, what is wrong, and what it waits for. */
+  /** Names the cluster, the problem, and what the run is waiting for. */
   sentence: string;
   details: string[];
-  /** ISO 8601: what is waited for must come before. */
+  /** The deadline, in ISO 8601. */
   until?: string;
-  /** To be typed into a terminal. */
+  /** The command to run next. */
   command?: string;
-  /** It waits for a person, or it ended while the fault remains, and nobody has decided to leave it so. */
+  /** The run is waiting for a person, or it ended with the fault unresolved and no one chose that outcome. */
   needsSomebody: boolean;
   run?: NoticeRun;
 }
@@ -37,21 +34,21 @@ interface NoticeRun {
   runbook: string;
   workflowId: string;
   runId: string;
-  /** The same after a Reset. */
+  /** Unchanged by a Reset. */
   firstRun: string;
-  /** How it ended. */
+  /** The outcome, once the run has ended. */
   status?: OutcomeStatus;
 }
 
-/** What the services need: a notice, and the address of the run's page if the Web UI's is known. */
+/** A notification plus the URL of the run's page, if the Web UI address is known. */
 export type Message = Notice & { page?: string };
 
-/** Temporal's id of the workflow that sends a notice. Each event has its own time, also after a Reset. */
+/** The ID of the workflow that sends a notification. The timestamp keeps it unique, even after a Reset. */
 export function notificationId(cluster: string, run: string, event: string, at: string): string {
   return `${notificationsOf(cluster)}${run}/${event}/${at}`;
 }
 
-/** What the ids of all notifications about a cluster begin with. */
+/** The ID prefix shared by all notifications for a cluster. */
 export function notificationsOf(cluster: string): string {
   return `notification/${cluster}/`;
 }

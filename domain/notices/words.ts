@@ -14,11 +14,11 @@ interface Occasion {
   event: Happening;
   reminder: boolean;
   at: string;
-  /** Of this execution, for the link. */
+  /** The current execution, used for the link. */
   runId: string;
 }
 
-/** Never throws: a message that cannot be written must not stop a recovery. */
+/** Never throws: a failure to build a message must not stop a recovery. */
 export function noticeOf(state: RunState, { event, reminder, at, runId }: Occasion): Notice {
   const { cluster, runbook, workflow, firstRun, outcome } = state;
   return {
@@ -38,15 +38,15 @@ export function noticeOf(state: RunState, { event, reminder, at, runId }: Occasi
   };
 }
 
-/** What `cpr notify --test` sends. */
+/** The notification that `cpr notify --test` sends. */
 export function testNotice(cluster: string, by: string, at: string, id: string): Notice {
   return {
     id: notificationId(cluster, 'test', id, at),
     event: 'test',
     at,
     cluster,
-    sentence: `This is a test: recoveries of ${plain(cluster, 80)} will be told here.`,
-    details: [`${plain(by, 80)} has sent it. Nothing is wrong, and nothing is to be done.`],
+    sentence: `This is a test: recovery notifications for ${plain(cluster, 80)} will be sent here.`,
+    details: [`Sent by ${plain(by, 80)}. Nothing is wrong, and no action is needed.`],
     needsSomebody: false,
   };
 }
@@ -55,7 +55,7 @@ function wordsOrLess(state: RunState, event: Happening, reminder: boolean): Word
   try {
     return cut(words[event](state, reminder));
   } catch {
-    const sentence = `The recovery of ${state.cluster} has news (${event}).`;
+    const sentence = `The recovery of ${state.cluster} has an update (${event}).`;
     return { sentence, details: [], command: statusOf(state), needsSomebody: event !== 'ended' };
   }
 }
@@ -70,11 +70,11 @@ const words: Record<Happening, (state: RunState, reminder: boolean) => Words> = 
 function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boolean): Words {
   const missing = gate ? votesMissing(gate) : 1;
   const { problem, plan: will, impact } = plan ? summaryOf(plan) : { problem: '', plan: '', impact: '' };
-  const wait = `${cluster} ${reminder ? 'still waits' : 'waits'} for ${missing === 1 ? 'an approval' : `${missing} approvals`}`;
+  const wait = `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for ${missing === 1 ? 'an approval' : `${missing} approvals`}`;
   return {
     sentence: `${wait}: ${inside(problem)}`,
     details: [
-      drifts?.at(-1)?.gate === undefined ? '' : 'Approvals of an earlier plan do not count for this one.',
+      drifts?.at(-1)?.gate === undefined ? '' : 'Approvals of an earlier plan do not apply to this plan.',
       will && `Plan: ${will}`,
       impact,
     ],
@@ -89,7 +89,7 @@ function decisionNeeded(state: RunState, reminder: boolean): Words {
   const { stepId = '', error = '', errorType = '', advice = '' } = blocked ?? {};
   const step = (plan && summaryOf(plan).steps[stepId]) ?? stepId;
   return {
-    sentence: `${cluster} ${reminder ? 'still waits' : 'waits'} for a decision: its recovery failed at the step “${step}”.`,
+    sentence: `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for a decision: the recovery failed at step “${step}”.`,
     details: [`${error} (${errorType})`, advice.replaceAll('`', '')],
     command: statusOf(state),
     needsSomebody: true,
@@ -97,30 +97,34 @@ function decisionNeeded(state: RunState, reminder: boolean): Words {
 }
 
 function paused({ cluster, paused: brake }: RunState): Words {
-  const { by = 'nobody known', reason = '', assumed } = brake ?? {};
+  const { by = 'unknown user', reason = '', assumed } = brake ?? {};
   const name = shellWord(cluster);
   return {
-    sentence: `The recovery of ${cluster} is still held by the brake: ${reason} (${by}).`,
-    details: ['It goes on when the brake is released.'],
-    // A brake that is only assumed ends by itself, and there may be nothing to release.
+    sentence: `The recovery of ${cluster} is still paused: ${reason} (${by}).`,
+    details: ['The run continues when recoveries are resumed.'],
+    // An assumed pause clears automatically, and there may be nothing to resume.
     command: assumed ? `cpr status ${name}` : `cpr resume ${name} --reason '…'`,
     needsSomebody: true,
   };
 }
 
-/** How a sentence about the end begins; where the rest says who ended it, or why, only with the cluster. */
+/** The opening of the final message. Other outcomes open with just the cluster name; the rest gives the reason. */
 const endings: Partial<Record<OutcomeStatus, (cluster: string) => string>> = {
-  healed: (cluster) => `${cluster} is healed`,
-  owed: (cluster) => `${cluster} serves again, but something is still to be done`,
+  healed: (cluster) => `${cluster} has recovered`,
+  owed: (cluster) => `${cluster} is operational again, but follow-up is required`,
   refused: (cluster) => `${cluster} was not recovered`,
-  expired: (cluster) => `Nobody approved the plan for ${cluster} in time`,
+  expired: (cluster) => `The plan for ${cluster} was not approved in time`,
 };
 
 function ended(state: RunState): Words {
   const { cluster, outcome, plan } = state;
   if (!outcome) return { sentence: `The recovery of ${cluster} ended.`, details: [], needsSomebody: false };
   const { status, owed, handOver } = outcome;
-  const begins = endings[status]?.(cluster) ?? cluster;
+  // A refusal because there is nothing to repair must not read like a failure.
+  const isNotNeeded = status === 'refused' && !isUnsolved(state, outcome);
+  const begins = isNotNeeded
+    ? `${cluster} does not need ${state.runbook}`
+    : (endings[status]?.(cluster) ?? cluster);
   const rest = status === 'expired' && plan ? summaryOf(plan).problem : endOf(state);
   const done = status === 'healed' ? doneOf(state) : undefined;
   return {
@@ -131,7 +135,7 @@ function ended(state: RunState): Words {
   };
 }
 
-/** The fault is still there, and no person has decided that this run leaves it. */
+/** The fault remains, and no person chose to end the run that way. */
 function isUnsolved({ runbook }: RunState, { status, reason }: Outcome): boolean {
   return status === 'expired' || (status === 'refused' && reason !== runbookNamed(runbook)?.healthy);
 }
@@ -140,12 +144,12 @@ function statusOf({ cluster }: RunState): string {
   return `cpr status ${shellWord(cluster)}`;
 }
 
-/** A sentence after a colon: "The plan" becomes "the plan", and a name stays as it is. */
+/** Lowercases the first word for use after a colon: "The plan" becomes "the plan". Names are unchanged. */
 function inside(sentence: string): string {
-  return sentence.replace(/^(The|An?) /, (article) => article.toLowerCase());
+  return sentence.replace(/^(The|An?|Every) /, (article) => article.toLowerCase());
 }
 
-/** Texts from a cluster or a person become one line each, and short enough for every service. */
+/** Reduces text from a cluster or a user to single lines that fit every service's limits. */
 function cut({ sentence, details, ...rest }: Words): Words {
   return {
     ...rest,

@@ -4,35 +4,35 @@ import { block, clock, paragraphs, safe } from './markdown.ts';
 import { proofText, refusedMessages } from './parts.ts';
 import { shellWord } from './waiting.ts';
 
-/** The brake as the Web UI shows it under "Current details": who put it on and why, and how to release it. */
+/** Renders a pause for "Current details" in the Web UI: who paused recoveries, why, and how to resume them. */
 export function renderBrake(state: BrakeState): string {
   const { brake, cluster, phase, released } = state;
   const by = `${safe(brake.by, 80)} (${proofText(brake.proof)})`;
   return paragraphs(
-    `## Brake of ${safe(cluster, 80)}: ${phases[phase]}`,
-    `Put on by ${by} at ${clock(brake.since)} UTC: ${safe(brake.reason, 800)}`,
+    `## Recoveries of ${safe(cluster, 80)}: ${phases[phase]}`,
+    `Paused by ${by} at ${clock(brake.since)} UTC: ${safe(brake.reason, 800)}`,
     released
-      ? `Released by ${safe(released.by, 80)} at ${clock(released.at)} UTC: ${safe(released.reason, 800)}`
+      ? `Resumed by ${safe(released.by, 80)} at ${clock(released.at)} UTC: ${safe(released.reason, 800)}`
       : howToRelease(state),
     refusedMessages(state),
   );
 }
 
 const phases: Record<BrakeState['phase'], string> = {
-  verifying: 'being verified; runs wait meanwhile',
-  on: '**on**',
-  released: 'released',
+  verifying: 'verifying the pause; runs wait in the meantime',
+  on: '**paused**',
+  released: 'resumed',
 };
 
 function howToRelease({ cluster, mode }: BrakeState): string {
   const here = [
-    'Here: **Send a Signal** (or **Send an Update**), name `release`, and this as input:',
+    'To resume from this page, choose **Send a Signal** (or **Send an Update**) with the name `release` and this input:',
     block(releasePayload, 'json'),
     'Or in a terminal:',
   ];
   return paragraphs(
-    'While it is on, no run of this cluster begins another act, and none is lost: each waits at its step. An abort still counts. Terminating or cancelling this workflow does not release the brake.',
-    ...(mode === 'signed' ? ['On this cluster only a signed release counts:'] : here),
+    'While recoveries are paused, no run on this cluster starts another change. No run is lost: each waits at its current step and can still be aborted. Terminating or canceling this workflow does not resume recoveries.',
+    ...(mode === 'signed' ? ['This cluster requires a signed request to resume:'] : here),
     block(`cpr resume ${shellWord(cluster)} --reason '…'`),
   );
 }

@@ -2,14 +2,15 @@ import type { Plan } from '../run/plan.ts';
 import { runbookNamed } from '../runbooks.ts';
 import { renderPlan } from './plan-text.ts';
 
-/** How two plans differ, in words for whoever approved the first. Never empty for plans with different digests. */
+/** Describes how two plans differ, for approvers of the first. Never empty if the digests differ. */
 export function whatChanged(before: Plan, after: Plan): string[] {
   const changes: string[] = [];
-  if (before.target !== after.target) changes.push(`the node is ${after.target}, it was ${before.target}`);
+  if (before.target !== after.target)
+    changes.push(`the node changed from ${before.target} to ${after.target}`);
   const steps = new Set([...before.steps, ...after.steps].map((step) => step.id));
   for (const id of steps) changes.push(...stepChanges(id, before, after));
   changes.push(...pinChanges(before, after));
-  if (changes.length === 0) changes.push('the wording of the plan changed, its steps did not');
+  if (changes.length === 0) changes.push('the wording of the plan changed, but not its steps');
   return changes;
 }
 
@@ -17,11 +18,12 @@ function stepChanges(id: string, before: Plan, after: Plan): string[] {
   const old = before.steps.find((step) => step.id === id);
   const newStep = after.steps.find((step) => step.id === id);
   if (!old) return [`step ${id} is new`];
-  if (!newStep) return [`step ${id} is gone`];
-  if (old.script?.sha256 !== newStep.script?.sha256) return [`step ${id} runs another version of its script`];
+  if (!newStep) return [`step ${id} was removed`];
+  if (old.script?.sha256 !== newStep.script?.sha256)
+    return [`step ${id} runs a different version of its script`];
   const differing = newStep.changes.find((change, index) => !isSame(change, old.changes[index]));
-  if (differing) return [`step ${id} finds ${differing.what} as ${differing.from}`];
-  return isSame(old, newStep) ? [] : [`step ${id} reads differently`];
+  if (differing) return [`step ${id} changed for ${differing.what} (currently ${differing.from})`];
+  return isSame(old, newStep) ? [] : [`step ${id} has a different description`];
 }
 
 function pinChanges(before: Plan, after: Plan): string[] {
@@ -36,7 +38,7 @@ function isSame(left: unknown, right: unknown): boolean {
 /** The state is queried every second, so it must stay small. */
 const linesKept = 80;
 
-/** How many unchanged lines are shown around a changed one. */
+/** Context lines shown around each changed line. */
 const around = 1;
 
 interface Shown {
@@ -44,10 +46,7 @@ interface Shown {
   digest: string;
 }
 
-/**
- * The two plans line by line, as they were shown: `- ` only in the old one, `+ ` only in the new one. Long unchanged parts are
- * shortened.
- */
+/** A line diff of the two rendered plans (`- ` old, `+ ` new). Long unchanged sections are collapsed. */
 export function driftLines(before: Shown, after: Shown): string[] {
   const lines = shortened(compared(linesOf(before), linesOf(after)));
   if (lines.length <= linesKept) return lines;
@@ -58,7 +57,7 @@ function linesOf({ plan, digest }: Shown): string[] {
   return renderPlan(plan, digest).trimEnd().split('\n');
 }
 
-/** By the longest common subsequence. */
+/** Diffs by longest common subsequence. */
 function compared(before: string[], after: string[]): string[] {
   const common = commonLengths(before, after);
   const lines: string[] = [];
@@ -80,7 +79,7 @@ function compared(before: string[], after: string[]): string[] {
   return lines;
 }
 
-/** For each pair of places: how many lines the rest of both plans have in common. */
+/** For each pair of positions, the number of lines that the remainders of both plans have in common. */
 function commonLengths(before: string[], after: string[]): number[][] {
   const lengths = Array.from({ length: before.length + 1 }, () => Array<number>(after.length + 1).fill(0));
   for (let old = before.length - 1; old >= 0; old--) {
@@ -108,7 +107,7 @@ function shortened(lines: string[]): string[] {
       left += 1;
       continue;
     }
-    if (left > 0) kept.push(`  … ${left} ${left === 1 ? 'line' : 'lines'} as before`);
+    if (left > 0) kept.push(`  … ${left} unchanged ${left === 1 ? 'line' : 'lines'}`);
     left = 0;
     if (line !== undefined) kept.push(line);
   }

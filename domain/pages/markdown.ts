@@ -1,6 +1,6 @@
 /**
- * Text from a cluster inside Markdown that people must be able to trust: a log line, a reason or a name may contain anything,
- * such as the pipe of a table, a link, or an escape sequence that repaints a terminal.
+ * Helpers for embedding untrusted cluster text in Markdown. A log line, reason or name can contain anything, such as a
+ * table pipe, a link or a terminal escape sequence.
  */
 
 /** One line, no control characters, at most `length` characters. */
@@ -15,7 +15,7 @@ export function plain(text: string, length = 400): string {
   return line.length > length ? `${line.slice(0, length - 1).toWellFormed()}…` : line;
 }
 
-/** The same with Markdown's own characters escaped: safe in a table, a list and a paragraph. */
+/** Like `plain`, and also escapes Markdown syntax. Safe in tables, lists and paragraphs. */
 export function safe(text: string, length?: number): string {
   return plain(text, length)
     .replaceAll(/[\\`*[\]<>|~&]/g, String.raw`\$&`)
@@ -23,24 +23,22 @@ export function safe(text: string, length?: number): string {
     .replace(/^([#+=-]|\d+(?=[.)]))/, leading);
 }
 
-/**
- * In code nothing can be escaped, so a backtick, which would end it, and a pipe, which would end a table's cell, are replaced.
- */
+/** Code spans have no escaping, so backticks (which end the span) and pipes (which end a table cell) are replaced. */
 export function code(text: string, length?: number): string {
   return `\`${plain(text, length).replaceAll('`', "'").replaceAll('|', '¦')}\``;
 }
 
-/** With an empty line between them; empty and missing ones are left out. */
+/** Joins parts with blank lines, skipping empty ones. */
 export function paragraphs(...parts: (string | false | undefined)[]): string {
   return parts.filter((part) => part).join('\n\n');
 }
 
-/** A fenced block for text that is ours, such as JSON to paste. */
+/** A fenced block for trusted text, such as JSON to paste. */
 export function block(text: string, language = ''): string {
   return `\`\`\`${language}\n${text}\n\`\`\``;
 }
 
-/** Cells must be safe already. */
+/** Cells must already be escaped. */
 export function table(head: string[], rows: string[][]): string {
   return [head, head.map(() => '---'), ...rows].map(row).join('\n');
 }
@@ -53,13 +51,13 @@ export function list(items: string[]): string {
   return items.map((item) => `- ${item}`).join('\n');
 }
 
-/** `12:03:41` of an ISO 8601 time in UTC; any other text stays as it is. */
+/** Extracts `12:03:41` from an ISO 8601 UTC time. Other text is shown as is. */
 export function clock(time: string | undefined): string {
   const match = /T(\d{2}:\d{2}:\d{2})/.exec(time ?? '');
   return match?.[1] ?? safe(time ?? '', 40);
 }
 
-/** `850 ms`, `12.3 s`, `4 min 10 s`, `2 h 5 min`; empty when one end is not known. */
+/** `850 ms`, `12.3 s`, `4 min 10 s`, `2 h 5 min`. Empty if either time is unknown. */
 export function span(from: string | undefined, to: string | undefined): string {
   const milliseconds = Date.parse(to ?? '') - Date.parse(from ?? '');
   return Number.isNaN(milliseconds) ? '' : duration(milliseconds);
@@ -79,7 +77,7 @@ export function duration(milliseconds: number): string {
 const ansi = /\u001B(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001B]*(?:\u0007|\u001B\\)?|.)?/g;
 const unprintable = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** At the start of a line: a heading, a list, a numbered list. */
+/** Escapes a heading or list marker at the start of a line. */
 function leading(match: string): string {
   return /\d/.test(match) ? `${match}\\` : `\\${match}`;
 }

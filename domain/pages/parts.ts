@@ -6,10 +6,10 @@ import type { Brake, Drift, RunState } from '../run/run.ts';
 import { clock, code, paragraphs, safe, table } from './markdown.ts';
 
 export function proofText(proof: Proof | undefined): string {
-  return proof ? `key ${code(proof.key, 80)}` : 'unproved name';
+  return proof ? `key ${code(proof.key, 80)}` : 'unverified name';
 }
 
-/** `most`: the longest fact and source, for a page with little room. */
+/** `most`: maximum lengths of the fact and the source, for pages with a size limit. */
 export function evidenceTable(evidence: Evidence[], most: { fact?: number; source?: number } = {}): string {
   if (evidence.length === 0) return '';
   return table(
@@ -19,14 +19,14 @@ export function evidenceTable(evidence: Evidence[], most: { fact?: number; sourc
 }
 
 export const modeSentence: Record<ApprovalMode, string> = {
-  none: 'The inventory does not say how recoveries of this cluster are approved, so nothing is ever done.',
-  open: 'Approvals of this cluster are open: whoever can reach Temporal can vote, so the names below are **unproved names**, as they were typed.',
+  none: 'The inventory does not configure approvals for this cluster, so no changes are ever made.',
+  open: 'This cluster uses open approvals: anyone with access to Temporal can approve. The names below are self-reported, **unverified names**.',
   signed:
-    "Approvals of this cluster are signed: a vote counted only with an OpenSSH signature over exactly this plan, by a key that the cluster's allowed-signers file gives to that name.",
+    "This cluster uses signed approvals: each response required an OpenSSH signature over this exact plan, from a key that the cluster's allowed-signers file assigns to that name.",
 };
 
 export function votesTable(votes: CastVote[]): string {
-  return table(['gate', 'decision', 'by', 'proof', 'why'], votes.map(voteRow));
+  return table(['request', 'decision', 'by', 'signature', 'reason'], votes.map(voteRow));
 }
 
 function voteRow({ gate, decision, by, reason, proof, withdrawnAt }: CastVote): string[] {
@@ -36,8 +36,8 @@ function voteRow({ gate, decision, by, reason, proof, withdrawnAt }: CastVote): 
 
 export function driftBlock({ lines: all }: Drift, lines = all.length): string {
   const shown = all.slice(0, lines);
-  if (all.length > lines) shown.push(`  … ${all.length - lines} more lines: the report has them`);
-  // A plan contains text from the cluster, which must not be able to end the block.
+  if (all.length > lines) shown.push(`  … ${all.length - lines} more lines in the report`);
+  // A plan contains text from the cluster, which must not be able to close the code block.
   return `\`\`\`diff\n${shown.join('\n').replaceAll('`', "'")}\n\`\`\``;
 }
 
@@ -46,12 +46,12 @@ export function pausedText({ by, since, reason, proof, assumed }: Brake): string
   return `Paused by ${who} since ${clock(since)} UTC: ${safe(reason, 800)}`;
 }
 
-/** Of a run or the brake: the newest messages that did not count. */
+/** The most recent messages that a run or a pause workflow refused. */
 export function refusedMessages(state: Pick<RunState, 'refused' | 'refusedCount'>): string {
   if (state.refusedCount === 0) return '';
   const rows = state.refused
     .slice(-5)
     .map(({ at, what, by, why }) => [clock(at), safe(what, 40), safe(by, 80), safe(why, 300)]);
-  const head = `### ${state.refusedCount} ${state.refusedCount === 1 ? 'message' : 'messages'} did not count`;
-  return paragraphs(head, table(['UTC', 'what', 'by', 'why'], rows));
+  const head = `### ${state.refusedCount} ${state.refusedCount === 1 ? 'message was' : 'messages were'} refused`;
+  return paragraphs(head, table(['UTC', 'message', 'by', 'reason'], rows));
 }

@@ -1,17 +1,17 @@
 import type { Change, Plan, PlanStep } from '../run/plan.ts';
 import { code, list, plain, safe, table } from './markdown.ts';
 
-/** The plan for a terminal, at most 100 columns wide: everything that the vote is about. */
+/** Renders everything that an approval covers, for a terminal, at most 100 columns wide. */
 export function renderPlan(plan: Plan, digest: string): string {
-  const head = [`${plan.runbook} ${placeOf(plan)}`, ...wrapped(`Because: ${plan.because}`), ''];
+  const head = [`${plan.runbook} ${placeOf(plan)}`, ...wrapped(`Reason: ${plan.because}`), ''];
   const steps = plan.steps.flatMap((step, index) => [...stepLines(step, index + 1), '']);
   return [
     ...head,
     ...steps,
-    'Called healed when:',
+    'Success criteria:',
     ...bullets(plan.proof),
-    'What remains afterwards:',
-    ...bullets(plan.residualRisk.length > 0 ? plan.residualRisk : ['nothing that this plan knows of']),
+    'Residual risks:',
+    ...bullets(plan.residualRisk.length > 0 ? plan.residualRisk : ['none known']),
     '',
     `Digest ${digest}`,
   ].join('\n');
@@ -22,25 +22,31 @@ function placeOf({ target, cluster }: Plan): string {
   return target === cluster ? `of ${whole}` : `on ${plain(target)} of ${whole}`;
 }
 
-/** The steps as a Markdown table. Without HTML, not even a line break: the Web UI removes it. */
+/** The steps as a Markdown table. Uses no HTML, not even line breaks, because the Web UI strips it. */
 export function planTable(plan: Plan, hashes: 'full' | 'short' = 'full'): string {
   const shown = hashes === 'full' ? String : shortHashes;
   const rows = plan.steps.map((step, index) => [
     String(index + 1),
     code(step.id),
     safe(step.sentence),
-    step.changes.map((change) => safe(shown(changeText(change)), 600)).join('; ') || 'nothing',
-    step.pointOfNoReturn ? `${step.risk}; **point of no return**` : step.risk,
-    safe(step.undo ?? 'cannot be undone'),
+    step.changes.map((change) => safe(shown(changeText(change)), 600)).join('; ') || 'none',
+    riskCell(step),
+    safe(step.undo ?? 'cannot be rolled back'),
   ]);
-  return table(['#', 'step', 'what', 'changes', 'risk', 'undo'], rows);
+  return table(['#', 'step', 'description', 'changes', 'risk', 'rollback'], rows);
 }
 
-/** What the vote covers besides the steps. */
+/** "reversible" is omitted at the point of no return, where it would read as a contradiction. */
+function riskCell({ risk, pointOfNoReturn }: PlanStep): string {
+  if (!pointOfNoReturn) return risk;
+  return risk === 'reversible' ? '**point of no return**' : `${risk}; **point of no return**`;
+}
+
+/** What an approval covers in addition to the steps. */
 export function planNotes(plan: Plan): string {
   const scripts = plan.steps.flatMap(({ script }) => (script ? [script] : []));
   const named = [...new Map(scripts.map((script) => [script.name, script])).values()];
-  const parts = ['Called healed when:', '', list(plan.proof.map((one) => safe(one)))];
+  const parts = ['Success criteria:', '', list(plan.proof.map((one) => safe(one)))];
   if (named.length > 0) {
     const lines = named.map(({ name, sha256 }) => `${code(name)} SHA-256 ${code(sha256)}`);
     parts.push('', 'Scripts that run as root on the node:', '', list(lines));
@@ -58,12 +64,14 @@ function stepLines(step: PlanStep, number: number): string[] {
     : [];
   const details = [
     ...step.changes.map((change) => shortHashes(changeText(change))),
-    `undo: ${step.undo ?? 'cannot be undone'}`,
-    `proof: ${step.proof}`,
+    `rollback: ${step.undo ?? 'not possible'}`,
+    `verification: ${step.proof}`,
     ...script,
   ];
   return [
-    ...(step.pointOfNoReturn ? ['   -- point of no return: from here on the way out is forward --'] : []),
+    ...(step.pointOfNoReturn
+      ? ['   -- point of no return: from here on, the run cannot be rolled back --']
+      : []),
     ...wrapped(
       `${step.id} [${step.risk}] ${step.sentence}`,
       ' '.repeat(4),
@@ -73,7 +81,7 @@ function stepLines(step: PlanStep, number: number): string[] {
   ];
 }
 
-/** The first 12 characters are enough for people to compare hashes; the report shows them in full. */
+/** 12 characters are enough to compare hashes by eye. The report shows them in full. */
 export function shortHashes(text: string): string {
   return text.replaceAll(/\b([0-9a-f]{12})[0-9a-f]{52}\b/g, '$1…');
 }
@@ -84,7 +92,7 @@ function bullets(items: string[]): string[] {
 
 const columns = 100;
 
-/** Breaks lines only at spaces: a hash or a path in two parts cannot be compared or pasted. */
+/** Wraps only at spaces, because a split hash or path cannot be compared or pasted. */
 function wrapped(text: string, indent = '  ', first = ''): string[] {
   const lines: string[] = [];
   let line = first;

@@ -7,13 +7,13 @@ import { planNotes, planTable } from './plan-text.ts';
 import { briefOf, endingOf, titleOf } from './run-summary.ts';
 
 /**
- * The incident report: what was wrong, how we know, what was done and who approved it, how long it took, and what to watch. Made
- * from the state of the run, so it is available at any time.
+ * The incident report: the fault, the evidence, the changes and who approved them, timings, and residual risks. It is
+ * built from the run state, so it is available at any time.
  */
 export function renderReport(state: RunState): string {
   const text = paragraphs(
     summary(state),
-    state.lost && paragraphs('## What was lost', list(state.lost.map((line) => safe(line, 800)))),
+    state.lost && paragraphs('## Data loss', list(state.lost.map((line) => safe(line, 800)))),
     facts(state),
     found(state),
     planned(state),
@@ -32,7 +32,7 @@ function summary(state: RunState): string {
   return paragraphs(`# ${titleOf(state)}`, text.split('\n').map(folded).join('\n'));
 }
 
-/** Wraps text for a terminal. No line may begin with what Markdown takes for a list or a heading. */
+/** Wraps text for a terminal, without starting a line with a Markdown list or heading marker. */
 function folded(text: string): string {
   const lines: string[] = [];
   let line = '';
@@ -48,11 +48,11 @@ function folded(text: string): string {
   return [...lines, line].join('\n');
 }
 
-/** What must not be missed by somebody who reads only the beginning. */
+/** Warnings for readers who read only the summary. */
 function toKnow({ outcome, paused, actedBefore }: RunState): (string | false | undefined)[] {
   return [
-    actedBefore && `**This run was reset, or asked again after it had begun.** ${beforeReset}`,
-    paused && !outcome && `**The brake is on.** ${pausedText(paused)}`,
+    actedBefore && `**This run was reset, or requested approval again after it had started.** ${beforeReset}`,
+    paused && !outcome && `**Recoveries are paused.** ${pausedText(paused)}`,
   ];
 }
 
@@ -64,8 +64,8 @@ function facts(state: RunState): string {
       outcome ? [outcome.status, ...(outcome.reason ? [code(outcome.reason)] : [])].join(', ') : state.phase,
     ],
     ...(state.node === undefined ? [] : [['node', safe(state.node)]]),
-    ['asked for by', safe(state.requester)],
-    ['began', safe(state.startedAt)],
+    ['requested by', safe(state.requester)],
+    ['started', safe(state.startedAt)],
     [
       'ended',
       outcome ? `${safe(outcome.endedAt)} (after ${span(state.startedAt, outcome.endedAt)})` : 'not yet',
@@ -78,7 +78,7 @@ function facts(state: RunState): string {
 function found(state: RunState): string {
   const { verdict } = state;
   if (!verdict) return '';
-  return paragraphs('## What was found', safe(verdict.because, 1_000), evidenceTable(verdict.evidence));
+  return paragraphs('## Findings', safe(verdict.because, 1_000), evidenceTable(verdict.evidence));
 }
 
 function planned(state: RunState): string {
@@ -99,16 +99,16 @@ function approvals(state: RunState): string {
 }
 
 function gateLine({ id, opened, deadline, votesNeeded }: Gate): string {
-  return `Last gate: ${code(id)}, opened ${safe(opened)}, deadline ${safe(deadline)}, ${votesNeeded} needed.`;
+  return `Last approval request: ${code(id)}, opened ${safe(opened)}, deadline ${safe(deadline)}, ${votesNeeded} required.`;
 }
 
 function overtaken({ drifts = [] }: RunState): string {
   if (drifts.length === 0) return '';
   const each = drifts.flatMap((drift) => [
-    `Gate ${code(drift.gate)} became void at ${safe(drift.at)}: ${safe(drift.why, 1_000)}`,
+    `Approval request ${code(drift.gate)} was invalidated at ${safe(drift.at)}: ${safe(drift.why, 1_000)}`,
     driftBlock(drift),
   ]);
-  return paragraphs('## Plans that were overtaken', ...each);
+  return paragraphs('## Replaced plans', ...each);
 }
 
 function done(state: RunState): string {
@@ -124,10 +124,10 @@ function done(state: RunState): string {
   const { status, evidence = [] } = state.outcome ?? {};
   const isProved = status === 'healed' || status === 'owed';
   return paragraphs(
-    '## What was done',
-    table(['step', 'state', 'began', 'took', 'what'], rows),
+    '## Actions taken',
+    table(['step', 'state', 'started', 'duration', 'details'], rows),
     phaseTimes(state),
-    isProved && paragraphs('## Proof', list(evidence.map(({ fact }) => safe(fact)))),
+    isProved && paragraphs('## Verification', list(evidence.map(({ fact }) => safe(fact)))),
   );
 }
 
@@ -137,10 +137,10 @@ function phaseTimes(state: RunState): string {
   const acted = tookMs(state.steps);
   const looking = tookMs(state.steps.filter(({ id }) => looks.includes(id)));
   const parts = [
-    ['until the first step (looking, and waiting for approval)', span(state.startedAt, first)],
+    ['before the first step (observing and waiting for approval)', span(state.startedAt, first)],
     ['in steps', duration(acted)],
-    ['in all', span(state.startedAt, state.outcome?.endedAt)],
-    ['in steps that only wait and look', looking > 0 ? duration(looking) : ''],
+    ['in total', span(state.startedAt, state.outcome?.endedAt)],
+    ['in read-only steps', looking > 0 ? duration(looking) : ''],
   ].filter(([, took]) => took !== '');
   return `Time: ${parts.map(([what, took]) => `${what} ${took}`).join('; ')}.`;
 }
@@ -162,9 +162,9 @@ function refusals(state: RunState): string {
     safe(why),
   ]);
   return paragraphs(
-    '## What did not count, and why',
-    table(['at', 'what', 'by', 'why'], rows),
-    left > 0 && `${left} earlier ones are not kept.`,
+    '## Refused messages',
+    table(['time', 'message', 'by', 'reason'], rows),
+    left > 0 && `Earlier messages not retained: ${left}.`,
   );
 }
 
@@ -174,12 +174,12 @@ function remains(state: RunState): string {
   const left = state.plan.residualRisk.filter((risk) => !(isHealed && risk.startsWith('Until ')));
   const risks = list(left.map((risk) => safe(risk, 800)));
   const stays = list((state.kept ?? []).map((one) => safe(one, 800)));
-  const text = paragraphs(risks, stays && 'What stays on purpose:', stays);
-  return text && paragraphs('## What remains', text);
+  const text = paragraphs(risks, stays && 'Kept intentionally:', stays);
+  return text && paragraphs('## Residual risks and leftovers', text);
 }
 
 function timeline(entries: TimelineEntry[]): string {
   if (entries.length === 0) return '';
   const rows = entries.map(({ at, text }) => [safe(at, 40), safe(text, 600)]);
-  return paragraphs('## Timeline', table(['UTC', 'what'], rows));
+  return paragraphs('## Timeline', table(['UTC', 'event'], rows));
 }

@@ -1,4 +1,4 @@
-/** Where the Web UI shows a run: what happened, what it waits for, and the vote to paste. `webUi`: its base address. */
+/** The URL of a run's page in the Web UI. `webUi` is the Web UI's base URL. */
 export function runLink(
   { webUi, namespace }: { webUi: string; namespace: string },
   { workflowId, runId }: { workflowId: string; runId: string },

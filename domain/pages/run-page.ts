@@ -11,8 +11,8 @@ import { shellWord, waitingSections } from './waiting.ts';
 export { renderPlan } from './plan-text.ts';
 
 /**
- * The run as the Temporal Web UI shows it under "Current details": what happened, what it waits for, and exactly what to send.
- * What a person must do comes first; what does not fit is left out at the end.
+ * Renders a run for "Current details" in the Temporal Web UI: what happened, what it is waiting for, and what to send.
+ * Required actions come first; sections that exceed the size limit are dropped from the end.
  */
 export function renderDetails(state: RunState): string {
   return fitting([
@@ -28,17 +28,19 @@ export function renderDetails(state: RunState): string {
 }
 
 const modes: Record<ApprovalMode, string> = {
-  none: 'none: this run never acts',
-  open: 'open: names are not proved',
-  signed: 'signed: each name is proved by a key',
+  none: 'none (this run makes no changes)',
+  open: 'open (names are not verified)',
+  signed: 'signed (each name is verified by a key)',
 };
 
 function statusOf({ outcome, phase, paused, actedBefore }: RunState): string {
-  if (outcome) return outcome.status;
+  if (outcome) return outcome.status === 'owed' ? 'follow-up required' : outcome.status;
   if (paused) return '**paused**';
   if (phase === 'blocked') return `**${phases.blocked}**`;
   if (phase !== 'waiting-for-approval') return phases[phase];
-  const before = actedBefore ? 'it may have acted before it was reset' : 'nothing has been changed';
+  const before = actedBefore
+    ? 'the run may have made changes before it was reset'
+    : 'nothing has been changed';
   return `**${phases[phase]}**; ${before}`;
 }
 
@@ -50,42 +52,42 @@ function headline(state: RunState): string {
     outcome && outcomeText(outcome),
     state.steps.some((step) => step.state === 'running') &&
       'The **Pending Activities** tab shows what the running step is waiting for, under Heartbeat Details.',
-    `Asked for by ${safe(state.requester, 80)} at ${clock(state.startedAt)} UTC. Approvals: ${modes[state.approvals]}.`,
+    `Requested by ${safe(state.requester, 80)} at ${clock(state.startedAt)} UTC. Approvals: ${modes[state.approvals]}.`,
   );
 }
 
 function outcomeText({ evidence, reason }: Outcome): string {
   const facts = list(evidence.slice(0, 20).map(({ fact }) => safe(fact, 300)));
-  return paragraphs(reason && `Reason: ${code(reason)}`, facts && 'What was seen at the end:', facts);
+  return paragraphs(reason && `Reason: ${code(reason)}`, facts && 'Final observations:', facts);
 }
 
-/** The steps, a line each, before what to send: nobody should have to scroll to see what they approve. */
+/** One line per step, shown above the approval instructions so that approvers see the plan without scrolling. */
 function shortPlan({ phase, plan: asked }: RunState): string {
   if (phase !== 'waiting-for-approval' || !asked) return '';
   const { steps: titles } = summaryOf(asked);
   const lines = asked.steps.slice(0, 16).map((step, index) => {
     const told = safe(titles[step.id] ?? step.sentence, 200);
-    const grave = lendsAdmin(step) ? 'lends cluster-admin' : 'cannot be undone';
+    const grave = lendsAdmin(step) ? 'temporarily grants cluster-admin' : 'cannot be rolled back';
     return `${index + 1}. ${told}${isDangerous(step) ? ` (**${grave}**)` : ''}`;
   });
   const left = asked.steps.length - lines.length;
-  return paragraphs(lines.join('\n'), left > 0 && `and ${left} more, below.`);
+  return paragraphs(lines.join('\n'), left > 0 && `and ${left} more (see below).`);
 }
 
-/** The evidence: the plan alone says what would be done, but not why that is right. */
+/** The evidence that justifies the plan. */
 function ground({ phase, verdict }: RunState): string {
   if (phase !== 'waiting-for-approval' || !verdict || verdict.evidence.length === 0) return '';
   const shown = verdict.evidence.slice(0, 16);
   const left = verdict.evidence.length - shown.length;
   return paragraphs(
-    '### What was found',
+    '### Findings',
     evidenceTable(shown, { fact: 300, source: 120 }),
-    left > 0 && `and ${left} more: the query \`state\` has them all.`,
+    left > 0 && `and ${left} more. The \`state\` query returns the full list.`,
   );
 }
 
 function steps(state: RunState): string {
-  // Before the first step this would only repeat the plan.
+  // Before the first step starts, this table would only repeat the plan.
   if (state.steps.every((step) => step.state === 'pending')) return '';
   const rows = state.steps.map((step, index) => [
     String(index + 1),
@@ -94,19 +96,22 @@ function steps(state: RunState): string {
     span(step.startedAt, step.endedAt),
     safe(step.note ?? step.sentence, 400),
   ]);
-  return paragraphs('### Steps', table(['#', 'step', 'state', 'took', 'what'], rows), abortLine(state));
+  return paragraphs(
+    '### Steps',
+    table(['#', 'step', 'state', 'duration', 'details'], rows),
+    abortLine(state),
+  );
 }
 
 function abortLine(state: RunState): string {
   if (state.outcome || state.phase === 'waiting-for-approval') return '';
   if (!isAbortable(state))
-    return 'The run has passed the point of no return: an abort is refused, and the only way out is forward.';
+    return 'The run has passed the point of no return: it can no longer be aborted and must be completed.';
   const means = state.pastPointOfNoReturn?.abortMeans;
-  const stop =
-    means === undefined ? 'To stop and put things back' : `To stop from here on, which means that ${means}`;
+  const stop = means === undefined ? 'To stop and roll back' : `To stop now, which means that ${means}`;
   if (mustSign(state, { kind: 'abort' }))
-    return `${stop}; signed: ${code(`cpr abort ${shellWord(state.cluster)} --reason '…'`)}.`;
-  return `${stop}: \`abort\` with ${code(abortPayload)}.`;
+    return `${stop}, send a signed abort: ${code(`cpr abort ${shellWord(state.cluster)} --reason '…'`)}.`;
+  return `${stop}, send \`abort\` with ${code(abortPayload)}.`;
 }
 
 function stateWord({ state }: StepState): string {
@@ -128,10 +133,10 @@ function timeline(state: RunState): string {
   if (state.timeline.length === 0) return '';
   const shown = state.timeline.slice(-12);
   const rows = shown.map(({ at, text }) => [clock(at), safe(text, 240)]);
-  return paragraphs('### Latest', table(['UTC', 'what'], rows));
+  return paragraphs('### Recent events', table(['UTC', 'event'], rows));
 }
 
-/** Temporal drops details that are longer than 15 kB, its own envelope included. */
+/** Temporal drops details larger than 15 kB, including its own envelope. */
 const limit = 14_500;
 
 function fitting(sections: string[]): string {
@@ -139,7 +144,8 @@ function fitting(sections: string[]): string {
   let size = 0;
   for (const section of sections.filter((one) => one !== '')) {
     size += bytesOf(section) + 2;
-    if (size > limit) return [...kept, '_There is more: see `cpr watch` or the query `state`._'].join('\n\n');
+    if (size > limit)
+      return [...kept, '_Truncated. For the rest, use `cpr watch` or the `state` query._'].join('\n\n');
     kept.push(section);
   }
   return kept.join('\n\n');

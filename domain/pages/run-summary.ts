@@ -5,43 +5,43 @@ import { clock, code, list, safe } from './markdown.ts';
 import { headingOf, summaryOf } from './summaries.ts';
 import { commandOf } from './what-now.ts';
 
-/** The beginning of the report and of the run's page, fit for a ticket. In UTC, because it may be read anywhere. */
+/** The summary at the top of the report and the run page, suitable for a ticket. Times are UTC for all readers. */
 
-/** "prod-eu-1: master-1's kubelet had no valid certificate of its own". */
+/** The cluster name and the plan's title, or the run's heading if there is no plan. */
 export function titleOf(state: RunState): string {
   const told = state.plan ? summaryOf(state.plan).title : headingOf(state);
   return `${safe(state.cluster)}: ${safe(told)}`;
 }
 
 const endings: Record<OutcomeStatus, string> = {
-  healed: 'Healed',
-  owed: 'Serves again, with something still owed,',
+  healed: 'Recovered',
+  owed: 'Recovered with follow-up required',
   refused: 'Refused',
   rejected: 'Rejected',
-  expired: 'Not approved in time,',
+  expired: 'Not approved in time',
   resolved: 'Resolved without this run',
   aborted: 'Aborted',
-  superseded: 'Gave way to another run',
-  'dry-run': 'Only planned (dry run)',
+  superseded: 'Superseded by another run',
+  'dry-run': 'Planned only (dry run)',
 };
 
 /** Completes "the run is …". */
 export const phases: Record<RunState['phase'], string> = {
-  observing: 'looking at the cluster',
-  deciding: 'deciding',
+  observing: 'observing the cluster',
+  deciding: 'planning',
   'waiting-for-approval': 'waiting for approval',
-  acting: 'acting',
-  blocked: 'blocked: a step failed and waits for a decision',
-  verifying: 'checking the result',
-  closed: 'ending',
+  acting: 'applying changes',
+  blocked: 'blocked: a step failed and needs a decision',
+  verifying: 'verifying the result',
+  closed: 'finishing and about to report its outcome',
 };
 
-/** "Healed on 18 December 2026, 02:04 to 02:05 UTC (KubeletAuthRecovery)." */
+/** "Recovered on 18 December 2026, 02:04 to 02:05 UTC (KubeletAuthRecovery)." */
 export function endingOf({ startedAt, outcome, runbook, phase, paused }: RunState): string {
   const began = `${dateOf(startedAt)}, ${minuteOf(startedAt)}`;
   if (!outcome) {
     const now = paused ? 'paused' : phases[phase];
-    return `Still open since ${began} UTC: it is ${now} (${runbook}).`;
+    return `Open since ${began} UTC: the run is ${now} (${runbook}).`;
   }
   const { status, reason, endedAt } = outcome;
   const why = status === 'refused' && reason !== undefined ? ` (${code(reason)})` : '';
@@ -51,9 +51,9 @@ export function endingOf({ startedAt, outcome, runbook, phase, paused }: RunStat
   return `${endings[status]}${why} on ${when} UTC (${runbook}).`;
 }
 
-type Fact = [name: string, told: string | undefined];
+type Fact = [name: string, text: string | undefined];
 
-/** What happened, what was done, who approved it, what is left: a line each, if there is something to say. */
+/** One line each for what happened, what was done, who approved and what is left to do. Empty lines are omitted. */
 export function briefOf(state: RunState): string {
   const facts: Fact[] = [
     ['What happened', happenedIn(state)],
@@ -72,7 +72,7 @@ function openFacts(state: RunState): Fact[] {
   if (!state.plan) return [];
   const { plan, impact } = summaryOf(state.plan);
   return [
-    ['What will be done', plan],
+    ['Plan', plan],
     ['Impact', impact],
     ['Done so far', doneOf(state)],
   ];
@@ -82,11 +82,11 @@ function endedFacts(state: RunState): Fact[] {
   const isTold = state.outcome?.sentence === happenedIn(state);
   return [
     ['What was done', doneOf(state)],
-    ['How it ended', isTold ? undefined : endOf(state)],
+    ['Outcome', isTold ? undefined : endOf(state)],
   ];
 }
 
-/** What the steps that change something have done. */
+/** Summarizes the steps that make changes. */
 export function doneOf(state: RunState): string | undefined {
   const { plan, steps, outcome } = state;
   if (!plan || !mayHaveActed(state)) return outcome && 'Nothing.';
@@ -101,14 +101,14 @@ export function doneOf(state: RunState): string | undefined {
   };
   return [
     ...named('', 'done'),
-    ...named(outcome ? 'Perhaps half done: ' : 'Now: ', 'running'),
-    ...named('Perhaps half done: ', 'blocked'),
-    ...named('Skipped, perhaps half done: ', 'skipped'),
-    ...named('Undone again: ', 'undone'),
+    ...named(outcome ? 'Possibly incomplete: ' : 'In progress: ', 'running'),
+    ...named('Possibly incomplete: ', 'blocked'),
+    ...named('Skipped, possibly incomplete: ', 'skipped'),
+    ...named('Rolled back: ', 'undone'),
   ].join(' ');
 }
 
-/** The sentence of the outcome, without what `doneOf` says already. */
+/** The outcome's sentence, without the part that repeats the summary of changes. */
 export function endOf(state: RunState): string {
   const { outcome, actedBefore } = state;
   if (!outcome) return '';
@@ -129,9 +129,9 @@ function leftOf(state: RunState): string | undefined {
   const { outcome, plan } = state;
   if (!outcome) return undefined;
   const { owed, handOver, status } = outcome;
-  if (owed) return `${owed.what}. Kept by: ${owed.keptBy}. ${handOver ?? ''}`;
+  if (owed) return `${owed.what}. Tracked by: ${owed.keptBy}. ${handOver ?? ''}`;
   if (handOver !== undefined) return handOver.replace(/^Still to do: /, '');
-  if (status === 'dry-run') return `All of it: "${commandOf(state)}" starts it.`;
+  if (status === 'dry-run') return `The entire plan. To start it, run "${commandOf(state)}".`;
   return status === 'healed' && plan ? summaryOf(plan).afterwards : 'Nothing.';
 }
 

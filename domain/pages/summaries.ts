@@ -3,17 +3,17 @@ import type { PlanSummary } from '../run/runbook.ts';
 import { findStep, type Step } from '../run/step.ts';
 import { runbookNamed } from '../runbooks.ts';
 
-/** For a runbook that this version does not know, it says only what the plan says. */
+/** For a runbook unknown to this version, falls back to the plan's own text. */
 export function summaryOf(plan: Plan): PlanSummary {
   const runbook = runbookNamed(plan.runbook);
   const { because, proof, target } = plan;
   const told = runbook?.summary(plan as never) ?? {
     title: `${plan.runbook} on ${target}`,
     problem: because,
-    plan: 'Carry out the steps of the plan.',
-    done: 'The steps of the plan were carried out.',
+    plan: 'Run the steps in the plan.',
+    done: 'The steps in the plan were run.',
     impact: '',
-    success: `Healed when: ${proof.join('; ')}.`,
+    success: `Success criteria: ${proof.join('; ')}.`,
     afterwards: '',
   };
   return { ...told, steps: titlesOf(plan, runbook?.steps ?? []) };
@@ -28,12 +28,12 @@ function titlesOf(plan: Plan, steps: readonly Step<never, never>[]): PlanSummary
   return Object.fromEntries(titles);
 }
 
-/** No abort can take it back, or it lends cluster-admin. */
+/** True if an abort cannot roll back the step, or if the step temporarily grants cluster-admin. */
 export function isDangerous({ risk, undo }: Pick<PlanStep, 'risk' | 'undo'>): boolean {
   return risk !== 'reversible' || undo === undefined;
 }
 
-/** The other kind of break-glass, a restore of etcd, is never taken back. */
+/** The only other break-glass action, an etcd restore, has no rollback. */
 export function lendsAdmin({ risk, undo }: Pick<PlanStep, 'risk' | 'undo'>): boolean {
   return risk === 'break-glass' && undo !== undefined;
 }

@@ -6,7 +6,7 @@ import type { BlockedStep, Drift, RunState } from '../run/run.ts';
 import { block, clock, code, paragraphs, safe } from './markdown.ts';
 import { driftBlock, pausedText, votesTable } from './parts.ts';
 
-/** What a run waits for, with exactly what to send. */
+/** Explains what a run is waiting for and exactly what to send. */
 export function waitingSections(state: RunState): string[] {
   if (state.outcome) return [];
   return [paused(state), answer(state), drift(state)];
@@ -20,18 +20,18 @@ function answer(state: RunState): string {
 function paused({ paused: brake, cluster }: RunState): string {
   if (!brake) return '';
   const release = brake.assumed
-    ? 'It goes on by itself as soon as the brake is known to be off.'
-    : `To release it: workflow ${code(`brake/${cluster}`)} says how, or ${code(`cpr resume ${shellWord(cluster)} --reason '…'`)}.`;
+    ? 'The run continues automatically once cpr confirms that recoveries are not paused.'
+    : `To resume, see the workflow ${code(`brake/${cluster}`)} or run ${code(`cpr resume ${shellWord(cluster)} --reason '…'`)}.`;
   return paragraphs(
-    '### The brake is on',
-    `${pausedText(brake)}. No act begins until it is released. ${release}`,
+    '### Recoveries are paused',
+    `${pausedText(brake)}. No new change starts until recoveries are resumed. ${release}`,
   );
 }
 
 const formatting =
-  'If Submit seems to do nothing in the update dialog, press it again: the first press only formats the JSON.';
+  'If Submit appears to do nothing in the update dialog, click it again: the first click only formats the JSON.';
 
-/** One field on each line: the Web UI cuts off long lines, and then they cannot be copied. */
+/** One field per line, because the Web UI truncates long lines and they cannot then be copied. */
 function onLines(json: string): string {
   return block(JSON.stringify(JSON.parse(json), null, 2).replaceAll('`', String.raw`\u0060`), 'json');
 }
@@ -39,17 +39,17 @@ function onLines(json: string): string {
 function gate({ cluster, actedBefore }: RunState, open: Gate): string {
   const { id, deadline, votesNeeded, votes } = open;
   const missing = votesMissing(open);
-  const asked = `${missing} more ${missing === 1 ? 'approval' : 'approvals'} of the plan below (${votesNeeded} needed), gate ${code(id)}, until ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Without it the run ends and nothing ${actedBefore ? `more is changed. ${beforeReset}` : 'is changed.'}`;
+  const asked = `The plan below needs ${missing} more ${missing === 1 ? 'approval' : 'approvals'} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Otherwise the run ends and nothing ${actedBefore ? `more is changed. ${beforeReset}` : 'is changed.'}`;
   const ways = open.mode === 'signed' ? signedVote(cluster, open) : openVote(cluster, open);
   const given = votes.length > 0 && votesTable(votes.slice(-6));
-  return paragraphs('### What it waits for', asked, given, ...ways);
+  return paragraphs('### Waiting for approval', asked, given, ...ways);
 }
 
 function openVote(cluster: string, open: Gate): string[] {
   return [
-    'Here: **Send a Signal** (or **Send an Update**), name `vote`, and this as input, with your name and why:',
+    'To approve from this page, choose **Send a Signal** (or **Send an Update**) with the name `vote` and this input. Fill in your name and a reason:',
     onLines(votePayload(open)),
-    `To reject it, write \`"decision":"reject"\`; to take an approval back, \`"decision":"withdraw"\`. ${formatting}`,
+    `To reject the plan, use \`"decision":"reject"\`. To withdraw an approval, use \`"decision":"withdraw"\`. ${formatting}`,
     'Or in a terminal:',
     block(`cpr approve ${shellWord(cluster)}`),
   ];
@@ -58,11 +58,11 @@ function openVote(cluster: string, open: Gate): string[] {
 function signedVote(cluster: string, open: Gate): string[] {
   const name = shellWord(cluster);
   return [
-    'Only a signed vote counts. In a terminal with your key (`--print` makes it ready for pasting instead):',
+    'Approvals must be signed. Run one of these commands on a machine that has your key. With `--print`, the signed approval is printed instead of sent:',
     block(`cpr approve ${name}\ncpr approve ${name} --print`),
-    `What \`--print\` printed goes here into **Send an Update** (or **Send a Signal**), name \`vote\`. Where your key is and Temporal is not, give \`cpr approve ${name} --print --from <file>\` this:`,
+    `Paste the \`--print\` output into **Send an Update** (or **Send a Signal**) with the name \`vote\`. If the machine with your key cannot reach Temporal, save the following JSON to a file there and run \`cpr approve ${name} --print --from <file>\`:`,
     onLines(votePayload(open)),
-    `\`cpr reject\` and \`cpr withdraw\` do the same. ${formatting}`,
+    `\`cpr reject\` and \`cpr withdraw\` work the same way. ${formatting}`,
   ];
 }
 
@@ -73,7 +73,7 @@ function blocked(state: RunState, step: BlockedStep): string {
     `${code(step.errorType)}: ${safe(step.error, 800)}`,
     safe(step.advice, 800),
     step.skipMeans !== undefined && `${code('skip')} means: ${safe(step.skipMeans, 600)}`,
-    `Decide ${choices}: **Send a Signal** (or **Send an Update**), name \`resolveStep\`, and this as input:`,
+    `Your options are ${choices}. To decide from this page, choose **Send a Signal** (or **Send an Update**) with the name \`resolveStep\` and this input:`,
     onLines(payloadFor(state, { kind: 'resolveStep', action: 'retry' })),
     [...signedChoices(state, step), formatting].join(' '),
     'Or in a terminal:',
@@ -90,22 +90,22 @@ function signedChoices(state: RunState, { choices }: BlockedStep): string[] {
   if (signed.length === 0) return [];
   const names = signed.map((choice) => code(choice)).join(' and ');
   return [
-    `Only \`retry\` needs no signature: ${names} must be signed, and \`cpr resolve … --print\` prints that for pasting.`,
+    `Only \`retry\` works without a signature; ${names} must be signed. Use \`cpr resolve … --print\` to get signed input to paste.`,
   ];
 }
 
-/** Whoever knows the plan before must not have to read all of the new one to find the difference. */
+/** Shows a diff, so that readers of the previous plan do not have to reread the whole plan. */
 function drift({ drifts, gate: open, phase }: RunState): string {
   const last: Drift | undefined = drifts?.at(-1);
   if (!last || !open || phase !== 'waiting-for-approval') return '';
   return paragraphs(
-    `### What changed since gate ${code(last.gate)}`,
-    `Its votes do not count any more: ${safe(last.why, 600)}`,
+    `### Changes since approval request ${code(last.gate)}`,
+    `Earlier approvals no longer count: ${safe(last.why, 600)}`,
     driftBlock(last, 24),
   );
 }
 
-/** Quoted where the shell needs it, because the line is there to be pasted. */
+/** Quotes the text if the shell requires it, because users paste these commands. */
 export function shellWord(text: string): string {
   return /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll(/['`\n\r]/g, '')}'`;
 }

@@ -1,6 +1,6 @@
 import { brakeFrom, type BrakeReading, type DescribedBrake, hasCounted } from './brake.ts';
 
-/** The part of Temporal's workflow client that this needs. Its errors are not changed. */
+/** The required subset of Temporal's workflow client. Its errors propagate unchanged. */
 export interface BrakeSource {
   getHandle(workflowId: string, runId?: string): { describe(): Promise<DescribedBrake> };
   list(options: { query: string; pageSize: number }): AsyncIterable<Listed>;
@@ -10,12 +10,12 @@ type Listed = Pick<DescribedBrake, 'runId' | 'status' | 'startTime'>;
 
 const listedAtMost = 100;
 
-/** Each costs a call. */
+/** Each description costs one call. */
 const describedAtMost = 10;
 
 /**
- * Reads Temporal's own description, which needs no worker and is always up to date. The newest run that has counted decides. A
- * pause that was refused or ended at once releases nothing; otherwise anybody could release a terminated brake with one.
+ * Reads Temporal's workflow description, which needs no worker and is always current. The newest accepted pause decides.
+ * A refused or immediately ended pause is ignored; otherwise anyone could use one to clear a terminated pause.
  */
 export async function findBrake(source: BrakeSource, workflowId: string): Promise<BrakeReading> {
   const newest = await describeRun(source, workflowId);
@@ -30,9 +30,9 @@ async function beforeNewest(source: BrakeSource, workflowId: string, newest: str
     listed.push(run);
     if (listed.length === listedAtMost) break;
   }
-  // The list may be a second old. If it has the newest run, it has those before it.
+  // The list can lag by a second. If it includes the newest run, it also includes all earlier runs.
   if (!listed.some(({ runId }) => runId === newest))
-    return unknown('the newest pause did not count, and Temporal does not list those before it yet');
+    return unknown('the latest pause was not accepted, and Temporal does not list the earlier pauses yet');
   const before = listed
     .filter(({ runId, status }) => runId !== newest && status.name !== 'FAILED')
     .sort((left, right) => right.startTime.getTime() - left.startTime.getTime());
@@ -41,14 +41,14 @@ async function beforeNewest(source: BrakeSource, workflowId: string, newest: str
     if (described && hasCounted(described)) return brakeFrom(described);
   }
   if (listed.length < listedAtMost && before.length <= describedAtMost) return { state: 'off' };
-  return unknown('too many pauses did not count; pause again, then resume');
+  return unknown('too many pauses were not accepted; pause again, then resume');
 }
 
 function unknown(because: string): BrakeReading {
   return { state: 'unknown', because };
 }
 
-/** The error is recognised by its name: its class would have to be imported from the SDK. */
+/** Matches the error by name to avoid importing its class from the SDK. */
 export async function describeRun(
   source: BrakeSource,
   workflowId: string,

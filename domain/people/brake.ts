@@ -3,59 +3,59 @@ import type { Brake, RefusedMessage } from '../run/run.ts';
 import type { Proof, SignedFields } from './signed-fields.ts';
 
 /**
- * The brake of one cluster: while it is on, no run begins another act there. It is a workflow of its own, so it can be put on
- * before there is a run, and it outlives every run and every worker. Temporal's own description of the workflow says who put it
- * on and why, so no worker has to answer.
+ * Pauses recoveries on one cluster: while paused, no run starts another change there. The pause is a separate workflow
+ * (`Brake`), so it can exist before a run and outlives runs and workers. Temporal's workflow description records who
+ * paused and why, so reading it needs no worker.
  */
 export interface BrakeRequest extends Partial<SignedFields> {
   cluster: string;
   by: string;
   reason: string;
-  /** Chosen by whoever signs; a release names the nonce of the brake instead. */
+  /** Chosen by the signer. A resume request carries the pause's nonce instead. */
   nonce?: string;
 }
 
-/** Ends the brake. */
+/** Ends a pause. */
 export interface BrakeRelease extends Partial<SignedFields> {
-  /** Of this brake, as its state shows it; needed where a signature is. */
+  /** The nonce from the pause's state. Required in signed requests. */
   nonce?: string;
   by: string;
   reason: string;
 }
 
-/** The answer of its query `state`, and its result. */
+/** The result of the pause workflow and of its `state` query. */
 export interface BrakeState {
   cluster: string;
   workflow: string;
   firstRun: string;
-  /** For a signed release. */
+  /** Required in a signed resume request. */
   nonce: string;
   mode: ApprovalMode;
-  /** `verifying`: whether the pause counts is still being checked; runs wait meanwhile. */
+  /** `verifying`: the pause request is still being verified; runs wait in the meantime. */
   phase: 'verifying' | 'on' | 'released';
   brake: Brake;
   released?: { by: string; reason: string; at: string; proof?: Proof };
-  /** Messages that did not count, newest last, at most 50. */
+  /** Refused messages, newest last, at most 50. */
   refused: RefusedMessage[];
   refusedCount: number;
 }
 
 /**
- * The longest time for which a signed pause may count. It cannot name the brake's nonce, which does not exist yet, so only its
- * expiry prevents a replay.
+ * The maximum validity of a signed pause request. The pause's nonce does not exist yet, so only the expiry prevents
+ * a replay.
  */
 export const pauseValidityMs = 10 * 60_000;
 
-/** What Temporal knows of a cluster's brake. Only `off` lets an act begin. */
+/** A cluster's pause state according to Temporal. Changes may start only when it is `off`. */
 export type BrakeReading =
   | { state: 'off' }
-  /** `ended`: its workflow was ended from outside, so the brake is still on, and cannot be released. */
+  /** `ended`: the workflow was stopped externally, so the pause still applies and cannot be resumed directly. */
   | { state: 'on'; brake: Brake; ended?: string }
-  /** Somebody is putting it on. */
+  /** A pause request is being verified. */
   | { state: 'pending'; since: string }
   | { state: 'unknown'; because: string };
 
-/** The part of Temporal's description of a workflow that tells whether the brake is on. */
+/** The fields of Temporal's workflow description that determine the pause state. */
 export interface DescribedBrake {
   runId: string;
   type: string;
@@ -65,8 +65,8 @@ export interface DescribedBrake {
 }
 
 /**
- * Reads one run of a brake; `findBrake` knows which one. Total over any memo. A brake that was terminated is still on: nobody has
- * released it. One that failed was never on: a pause that does not count ends so.
+ * Interprets one run of the pause workflow, selected by `findPause`. Accepts any memo. A terminated pause still applies,
+ * because it was never resumed. A failed run never applied: that is how a refused pause request ends.
  */
 export function brakeFrom(described: DescribedBrake | undefined): BrakeReading {
   if (!described) return { state: 'off' };
@@ -78,14 +78,14 @@ export function brakeFrom(described: DescribedBrake | undefined): BrakeReading {
   }
   if (!brake) return { state: 'off' };
   const ended = status.toLowerCase().replaceAll('_', ' ');
-  const reason = `${brake.reason} (its workflow was ${ended}, which releases nothing: pause again, then resume)`;
+  const reason = `${brake.reason} (the pause workflow was ${ended}, which does not resume recoveries: pause again, then resume)`;
   return { state: 'on', brake: { ...brake, reason }, ended };
 }
 
-/** The field of the memo in which a brake that is on says who put it on, why and since when. */
+/** The memo field that records who paused recoveries, why and when. */
 export const brakeMemo = 'brake';
 
-/** A run that ended without having been on neither stops anybody nor releases anything. */
+/** A run that ended without taking effect neither pauses nor resumes recoveries. */
 export function hasCounted({ type, status: { name }, memo }: DescribedBrake): boolean {
   if (name === 'RUNNING' || name === 'PAUSED') return true;
   return type === 'Brake' && name !== 'FAILED' && brakeIn(memo) !== undefined;
@@ -114,18 +114,18 @@ function textOr(value: unknown, otherwise: string): string {
   return typeof value === 'string' && value.trim() !== '' ? value.trim().slice(0, 1_000) : otherwise;
 }
 
-/** What a run shows while it waits: who has put the brake on, or why it waits although that is not known. */
+/** What a waiting run displays: who paused recoveries, or why a pause is assumed. */
 export function pausedBy(reading: Exclude<BrakeReading, { state: 'off' }>, now: string): Brake {
   switch (reading.state) {
     case 'on':
       return reading.brake;
     case 'pending': {
-      const reason = 'the brake is being put on, and whether that counts is still being checked';
-      return { by: 'somebody', reason, since: reading.since, assumed: true };
+      const reason = 'a pause request is still being verified';
+      return { by: 'an unverified user', reason, since: reading.since, assumed: true };
     }
     case 'unknown': {
-      const reason = `whether the brake is on could not be read, so it counts as on: ${reading.because}`;
-      return { by: 'nobody', reason, since: now, assumed: true };
+      const reason = `the pause state could not be read, so recoveries are treated as paused: ${reading.because}`;
+      return { by: 'cpr', reason, since: now, assumed: true };
     }
   }
 }

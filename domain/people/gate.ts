@@ -4,48 +4,48 @@ import { sameName } from './input.ts';
 import type { Proof, SignedFields, Subject } from './signed-fields.ts';
 
 /**
- * What a person sends to a gate. The payload is the same as a signal and as an update, from the Web UI, the `temporal` command
- * and `cpr`.
+ * A person's response to an approval request. The payload is the same for signals and updates, whether it comes from the
+ * Web UI, the `temporal` CLI or `cpr`.
  */
 export interface Vote extends Partial<SignedFields> {
   gate: string;
   nonce: string;
-  /** `withdraw` takes back this person's approval, until the first act begins. */
+  /** `withdraw` retracts this person's approval. It is accepted until the first change starts. */
   decision: 'approve' | 'reject' | 'withdraw';
   by: string;
   reason: string;
 }
 
-/** A vote that counted. */
+/** An accepted response. */
 export interface CastVote extends Vote {
   /** ISO 8601, by the run's clock. */
   at: string;
-  /** Undefined in mode `open`: the name is not proved. */
+  /** Undefined in `open` mode, where names are not verified. */
   proof?: Proof;
-  /** ISO 8601. A withdrawn vote is kept for the report, and so that nobody can send it again. */
+  /** ISO 8601. Withdrawn approvals are kept for the report and to prevent replays. */
   withdrawnAt?: string;
 }
 
 export interface Gate {
-  /** `plan-1`, `plan-2`: each plan has a gate of its own. */
+  /** `plan-1`, `plan-2`: each plan has its own approval request. */
   id: string;
   nonce: string;
   digest: string;
-  /** The approval mode that the inventory had when the gate opened. */
+  /** The inventory's approval mode when the request was opened. */
   mode: ApprovalMode;
-  /** What a vote must be about. */
+  /** What a response must be bound to. */
   subject: Subject;
-  /** Of the riskiest step. If it is not reversible, whoever approves must type the cluster's name. */
+  /** The highest risk of any step. Unless it is reversible, approvers must type the cluster name. */
   risk: Risk;
   votesNeeded: number;
-  /** Who asked for the run: where two must approve, one of them must be somebody else. */
+  /** Who requested the run. If two approvals are required, one must come from someone else. */
   requester: string;
   /** ISO 8601. */
   opened: string;
   deadline: string;
-  /** All that counted, including withdrawals and what they withdrew. */
+  /** All accepted responses, including withdrawals and withdrawn approvals. */
   votes: CastVote[];
-  /** Why no vote counts here any more: "its plan is being carried out". */
+  /** Why the request no longer accepts responses, for example because its plan is running. */
   closed?: string;
 }
 
@@ -57,26 +57,26 @@ export function votesNeededFor(plan: Plan, policy: Policy): number {
 }
 
 /**
- * How the inventory's rules for votes differ from those of the gate, in words; undefined: they are the same. Votes that were
- * given under other rules allow nothing.
+ * Describes how the inventory's approval rules changed since the request was opened, or returns undefined. Approvals
+ * given under different rules authorize nothing.
  */
 export function rulesChanged(policy: Policy, plan: Plan, gate: Gate): string | undefined {
   if (policy.approvals !== gate.mode)
-    return `approvals of this cluster are now ${policy.approvals}, they were ${gate.mode}`;
+    return `the cluster's approval mode changed from ${gate.mode} to ${policy.approvals}`;
   const needed = votesNeededFor(plan, policy);
   if (needed === gate.votesNeeded) return undefined;
-  return `votes needed for such a plan are now ${needed}, they were ${gate.votesNeeded}`;
+  return `the number of required approvals changed from ${gate.votesNeeded} to ${needed}`;
 }
 
-/** The votes that count now: neither withdrawn ones nor the withdrawals. */
+/** The responses in effect, excluding withdrawals and withdrawn approvals. */
 export function countingVotes(gate: Gate): CastVote[] {
   return gate.votes.filter((vote) => vote.decision !== 'withdraw' && vote.withdrawnAt === undefined);
 }
 
 /**
- * How many approvals are still missing: at least one while nobody has approved, whatever the policy says. Where two must approve,
- * one of them must be somebody other than the requester. Two approvals under one name are refused as `DuplicateVote` before this;
- * here they would not be enough either.
+ * The number of approvals still required. At least one approval is always required, regardless of policy. If two are
+ * required, one must come from someone other than the requester. Two approvals under one name are refused earlier as
+ * `DuplicateVote`.
  */
 export function votesMissing(gate: Gate): number {
   const approvals = countingVotes(gate).filter((vote) => vote.decision === 'approve');
@@ -86,8 +86,8 @@ export function votesMissing(gate: Gate): number {
 }
 
 /**
- * Every vote stays in the state, which must stay small enough for a query even if somebody approves and withdraws for ever. Above
- * this only approvals are refused: each approval can be withdrawn once, and one rejection closes the gate.
+ * Bounds the state, which must fit in a query result even if someone approves and withdraws indefinitely. Beyond this
+ * limit only approvals are refused: each approval can be withdrawn once, and one rejection closes the request.
  */
 export const votesAtMost = 100;
 
@@ -96,15 +96,15 @@ export function isFull({ votes }: Gate): boolean {
 }
 
 export function fullSentence({ id }: Gate): string {
-  return `Gate ${id} has ${votesAtMost} votes and accepts no more approvals. Reject the plan or abort the run, find out who votes so often, and start again.`;
+  return `Approval request ${id} has ${votesAtMost} responses and accepts no more approvals. Reject the plan or abort the run, find out who is sending them, and start again.`;
 }
 
-/** For all gates of a run together. */
+/** The limit across all approval requests of a run. */
 const votesKept = 200;
 
 /**
- * Adds a vote to those that the report names. When there are too many, the oldest withdrawn vote or withdrawal is dropped, or
- * else the oldest vote.
+ * Records a response for the report. Over the limit, drops the oldest withdrawal or withdrawn approval, or else the
+ * oldest response.
  */
 export function remember(votes: CastVote[], cast: CastVote): void {
   votes.push(cast);
@@ -113,7 +113,7 @@ export function remember(votes: CastVote[], cast: CastVote): void {
   votes.splice(Math.max(0, idle), 1);
 }
 
-/** One rejection closes a gate, and so does its deadline. Time never approves. */
+/** One rejection or the deadline closes the request. A timeout never approves. */
 export function gateStateAt(gate: Gate, now: string): GateState {
   if (countingVotes(gate).some((vote) => vote.decision === 'reject')) return 'rejected';
   if (votesMissing(gate) === 0) return 'approved';

@@ -1,16 +1,16 @@
 import { excerpt, invisible } from '../text.ts';
 
 /**
- * Reads what somebody has sent. Nothing here throws, whatever it is given: a signal can contain bytes, arrays, numbers or nothing
- * at all, and an exception would stall the run.
+ * Parses untrusted messages. These functions never throw: a signal can contain bytes, arrays, numbers or nothing at all,
+ * and an exception would stall the run.
  */
 
-/** Whether a message counts, and as what; or why it does not, and what would have counted. */
+/** Either the accepted message, or the reason it was refused and the input that was expected. */
 export type Judgement<T, Refusal extends string> =
   | { counts: T }
   | { refused: Refusal; sentence: string; expected: string };
 
-/** JSON for a person to copy. A backtick would end the Markdown code around it, so it is escaped. */
+/** JSON for copying and pasting. Backticks are escaped because they would end the surrounding Markdown code. */
 export function pasteable(payload: Record<string, string>): string {
   return JSON.stringify(payload).replaceAll('`', String.raw`\u0060`);
 }
@@ -22,10 +22,10 @@ export function fieldsOf(input: unknown): Record<string, unknown> | undefined {
   return input as Record<string, unknown>;
 }
 
-/** Stands for a message whose bytes could not be decoded. */
+/** A placeholder for a message that could not be decoded. */
 export const unreadable = Object.freeze({ unreadablePayload: true });
 
-/** What is wrong with the shape; undefined: nothing. A field that we do not know may be a misspelt one. */
+/** Describes the first schema violation, if any. Unknown fields are errors because they may be misspellings. */
 export function shapeFault(
   fields: Record<string, unknown>,
   known: readonly string[],
@@ -42,8 +42,8 @@ export function shapeFault(
 }
 
 /**
- * No reason that a person types is longer, and fifty of them fit into a history. A signature by an RSA key of 4,096 bits has
- * 1,600 characters, one of 16,384 with a certificate 11,000.
+ * 1,000 characters are enough for a typed reason, and fifty such reasons fit in a history. A signature has about 1,600
+ * characters for a 4,096-bit RSA key, and 11,000 for a 16,384-bit key with a certificate.
  */
 function longestOf(field: string): number {
   return field === 'signature' ? 16_000 : 1_000;
@@ -53,13 +53,13 @@ export function textOf(value: unknown): string {
   return typeof value === 'string' ? value.trim() : '';
 }
 
-/** Nothing was typed, or the placeholder of the example was left in place. */
+/** True if the value is empty or still the example's placeholder. */
 export function isBlank(value: unknown): boolean {
   const text = textOf(value).replaceAll(invisible, '').trim();
   return text === '' || /^<[^<>]*>$/.test(text);
 }
 
-/** "Anna", "anna " and "Anna" with a zero-width space are one person. */
+/** Treats "Anna", "anna " and "Anna" with a zero-width space as the same person. */
 export function sameName(left: string, right: string): boolean {
   return canonicalName(left) === canonicalName(right);
 }
@@ -68,7 +68,7 @@ function canonicalName(name: string): string {
   return name.normalize('NFKC').replaceAll(invisible, '').trim().replaceAll(/\s+/g, ' ').toLowerCase();
 }
 
-/** Milliseconds since the epoch of an ISO 8601 time with a zone, or undefined. `Date.parse` alone takes "1" for a year. */
+/** Parses an ISO 8601 time with a zone to epoch milliseconds. `Date.parse` alone would accept "1" as a year. */
 export function timeOf(value: unknown): number | undefined {
   const text = textOf(value);
   if (!/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(:\d{2}(\.\d+)?)?(Z|[+-]\d{2}:\d{2})$/.test(text)) return undefined;

@@ -8,15 +8,15 @@ type Refusal = Refused<BrakeRefusal> | undefined;
 
 const names = { malformed: 'MalformedCommand', expired: 'CommandExpired' } as const;
 
-/** What to start a `Brake` with, with blanks for what only a person can fill in. */
+/** An input template for starting a `Brake` workflow, with placeholders for the user to fill in. */
 export function pausePayload(cluster: string): string {
   return pasteable({ cluster, by: '<your name>', reason: '<why>' });
 }
 
-/** What to send as `release`, with the same blanks. */
+/** An input template for `release`, with the same placeholders. */
 export const releasePayload = pasteable({ by: '<your name>', reason: '<why>' });
 
-/** Judges its form only. An unsigned pause never expires: it may have waited for a worker. Total over any input. */
+/** Validates only the format; never throws. An unsigned pause never expires, as it may have waited for a worker. */
 export function judgePause(input: unknown): Judgement<BrakeRequest, BrakeRefusal> {
   const fields = fieldsOf(input);
   const cluster = textOf(fields?.cluster);
@@ -26,7 +26,7 @@ export function judgePause(input: unknown): Judgement<BrakeRequest, BrakeRefusal
   return { counts: { ...wordsOf(fields!), cluster } };
 }
 
-/** Judges everything but the signature. Total over any input. */
+/** Validates everything except the signature. Never throws. */
 export function judgeRelease(
   input: unknown,
   state: BrakeState,
@@ -43,20 +43,23 @@ function releaseRefusal(
   { phase, mode, cluster, workflow, firstRun, nonce }: BrakeState,
   now: string,
 ): Refusal {
-  if (phase === 'released') return ['BrakeReleased', 'The brake has been released.'];
+  if (phase === 'released') return ['BrakeReleased', 'Recoveries have already been resumed.'];
   const signed = mode === 'signed';
   const subject: Subject = { kind: 'resume', cluster, workflow, firstRun, plan: '', nonce };
   const refusal = statementRefusal(fields, { subject, signed, own: [], ...names, now });
   if (refusal || phase === 'on') return refusal;
-  return ['BrakeNotOn', 'Whether this brake counts is still being checked: release it when it is on.'];
+  return ['BrakeNotOn', 'The pause is still being verified. Resume after it has taken effect.'];
 }
 
-/** Why a signed pause that arrived at this time does not count, apart from its signature. */
+/** Why a signed pause that arrived at this time is refused. Does not check the signature. */
 export function signedPauseRefusal(said: BrakeRequest, subject: Subject, arrived: string): Refusal {
   const tooLong = (): Refusal => {
     if (!((timeOf(said.expires) ?? 0) - (timeOf(said.issued) ?? 0) > pauseValidityMs)) return undefined;
     const most = `${pauseValidityMs / 60_000} minutes`;
-    return ['ValidTooLong', `It may count for at most ${most}, so that nobody can send it again later.`];
+    return [
+      'ValidTooLong',
+      `A signed pause can be valid for at most ${most}, so that it cannot be replayed later.`,
+    ];
   };
   return statementRefusal(
     { ...said },
@@ -64,10 +67,10 @@ export function signedPauseRefusal(said: BrakeRequest, subject: Subject, arrived
   );
 }
 
-/** Only the known fields, each exactly as it was sent: that is what a signature is over. */
+/** Only the known fields, exactly as sent, because the signature covers those values. */
 function wordsOf(fields: Record<string, unknown>): BrakeRelease {
   const known = ['by', 'reason', ...signedFieldNames, 'signature'];
   const given = known.filter((name) => typeof fields[name] === 'string');
-  // The cast: its shape was judged before, so `by` and `reason` are there, and all of them are text.
+  // The cast is safe: validation has confirmed that `by` and `reason` exist and that all fields are strings.
   return Object.fromEntries(given.map((name) => [name, fields[name]])) as unknown as BrakeRelease;
 }

@@ -16,19 +16,19 @@ import { type Intent, statementFor, subjectOf } from './statement.ts';
 
 type Refusal = Refused<CommandRefusal> | undefined;
 
-/** What people send to a run besides votes. */
+/** Any message to a run other than an approval response. */
 type Command = Exclude<Intent, { kind: 'vote' }>;
 
-/** What to paste to go on after a failed step, with blanks for what only a person can fill in. */
+/** An input template for resolving a failed step, with placeholders for the user to fill in. */
 export function resolvePayload(blocked: BlockedStep, action: ResolveAction = 'retry'): string {
   const { stepId, since } = blocked;
   return pasteable({ stepId, since, action, by: blanks.by, reason: blanks.reason });
 }
 
-/** The same for an abort and for superseding, where no signature is needed. */
+/** An input template for an unsigned abort or supersede. */
 export const abortPayload = pasteable({ by: blanks.by, reason: blanks.reason });
 
-/** What to paste in either mode. Where it must be signed `cpr … --print` fills it in. */
+/** An input template for either mode. If a signature is required, `cpr … --print` fills in the template. */
 export function payloadFor(state: RunState, intent: Command): string {
   const { blocked } = state;
   if (!mustSign(state, intent))
@@ -36,7 +36,7 @@ export function payloadFor(state: RunState, intent: Command): string {
   const statement = statementFor(state, intent, blanks);
   return statement
     ? pasteable({ ...statement, signature: signatureBlank })
-    : 'This run is not waiting for that.';
+    : 'This run is not waiting for this command.';
 }
 
 function expectedFor(state: RunState, intent: Command): string {
@@ -44,18 +44,18 @@ function expectedFor(state: RunState, intent: Command): string {
   return subject && mustSign(state, intent) ? howToSign(subject) : payloadFor(state, intent);
 }
 
-/** Whether it needs a signature. A retry does only what was approved already; everything else counts like a vote. */
+/** In signed mode, only a retry needs no signature, because it repeats an action that is already approved. */
 export function mustSign({ approvals }: RunState, intent: Command): boolean {
   return approvals === 'signed' && !(intent.kind === 'resolveStep' && intent.action === 'retry');
 }
 
-/** What to do instead of an abort that is no longer possible. */
+/** Advice for when an abort is no longer possible. */
 function insteadOfAbort({ runbook, cluster, node = cluster }: RunState): string {
   const why = runbookNamed(runbook)?.whyNoAbort?.(node);
-  return `${why ?? 'What was done cannot be taken back.'} Let the run finish; if a step is blocked, mend what its error names and retry it.`;
+  return `${why ?? 'The changes cannot be rolled back.'} Let the run finish. If a step is blocked, fix the reported error and retry the step.`;
 }
 
-/** Judges everything but the signature, like each judge here. Total over any input. */
+/** Like all validators here, checks everything except the signature and never throws. */
 export function judgeResolve(
   input: unknown,
   state: RunState,
@@ -81,15 +81,15 @@ function resolveRefusal(input: unknown, state: RunState, blocked: BlockedStep, n
     const { stepId, since, choices } = blocked;
     if (textOf(fields?.stepId) !== stepId)
       return ['WrongStep', `The blocked step is ${stepId}, not ${excerpt(fields?.stepId)}.`];
-    // Of two equal retries the first may make the step fail again: the second is not about that failure.
+    // A duplicate retry must not apply to the new failure that the first retry may have caused.
     if (fields?.since !== undefined && textOf(fields.since) !== since)
       return [
         'WrongStep',
-        `That is about an earlier failure of ${stepId}, which failed again at ${since}. Look at the new failure first.`,
+        `This decision refers to an earlier failure of ${stepId}, which failed again at ${since}. Review the new failure first.`,
       ];
     return action
       ? choiceRefusal(action, blocked)
-      : ['UnknownAction', `The action is ${choices.join(' or ')}, not ${excerpt(fields?.action)}.`];
+      : ['UnknownAction', `The action must be ${choices.join(' or ')}, not ${excerpt(fields?.action)}.`];
   });
 }
 
@@ -99,8 +99,7 @@ function actionIn(fields: Record<string, unknown> | undefined): ResolveAction | 
 
 function choiceRefusal(action: ResolveAction, { choices, stepId, advice }: BlockedStep): Refusal {
   if (choices.includes(action)) return undefined;
-  if (action === 'skip')
-    return ['NotSkippable', `The plan does not allow going on without ${stepId}. ${advice}`];
+  if (action === 'skip') return ['NotSkippable', `The plan does not allow skipping ${stepId}. ${advice}`];
   return ['PastPointOfNoReturn', advice];
 }
 
@@ -113,13 +112,13 @@ export function judgeAbort(
     return { refused: 'NothingToAbort', sentence: 'The run has ended.', expected: 'Nothing to abort.' };
   }
   if (!isAbortable(state)) {
-    const expected = state.blocked ? resolvePayload(state.blocked) : 'No abort is possible any more.';
+    const expected = state.blocked ? resolvePayload(state.blocked) : 'The run can no longer be aborted.';
     return { refused: 'PastPointOfNoReturn', sentence: insteadOfAbort(state), expected };
   }
   return judgeStop(input, state, 'abort', now);
 }
 
-/** Gives the cluster's lock to somebody who needs it. Only a run that has not acted can be ended so. */
+/** Frees the cluster's lock for another run. Only a run that has made no changes can be superseded. */
 export function judgeSupersede(
   input: unknown,
   state: RunState,
@@ -127,10 +126,14 @@ export function judgeSupersede(
 ): Judgement<AbortRequest, CommandRefusal> {
   if (state.phase !== 'waiting-for-approval' || mayHaveActed(state)) {
     const why = mayHaveActed(state)
-      ? 'has acted, or may have acted before it was reset'
+      ? 'has made changes, or may have made them before it was reset'
       : `is ${state.phase}`;
-    const sentence = `Only a run that waits for approval and has not acted can be superseded; this one ${why}.`;
-    return { refused: 'NothingToSupersede', sentence, expected: 'Abort it instead, or wait for its end.' };
+    const sentence = `Only a run that is waiting for approval and has made no changes can be superseded; this run ${why}.`;
+    return {
+      refused: 'NothingToSupersede',
+      sentence,
+      expected: 'Abort the run instead, or wait for it to finish.',
+    };
   }
   return judgeStop(input, state, 'supersede', now);
 }
