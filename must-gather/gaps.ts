@@ -2,11 +2,11 @@ import { valueOf } from '../domain/cluster/reading.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
 import type { GatheredLook } from './gathered-look.ts';
 
-/** What the must-gather does not show and a diagnosis wants, most telling first. */
+/** Information that a diagnosis needs but the must-gather lacks. Listed most useful first. */
 export interface Gap {
-  /** `which nodes are Ready` */
+  /** For example, `whether the masters are Ready`. */
   what: string;
-  /** The command that tells. */
+  /** The command that provides the information. */
   ask: string;
 }
 
@@ -26,7 +26,7 @@ export function gapsIn({ observation, etcd }: GatheredLook, findings: Finding[])
   const isAboutEtcd = findings.some(({ code }) => code.startsWith('Etcd'));
   const gaps: (Gap | false)[] = [
     !platform.clusterOperators.known && {
-      what: 'what the operators say',
+      what: 'the status of the cluster operators',
       ask: 'oc adm must-gather',
     },
     (masters.length === 0 || masters.some(({ node }) => !node.known)) && {
@@ -34,14 +34,14 @@ export function gapsIn({ observation, etcd }: GatheredLook, findings: Finding[])
       ask: 'oc adm inspect nodes',
     },
     !members.some((view) => view?.members.known) && {
-      what: 'what the members of etcd say',
+      what: 'the status of the etcd members',
       ask: `oc rsh -n openshift-etcd etcd-${masters[0]?.name ?? '<master>'} etcdctl endpoint status --cluster -w table`,
     },
     ...silent.map(({ name }) => ({
-      what: `why the kubelet on ${name} does not report`,
+      what: `why the kubelet on ${name} is not reporting`,
       ask: `ssh core@${name} sudo journalctl -u kubelet --since -1h`,
     })),
-    isAboutEtcd && { what: 'how fast the disks under etcd are', ask: 'oc adm must-gather -- gather_metrics' },
+    isAboutEtcd && { what: 'the performance of the etcd disks', ask: 'oc adm must-gather -- gather_metrics' },
   ];
   return gaps.filter((gap) => gap !== false);
 }

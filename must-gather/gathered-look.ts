@@ -5,7 +5,7 @@ import type { OpenWork } from '../domain/diagnosis/entry.ts';
 import { fieldsOf } from '../domain/people/input.ts';
 import { isNodeName } from './node-name.ts';
 
-/** All that a diagnosis was made from, in a file of our own beside those that other tools read. */
+/** All inputs of a diagnosis, saved in a cpr-specific file alongside the standard must-gather files. */
 export interface GatheredLook {
   observation: Observation;
   open: Reading<OpenWork>;
@@ -14,7 +14,7 @@ export interface GatheredLook {
 
 export const lookFile = 'cpr-look.json';
 
-/** Throws if this is not the text of such a file. */
+/** Throws if the text is not a saved observation. */
 export function parseLook(text: string): GatheredLook {
   const look = fieldsOf(JSON.parse(text));
   const { cluster, at, masters, platform } = fieldsOf(look?.observation) ?? {};
@@ -23,7 +23,7 @@ export function parseLook(text: string): GatheredLook {
     !Number.isNaN(Date.parse(String(at))) &&
     Array.isArray(masters) &&
     masters.every((master) => isNodeName(fieldsOf(master)?.name));
-  if (!isLook || !fieldsOf(platform) || !fieldsOf(look?.open)) throw new Error('it is no look of cpr');
-  // Its parts are proved by a diagnosis, before `look.ts` relies on them.
+  if (!isLook || !fieldsOf(platform) || !fieldsOf(look?.open)) throw new Error('not a cpr observation file');
+  // The reader validates the remaining fields by running a diagnosis before it relies on them.
   return look as unknown as GatheredLook;
 }

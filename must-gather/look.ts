@@ -15,11 +15,11 @@ import type { Watch } from './read/entry.ts';
 export interface MustGatherLook extends GatheredLook {
   /** What could not be read, and why. */
   damage: string[];
-  /** Bytes on the disk that were read. */
+  /** Bytes read from disk. */
   bytes: number;
 }
 
-/** There is no must-gather at this path, or more than one. */
+/** The path contains no must-gather, or more than one. */
 class MustGatherError extends Error {
   readonly next: string;
 
@@ -30,7 +30,7 @@ class MustGatherError extends Error {
   }
 }
 
-/** Reads a must-gather as a look at its cluster. */
+/** Reads a must-gather as an observation of its cluster. */
 export async function lookAtMustGather(
   path: string,
   { signal, progress }: Pick<Watch, 'signal' | 'progress'>,
@@ -48,17 +48,17 @@ export async function lookAtMustGather(
   return { ...lookIn(collected, watch), damage, bytes };
 }
 
-/** What `cpr gather` has written is the look itself. Everything else has to be put together from files for people. */
+/** Uses the observation saved by `cpr gather`, if any. Otherwise builds one from the standard must-gather files. */
 function lookIn(collected: Collected, { damaged }: Watch): GatheredLook {
   try {
     if (collected.look !== undefined) {
       const look = parseLook(collected.look);
-      // One that was edited, or that another version has written, may lack what a diagnosis needs.
+      // A file that was edited or written by another version may lack fields that a diagnosis needs.
       gapsIn(look, diagnose(look.observation, look.open, look.etcd));
       return look;
     }
   } catch {
-    damaged(`${lookFile}: this cpr does not understand it, so the other files were read`);
+    damaged(`${lookFile}: not readable by this version of cpr, so the other files were used instead`);
   }
   dropBroken(collected, damaged);
   const observation = observationOf(collected, nameOfCluster(collected));
@@ -74,10 +74,13 @@ async function isDirectory(path: string): Promise<boolean> {
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (code === 'EACCES')
-      throw new MustGatherError(`You may not read ${path}.`, 'Ask its owner, or make a copy with sudo.');
+      throw new MustGatherError(
+        `Permission denied reading ${path}.`,
+        'Ask the owner for access, or make a copy with sudo.',
+      );
     throw new MustGatherError(
-      code === 'ENOENT' ? `There is no ${path}.` : `${path} cannot be read (${code}).`,
-      'Name the directory or the archive that `oc adm must-gather` has made.',
+      code === 'ENOENT' ? `${path} does not exist.` : `${path} cannot be read (${code}).`,
+      'Specify the directory or archive that `oc adm must-gather` created.',
     );
   }
 }
@@ -87,23 +90,23 @@ async function requireOne(path: string, collected: Collected, damage: string[]):
   const several = gatherings.size > 1 ? [...gatherings] : [...clusters.values()];
   if (several.length > 1)
     throw new MustGatherError(
-      `There is more than one must-gather in ${path}.`,
-      `Unpack it if it is an archive, and name the folder of one: ${several.slice(0, 5).join(', ')}.`,
+      `${path} contains more than one must-gather.`,
+      `Extract it if it is an archive, then specify one of these directories: ${several.slice(0, 5).join(', ')}.`,
     );
   if (!isEmpty(collected)) return;
   const unpack = await unpackerOf(path);
   const because = damage[0] === undefined ? '' : ` (${damage[0]})`;
   const inner = archive && join(path, archive);
-  throw new MustGatherError(`There is no must-gather in ${path}${because}.`, nextIf(unpack, inner));
+  throw new MustGatherError(`No must-gather found in ${path}${because}.`, nextIf(unpack, inner));
 }
 
 function nextIf(unpack: string | undefined, archive: string | undefined): string {
-  if (unpack !== undefined) return `Unpack it first, with \`${unpack}\`, and name the directory.`;
-  if (archive !== undefined) return `Name the archive that lies in it, such as ${archive}.`;
-  return 'It has folders such as cluster-scoped-resources and namespaces. `oc adm must-gather` makes one.';
+  if (unpack !== undefined) return `Extract it with \`${unpack}\`, then specify the directory.`;
+  if (archive !== undefined) return `Specify an archive inside it, such as ${archive}.`;
+  return 'A must-gather has directories such as cluster-scoped-resources and namespaces. Create one with `oc adm must-gather`.';
 }
 
-/** By the first bytes, for archives that only other programs can read. */
+/** Magic bytes of the archive formats that need an external program. */
 const others: [magic: string, command: string][] = [
   ['fd377a585a00', 'tar -xJf'],
   ['425a68', 'tar -xjf'],

@@ -14,8 +14,8 @@ import {
 import { statementOf } from './statement.ts';
 
 /**
- * What to paste into "Send a Signal" or "Send an Update", with blanks for what only a person can fill in: in mode `signed` that
- * includes the signature, which `cpr approve --print` makes.
+ * An input template for "Send a Signal" or "Send an Update", with placeholders for the user to fill in. In `signed` mode
+ * these include the signature, which `cpr approve --print` creates.
  */
 export function votePayload(gate: Gate, decision: Vote['decision'] = 'approve'): string {
   const own = { gate: gate.id, nonce: gate.nonce, decision };
@@ -27,21 +27,21 @@ export function votePayload(gate: Gate, decision: Vote['decision'] = 'approve'):
 
 const clusterBlank = "<type the cluster's name>";
 
-/** Whoever approves what cannot be undone must have typed where it will happen. */
+/** Approving an irreversible plan requires typing the cluster name. */
 function mustType({ risk }: Gate, decision: unknown): boolean {
   return decision === 'approve' && risk !== 'reversible';
 }
 
 /**
- * Judges everything about a vote but its signature. Total over any input. A field that we do not know makes a vote malformed: an
- * approval that we understand only in part, for instance because `expires` is misspelt, is not an approval.
+ * Validates everything except the signature. Never throws. An unknown field makes the response malformed, because a
+ * partly understood approval (for example, with a misspelled `expires`) must not count.
  */
 export function judgeVote(input: unknown, gate: Gate | undefined, now: string): Judgement<Vote, VoteRefusal> {
   if (!gate)
     return {
       refused: 'NoGateOpen',
-      sentence: 'No gate is open.',
-      expected: 'This run is not waiting for a vote.',
+      sentence: 'No approval request is open.',
+      expected: 'This run is not waiting for approval.',
     };
   const refusal = refusalOf(input, gate, now);
   if (!refusal) return { counts: voteFrom(input as Record<string, unknown>) };
@@ -52,13 +52,13 @@ export function judgeVote(input: unknown, gate: Gate | undefined, now: string): 
   };
 }
 
-/** Two names with one key are one person. */
+/** Two names that share a key count as one person. */
 export function judgeVoter(vote: Vote, proof: Proof, gate: Gate): Refusal {
-  // Rejecting and withdrawing only ever stop something.
+  // Rejections and withdrawals can only prevent changes.
   if (vote.decision !== 'approve') return undefined;
   const same = countingVotes(gate).find((cast) => cast.proof?.key === proof.key);
   if (!same) return undefined;
-  return ['DuplicateVote', `The key ${proof.key} has already voted, as ${excerpt(same.by)}.`];
+  return ['DuplicateVote', `The key ${proof.key} has already approved this plan, as ${excerpt(same.by)}.`];
 }
 
 type Refusal = Refused<VoteRefusal> | undefined;
@@ -82,55 +82,62 @@ function refusalOf(input: unknown, gate: Gate, now: string): Refusal {
   );
 }
 
-/** Once a gate has its votes, only a change of mind counts, and only until the first act begins. */
+/** After approval, only a rejection or withdrawal is accepted, and only until the first change starts. */
 function closedRefusal(decision: unknown, gate: Gate, now: string): Refusal {
-  if (gate.closed !== undefined) return ['GateClosed', `The gate ${gate.id} is closed: ${gate.closed}.`];
+  if (gate.closed !== undefined)
+    return ['GateClosed', `Approval request ${gate.id} is closed: ${gate.closed}.`];
   const state = gateStateAt(gate, now);
   if (state === 'open') return undefined;
   if (state === 'approved' && (decision === 'reject' || decision === 'withdraw')) return undefined;
-  return ['GateClosed', `The gate ${gate.id} is closed: ${state}.`];
+  return ['GateClosed', `Approval request ${gate.id} is closed: ${state}.`];
 }
 
 function ownRefusal({ gate: id, decision }: Record<string, unknown>, gate: Gate): Refusal {
   if (textOf(id) !== gate.id)
     return [
       'WrongGate',
-      `The open gate is ${gate.id}, not ${excerpt(id)}: the plan you saw may have changed.`,
+      `The open approval request is ${gate.id}, not ${excerpt(id)}: the plan you saw may have changed.`,
     ];
   if (decision === 'approve' || decision === 'reject' || decision === 'withdraw') return undefined;
-  return ['UnknownDecision', `The decision is "approve", "reject" or "withdraw", not ${excerpt(decision)}.`];
+  return [
+    'UnknownDecision',
+    `The decision must be "approve", "reject" or "withdraw", not ${excerpt(decision)}.`,
+  ];
 }
 
 function lateRefusal(fields: Record<string, unknown>, gate: Gate): Refusal {
   if (mustType(gate, fields.decision) && isBlank(fields.cluster))
     return [
       'ClusterNotTyped',
-      'A step of this plan cannot be undone: type the name of the cluster into "cluster".',
+      'This plan has a step that cannot be rolled back. Type the cluster name in "cluster".',
     ];
   const vote = voteFrom(fields);
   const before = gate.votes.find((cast) => isSameStatement(cast, vote));
   if (before && !countingVotes(gate).includes(before)) {
     return [
       'ReplayedVote',
-      `This same vote already counted once, at ${before.at}, and was taken back since: send a new one, with another "issued" or "reason".`,
+      `An identical response was already accepted at ${before.at} and is no longer in effect. Send a new response with a different "issued" or "reason".`,
     ];
   }
   const voted = countingVotes(gate).some((cast) => cast.decision === 'approve' && sameName(cast.by, vote.by));
   if (vote.decision === 'approve' && voted)
-    return ['DuplicateVote', `${excerpt(vote.by)} has already voted.`];
+    return ['DuplicateVote', `${excerpt(vote.by)} has already approved this plan.`];
   if (vote.decision === 'approve' && isFull(gate)) return ['TooManyVotes', fullSentence(gate)];
   if (vote.decision !== 'withdraw' || voted) return undefined;
-  return ['NothingToWithdraw', `Gate ${gate.id} has no approval by ${excerpt(vote.by)} to withdraw.`];
+  return [
+    'NothingToWithdraw',
+    `Approval request ${gate.id} has no approval by ${excerpt(vote.by)} to withdraw.`,
+  ];
 }
 
-/** Without the signature: one statement can be signed, and one signature written, in several ways. */
+/** Ignores the signature, because one statement can have several valid signatures and encodings. */
 function isSameStatement(cast: Vote, vote: Vote): boolean {
   return [...own, 'by', 'reason', ...signedFieldNames].every(
     (name) => cast[name as keyof Vote] === vote[name as keyof Vote],
   );
 }
 
-/** Only the known fields, trimmed: nothing else that a hostile payload carries gets into the state. */
+/** Copies only the known fields, trimmed, so that nothing else in a hostile payload reaches the state. */
 function voteFrom(fields: Record<string, unknown>): Vote {
   const vote: Vote = {
     gate: textOf(fields.gate),

@@ -1,19 +1,19 @@
-/** Why something that a person sent did not count. Each name has its line in docs/approvals.md. */
+/** Reasons for refusing a message from a person. docs/approvals.md documents each name. */
 
-/** Of every statement: it is about something else, or does not say who sent it and why. */
+/** Common to all statements: the statement is bound to something else, or lacks an author or a reason. */
 const statementRefusals = [
-  /** Another kind of statement: an abort that is sent as a vote. */
+  /** The wrong kind of statement, such as an abort sent as an approval. */
   'WrongKind',
   'ForeignCluster',
-  /** Another workflow, or another run of it. */
+  /** A different workflow, or a different run of the same workflow. */
   'ForeignRun',
-  /** About another plan than the one that is shown now. */
+  /** Refers to a plan other than the current one. */
   'StalePlan',
   'WrongNonce',
   'NoName',
   'NoReason',
   'NoSignature',
-  /** By more than the tolerance: the signer's clock is ahead, or the statement was made for later. */
+  /** Beyond the clock tolerance: the signer's clock is ahead, or the statement is postdated. */
   'IssuedInFuture',
 ] as const;
 
@@ -36,7 +36,7 @@ export const voteRefusals = [
 
 export type VoteRefusal = (typeof voteRefusals)[number];
 
-/** Of what people send to a run besides votes. */
+/** For messages to a run other than approval responses. */
 export const commandRefusals = [
   ...statementRefusals,
   'MalformedCommand',
@@ -59,25 +59,25 @@ export type BrakeRefusal =
   | 'BrakeReleased'
   | 'ValidTooLong';
 
-/** Why a signature proves nothing. */
+/** Reasons why a signature is invalid. */
 export const signatureRefusals = [
-  /** Not a signature of exactly these fields. */
+  /** The signature does not cover exactly these fields. */
   'BadSignature',
-  /** By a key that is not in the allowed-signers file, or not for our namespace, or not now. */
+  /** The key is not in the allowed-signers file, or is not valid for cpr's namespace or at this time. */
   'UnknownKey',
   'RevokedKey',
-  /** The key belongs to somebody other than `by`. */
+  /** The key belongs to someone other than `by`. */
   'WrongSigner',
-  /** The allowed-signers file is missing, empty, unreadable or malformed: nothing counts. */
+  /** The allowed-signers file is missing, empty, unreadable or malformed, so no signature is accepted. */
   'SignersUnusable',
 ] as const;
 
 export type SignatureRefusal = (typeof signatureRefusals)[number];
 
-/** Why a signature was not even checked; it may be sent again. */
+/** Reasons why a signature was not checked. The message can be resent. */
 export const verificationRefusals = [
   'TooManyAttempts',
-  /** Nobody could check it: no worker of the cluster answered. */
+  /** No worker for the cluster responded. */
   'NotVerified',
 ] as const;
 

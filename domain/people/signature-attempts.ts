@@ -1,22 +1,20 @@
 import type { StatementKind } from './signed-fields.ts';
 
 /**
- * How many signatures a run checks. Each check is an activity in the history, whose length Temporal limits, so whoever sends
- * nonsense must not be able to fill it. Each kind has a budget of its own: a flood of votes keeps nobody from aborting. What was
- * used up in a short time comes back, one a minute; the total does not.
+ * Rate limits for signature checks. Each check adds an activity to the size-limited history, so junk messages must not
+ * be able to fill it. Each kind has its own budget, so a flood of approvals cannot block an abort. The burst allowance
+ * refills at one check per minute; the total never refills.
  */
 export const attemptLimits = { atOnce: 20, oneMoreEveryMs: 60_000, votes: 1_000, ofAnotherKind: 250 };
 
-/** What is sent to a workflow that is open. A pause is what a brake is started with. */
+/** Messages sent to an open workflow. A pause is excluded because it is the input that starts a `Brake` workflow. */
 export type MessageKind = Exclude<StatementKind, 'pause'>;
 
 export interface Attempts {
   budgets: Partial<Record<MessageKind, { spent: number; left: number; at: number }>>;
 }
 
-/**
- * Counts an attempt at this time (milliseconds since the epoch). Returns why the signature is not checked; undefined: check it.
- */
+/** Counts an attempt at `at` (epoch ms). Returns why the signature must not be checked, or undefined to check it. */
 export function spendAttempt(attempts: Attempts, kind: MessageKind, at: number): string | undefined {
   const { atOnce, oneMoreEveryMs } = attemptLimits;
   const budget = (attempts.budgets[kind] ??= { spent: 0, left: atOnce, at });
@@ -24,10 +22,10 @@ export function spendAttempt(attempts: Attempts, kind: MessageKind, at: number):
   budget.left = Math.min(atOnce, budget.left + gained);
   budget.at = budget.left === atOnce ? at : budget.at + gained * oneMoreEveryMs;
   if (budget.spent >= totalFor(kind))
-    return `This run has checked ${totalFor(kind)} signatures of this kind, and checks no more of them. ${wayOut[kind]}`;
+    return `This run has reached its limit of ${totalFor(kind)} signature checks for this kind of message. ${wayOut[kind]}`;
   if (budget.left === 0) {
     const next = new Date(budget.at + oneMoreEveryMs).toISOString();
-    return `${atOnce} signatures were checked within a short time. The next one is checked from ${next}: send it again then.`;
+    return `${atOnce} signatures were checked in a short time, which is the rate limit. Send the message again at ${next} or later.`;
   }
   budget.left -= 1;
   budget.spent += 1;
@@ -38,14 +36,14 @@ function totalFor(kind: MessageKind): number {
   return kind === 'vote' ? attemptLimits.votes : attemptLimits.ofAnotherKind;
 }
 
-const startAnew = 'find out who sends them, and start again.';
+const startAnew = 'find out who is sending the messages, and start again.';
 
 const wayOut: Record<MessageKind, string> = {
   vote: `Abort the run ("cpr abort"), ${startAnew}`,
   supersede: `Abort the run instead ("cpr abort"), ${startAnew}`,
-  resolveStep: 'A retry needs no signature, and "cpr abort" is still obeyed before the point of no return.',
+  resolveStep: 'A retry needs no signature, and "cpr abort" still works before the point of no return.',
   resume:
-    'Terminate the workflow of the brake, which releases nothing; then pause again ("cpr pause"), and resume.',
+    'Terminate the pause workflow, which does not resume recoveries. Then pause again ("cpr pause") and resume.',
   abort:
-    'At a gate reject the plan ("cpr reject"); at a blocked step decide "abort" ("cpr resolve"). Otherwise terminate the workflow: "cpr diagnose" then shows what is left.',
+    'If the run is waiting for approval, reject the plan ("cpr reject"). If a step is blocked, choose "abort" ("cpr resolve"). Otherwise, terminate the workflow and run "cpr diagnose" to see any leftovers.',
 };

@@ -1,33 +1,33 @@
 import type { SignatureRefusal } from './refusals.ts';
 
 /**
- * What a person says to a run or to the brake: a vote, a decision about a blocked step, an abort, a pause. In mode `signed` it
- * counts only with an OpenSSH signature (`ssh-keygen -Y sign`) over the canonical JSON (RFC 8785) of all its fields but the
- * signature. So every field is a string, and every statement names the run, the plan and the moment that it is about: a signature
- * for another run, or from an earlier moment, does not count.
+ * A statement is a person's message to a run or a pause workflow. In `signed` mode it requires an OpenSSH signature
+ * (`ssh-keygen -Y sign`) over the canonical JSON (RFC 8785) of all fields except the signature. Every field is a string,
+ * and every statement is bound to a run, a plan and a point in the run, so a signature cannot be reused for another run
+ * or at a later point.
  */
 export type StatementKind = 'vote' | 'resolveStep' | 'abort' | 'supersede' | 'pause' | 'resume';
 
-/** What people send to a run, and not to the brake. */
+/** Statements sent to a run rather than to a pause workflow. */
 export type RunStatementKind = Exclude<StatementKind, 'pause' | 'resume'>;
 
-/** For `ssh-keygen -Y sign -n`: a signature that was made for git or for files does not count here. */
+/** For `ssh-keygen -Y sign -n`, so that signatures made for Git or for files are not accepted. */
 export const signatureNamespace = 'control-plane-recovery';
 
-/** What a statement must be about in order to count. */
+/** What a statement must be bound to in order to be accepted. */
 export interface Subject {
   kind: StatementKind;
   cluster: string;
-  /** The workflow's id, and the id of the first run that bore it: the same after a Reset. */
+  /** The workflow ID and the ID of its first run. Both are unchanged by a Reset. */
   workflow: string;
   firstRun: string;
-  /** Digest of the plan that it is about; empty where there is none yet. */
+  /** The plan's digest, or empty if there is no plan yet. */
   plan: string;
-  /** New for each gate, each blocked step, each run, and after each Reset. */
+  /** Regenerated for each approval request, blocked step and run, and after each Reset. */
   nonce: string;
 }
 
-/** The fields that a signed statement carries besides its own; in mode `open` they may be left out. */
+/** The fields common to all signed statements. They are optional in `open` mode. */
 export interface SignedFields extends Omit<Subject, 'nonce'> {
   /** ISO 8601 with a zone, by the signer's clock. */
   issued: string;
@@ -36,7 +36,7 @@ export interface SignedFields extends Omit<Subject, 'nonce'> {
   signature: string;
 }
 
-/** Who signed a statement, by the cluster's allowed-signers file. */
+/** Who signed a statement, according to the cluster's allowed-signers file. */
 export interface Proof {
   principal: string;
   /** Fingerprint of the key: `SHA256:…`. */
@@ -47,16 +47,13 @@ export type SignatureVerdict =
   | { valid: true; proof: Proof }
   | { valid: false; refused: SignatureRefusal; sentence: string };
 
-/**
- * How far the signer's clock may be off: `issued` may be so far in the future, and a statement still counts for so long after it
- * `expires`.
- */
+/** The tolerated clock skew: how far `issued` may be in the future, and how far `expires` may be in the past. */
 export const clockToleranceMs = 120_000;
 
-/** All fields of a statement but its signature: what is signed, as RFC 8785 canonical JSON. Every value is a string. */
+/** The signed content: all fields except the signature, serialized as RFC 8785 canonical JSON. */
 export type Statement = Record<string, string>;
 
-/** Who says it, and why, and for how long it counts (ISO 8601 with a zone, by the signer's clock). */
+/** A statement's author, reason and validity period (ISO 8601 with a zone, by the signer's clock). */
 export interface Said {
   by: string;
   reason: string;

@@ -10,13 +10,13 @@ import {
 } from './signed-fields.ts';
 
 /**
- * The checks that all statements share: are they well-formed, and about this run, this plan and this moment? Where no signature
- * is needed, the fields that say so may be left out; but if they are there, they must be right.
+ * Checks common to all statements: each must be well-formed and bound to this run, this plan and the current time. In an
+ * unsigned statement the binding fields are optional, but they must match if present.
  */
 
 type Fields = Record<string, unknown>;
 
-/** The refusal's name, and a sentence for whoever sent the statement. */
+/** The refusal's name and a message for the sender. */
 export type Refused<Name extends string> = [Name, string];
 
 type Found = Refused<StatementRefusal> | undefined;
@@ -33,27 +33,27 @@ export const signedFieldNames = [
 ] as const;
 
 interface Rules<Name extends string> {
-  /** What the statement must be about; absent: that is not checked. */
+  /** What the statement must be bound to. Not checked if absent. */
   subject?: Subject | undefined;
   signed: boolean;
   /** Fields that only this kind of statement has. */
   own: readonly string[];
   optional?: readonly string[];
-  /** Votes and commands have names of their own for these two. */
+  /** Approval responses and commands use different names for these two refusals. */
   malformed: Name;
   expired: Name;
-  /** What only this kind is refused for. Checked before the nonce, because it says more. */
+  /** Checks specific to this kind. They run before the nonce check because their messages are more helpful. */
   ownRefusal?: () => Refused<Name> | undefined;
-  /** ISO 8601. Absent: its times are not checked. */
+  /** ISO 8601. If absent, timestamps are not checked. */
   now?: string;
 }
 
-/** Why a statement does not count, apart from its signature. The most useful refusal comes first. */
+/** Why a statement is refused, without checking its signature. Returns the most helpful refusal. */
 export function statementRefusal<Name extends string>(
   fields: Fields | undefined,
   rules: Rules<Name>,
 ): Refused<StatementRefusal | Name> | undefined {
-  if (!fields) return [rules.malformed, 'It must be one JSON object.'];
+  if (!fields) return [rules.malformed, 'The input must be a single JSON object.'];
   if (fields.unreadablePayload === true) return [rules.malformed, notDecoded];
   const { subject, signed, ownRefusal } = rules;
   return (
@@ -67,57 +67,66 @@ export function statementRefusal<Name extends string>(
 }
 
 const notDecoded =
-  'It cannot be decoded. If it was sent with the `temporal` command, its profile has a codec, which this worker does not know: use a profile without one, or cpr.';
+  'The input cannot be decoded. If you sent it with the `temporal` CLI, the CLI profile uses a codec that this worker does not have. Use a profile without a codec, or use cpr.';
 
 function formRefusal<Name extends string>(
   fields: Fields,
   { subject, signed, own, optional = [], malformed }: Rules<Name>,
 ): Refused<'NoSignature' | Name> | undefined {
   if (signed && subject && isBlank(fields.signature))
-    return ['NoSignature', `Approvals of ${subject.cluster} must be signed, and this has no signature.`];
+    return [
+      'NoSignature',
+      `Approvals for ${subject.cluster} must be signed, but this message has no signature.`,
+    ];
   const known = [...own, ...optional, 'by', 'reason', ...signedFieldNames, 'signature'];
   const fault = shapeFault(fields, known, signed ? [...own, ...signedFieldNames] : own);
   return fault === undefined ? undefined : [malformed, `${sentenceCase(fault)}.`];
 }
 
 function authorRefusal({ by, reason }: Fields): Found {
-  if (isBlank(by)) return ['NoName', 'Put your name into "by".'];
-  return isBlank(reason) ? ['NoReason', 'Say why in "reason", for everybody who reads about it.'] : undefined;
+  if (isBlank(by)) return ['NoName', 'Enter your name in "by".'];
+  return isBlank(reason) ? ['NoReason', 'Enter a reason in "reason". Others will read it.'] : undefined;
 }
 
-/** The command that sends each kind, and to what its nonce belongs. */
+/** For each kind: the command that sends it, and what its nonce identifies. */
 const kinds: Record<StatementKind, { command: string; about: string }> = {
-  vote: { command: 'approve', about: 'gate' },
+  vote: { command: 'approve', about: 'approval request' },
   resolveStep: { command: 'resolve', about: 'failure' },
   abort: { command: 'abort', about: 'run' },
   supersede: { command: 'recover --supersede', about: 'run' },
-  pause: { command: 'pause', about: 'brake' },
-  resume: { command: 'resume', about: 'brake' },
+  pause: { command: 'pause', about: 'pause' },
+  resume: { command: 'resume', about: 'pause' },
 };
 
-/** Shown first to somebody whose signed statement did not count: nobody writes one by hand. */
+/** The hint for a refused signed statement. It names a command, because signed statements are not written manually. */
 export function howToSign({ kind, cluster }: Subject): string {
-  const elsewhere = kind === 'supersede' ? '' : '; with --print it prints one for pasting';
-  return `"cpr ${kinds[kind].command} ${cluster}" signs and sends one that counts${elsewhere}.`;
+  const elsewhere = kind === 'supersede' ? '' : '; add --print to print it for pasting';
+  return `Run "cpr ${kinds[kind].command} ${cluster}" to sign and send a valid message${elsewhere}.`;
 }
 
-/** Everything but the nonce and the times. `signed`: no field may be left out, or the statement would count elsewhere too. */
+/** Checks all bindings except the nonce and timestamps. Signed statements need every field, to prevent reuse. */
 function foreignRefusal(fields: Fields, subject: Subject, signed: boolean): Found {
   const differs = (name: keyof Subject) =>
     (signed || !isBlank(fields[name])) && textOf(fields[name]) !== subject[name];
-  if (differs('kind')) return ['WrongKind', `Its kind must be ${subject.kind}, not ${excerpt(fields.kind)}.`];
+  if (differs('kind')) return ['WrongKind', `"kind" must be ${subject.kind}, not ${excerpt(fields.kind)}.`];
   if (differs('cluster'))
-    return ['ForeignCluster', `It is about ${excerpt(fields.cluster)}, and this is ${subject.cluster}.`];
+    return [
+      'ForeignCluster',
+      `The message is for cluster ${excerpt(fields.cluster)}, but this is ${subject.cluster}.`,
+    ];
   if (differs('workflow') || differs('firstRun'))
-    return ['ForeignRun', `It is about another run than this one of ${subject.workflow}.`];
-  // Whoever wants to stop a run means it whatever its plan is by now.
+    return ['ForeignRun', `The message is not for this run of ${subject.workflow}.`];
+  // A request to stop a run applies even if the plan has changed.
   if (subject.kind === 'abort' || subject.kind === 'supersede' || !differs('plan')) return undefined;
-  return ['StalePlan', `It is about plan ${short(fields.plan)}; the plan now is ${short(subject.plan)}.`];
+  return [
+    'StalePlan',
+    `The message is for plan ${short(fields.plan)}, but the current plan is ${short(subject.plan)}.`,
+  ];
 }
 
 function nonceRefusal(fields: Fields, { kind, nonce }: Subject): Found {
   if (fields.nonce === undefined || textOf(fields.nonce) === nonce) return undefined;
-  return ['WrongNonce', `The nonce is not that of this ${kinds[kind].about}.`];
+  return ['WrongNonce', `The nonce does not match this ${kinds[kind].about}.`];
 }
 
 function timeRefusal<Name extends string>(
@@ -133,15 +142,15 @@ function timeRefusal<Name extends string>(
   if (issued !== undefined && issued > at + clockToleranceMs)
     return [
       'IssuedInFuture',
-      `The signer's clock said ${iso(issued)} when it was issued; it is ${now} here.`,
+      `The message was issued at ${iso(issued)} by the signer's clock, but the current time is ${now}.`,
     ];
   if (expires === undefined) return undefined;
   if (issued !== undefined && expires < issued) return [malformed, '"expires" is before "issued".'];
   if (expires + clockToleranceMs > at) return undefined;
-  return [expired, `It expired at ${iso(expires)}; it is ${now} now.`];
+  return [expired, `The message expired at ${iso(expires)}; the current time is ${now}.`];
 }
 
-/** What only the person who signs can fill in. */
+/** Placeholders for the fields that the signer fills in. */
 export const blanks: Said = {
   by: '<your name>',
   reason: '<why>',
@@ -151,7 +160,7 @@ export const blanks: Said = {
 
 export const signatureBlank = '<what ssh-keygen -Y sign wrote>';
 
-/** The statement as it was sent, nothing trimmed: that is what the signature must be over. Only for input that was judged. */
+/** The statement exactly as sent, untrimmed, because the signature covers those values. Requires validated input. */
 export function sentStatement(fields: object): { statement: Statement; signature: string } {
   const { signature = '', ...statement } = fields as Statement;
   return { statement, signature };

@@ -2,7 +2,7 @@ import type { ResolveAction, RunState } from '../run/run.ts';
 import type { Vote } from './gate.ts';
 import type { RunStatementKind, Said, Statement, Subject } from './signed-fields.ts';
 
-/** What a person wants to say to a run. */
+/** The action that a person requests from a run. */
 export type Intent =
   | { kind: 'vote'; decision: Vote['decision'] }
   | { kind: 'resolveStep'; action: ResolveAction }
@@ -10,9 +10,9 @@ export type Intent =
   | { kind: 'supersede' };
 
 /**
- * What to send to the run for this intent; in mode `signed` it must be signed, and the `signature` added. It names the cluster:
- * for an approval of a plan that is not reversible, call this only after the person has typed that name or quoted the plan's
- * digest. Undefined when the run does not wait for such a statement: no gate is open, or no step is blocked.
+ * Builds the statement for an intent. In `signed` mode, the caller must sign it and add `signature`. It includes the
+ * cluster name, so for an approval of an irreversible plan, call this only after the person has typed that name or quoted
+ * the plan's digest. Returns undefined if no matching approval request is open or no step is blocked.
  */
 export function statementFor(state: RunState, intent: Intent, said: Said): Statement | undefined {
   const subject = subjectOf(state, intent.kind);
@@ -24,13 +24,13 @@ export function statementFor(state: RunState, intent: Intent, said: Said): State
   return statementOf(subject, { stepId, since, action: intent.action }, said);
 }
 
-/** A statement of any kind; `own` are the fields that only this kind has. */
+/** Builds a statement of any kind. `own` holds the fields specific to that kind. */
 export function statementOf(subject: Subject, own: Record<string, string>, said: Said): Statement {
   const { by, reason, issued, expires } = said;
   return { ...own, by, reason, ...subject, issued, expires };
 }
 
-/** What a statement must be about now; undefined when the run does not wait for one. */
+/** What a statement must currently be bound to. Undefined if the run is not waiting for this kind of statement. */
 export function subjectOf(state: RunState, kind: RunStatementKind): Subject | undefined {
   if (kind === 'vote') return state.gate?.subject;
   const nonce = kind === 'resolveStep' ? state.blocked?.nonce : state.nonce;

@@ -18,7 +18,7 @@ import type { Collected } from '../read/collect.ts';
 import type { KubernetesObject } from '../read/objects.ts';
 import type { Kind, Objects } from './objects.ts';
 
-/** Takes out the objects that cannot be parsed, so that one does not hide all others of its kind. */
+/** Drops objects that cannot be parsed, so that one bad object does not hide all others of its kind. */
 export function dropBroken(collected: Collected, damaged: (what: string) => void): void {
   for (const [kind, parse] of Object.entries(parsers) as [Kind, (object: unknown) => unknown][]) {
     const objects = collected.objects.get(kind) ?? new Map<string, KubernetesObject>();
@@ -39,14 +39,14 @@ const parsers: { [K in Kind]: (object: Objects[K]) => unknown } = {
   BareMetalHost: (host) => parseHosts([host]),
   CertificateSigningRequest: (request) => [parseCsr(request), parseWaiting([request])],
   ClusterOperator: parseClusterOperator,
-  // Its parser says itself what is missing: an installation has no history yet.
+  // Its parser reports missing fields itself; a cluster being installed has no history yet.
   ClusterVersion: () => {},
   Deployment: (deployment) => parseMetal3(deployment, []),
   Etcd: (operator) => parseStaticPodOperator('etcd', operator),
   Infrastructure: ({ status }) => {
     const names = [status?.apiServerInternalURI, status?.apiServerURL, status?.infrastructureName];
     if (names.some((name) => name !== undefined && typeof name !== 'string'))
-      throw new Error('a name is no text');
+      throw new Error('a name is not a string');
   },
   KubeAPIServer: (operator) => parseStaticPodOperator('kubeapiserver', operator),
   KubeControllerManager: (operator) => parseStaticPodOperator('kubecontrollermanager', operator),

@@ -16,7 +16,7 @@ import type { Collected } from '../read/collect.ts';
 import { signsIn } from '../read/etcd-log.ts';
 import { objectsOf, readingOf, readingOfOne, sources } from './objects.ts';
 
-/** The second look, at the members and their operator. Undefined: the must-gather does not have the operator. */
+/** The detailed observation of the etcd members and operator. Undefined if the must-gather lacks the operator. */
 export function etcdObservationOf(
   collected: Collected,
   { cluster, at, api, masters, platform, cost }: Observation,
@@ -38,14 +38,14 @@ export function etcdObservationOf(
       controlPlane: status?.controlPlaneTopology ?? '',
     })),
     remediators,
-    copies: unknown('a must-gather does not have the inventory', 'must-gather'),
+    copies: unknown('a must-gather does not include the inventory', 'must-gather'),
     cost,
   };
 }
 
 function orUnknown<T>(reading: Reading<T | 'none'> | undefined, source: string): Reading<T> {
   if (!reading || (reading.known && reading.value === 'none'))
-    return unknown('the must-gather does not have it', source);
+    return unknown('not included in the must-gather', source);
   return reading as Reading<T>;
 }
 
@@ -55,12 +55,12 @@ function etcdMasterOf(
   masters: number,
 ): EtcdMaster {
   const object = objectsOf(collected, 'Node').find(({ metadata }) => metadata?.name === name);
-  const onNode = unknown('nobody looks at a node for a must-gather', 'must-gather');
+  const onNode = unknown('a must-gather does not include a node inspection', 'must-gather');
   return {
     name,
     node: object
       ? parsedReading(() => parseNode(object), sources.Node)
-      : unknown('the must-gather does not have this Node', sources.Node),
+      : unknown('the must-gather does not include this Node', sources.Node),
     machine: machineOf(collected, name, object),
     pod: podOf(collected, name),
     kubelet: mapReading(node, ({ ready }) => ({
@@ -76,20 +76,20 @@ function etcdMasterOf(
       reach: onNode,
       alarms: onNode,
     },
-    certificates: unknown('the Secret etcd-all-certs is blanked in a must-gather', 'must-gather'),
+    certificates: unknown('the Secret etcd-all-certs is redacted in a must-gather', 'must-gather'),
     room: onNode,
   };
 }
 
 /**
- * What the member's log says of its end. Its disk was not looked at: where the log names no fault, nothing is known, and where it does,
- * the rest is as if it were well, so that only the log speaks.
+ * Derives host state from the member's log, because the disk was not inspected. Without a fault in the log, the state is
+ * unknown. With one, all other fields are reported as healthy so that only the log affects the diagnosis.
  */
 function hostOf({ etcdLogs }: Collected, name: string, masters: number): EtcdMaster['host'] {
   const source = `namespaces/openshift-etcd/pods/etcd-${name}/etcd/etcd/logs`;
   const log = signsIn(etcdLogs.get(`etcd-${name}`) ?? [], masters);
   if (Object.values(log).every((times) => times === 0))
-    return unknown('nobody looks at a disk for a must-gather, and the log names no fault', source);
+    return unknown('a must-gather does not include a disk inspection, and the log shows no fault', source);
   return known(
     {
       data: { state: 'present', faults: [], freeBytes: 0, writable: true, ownMount: false },
@@ -101,11 +101,11 @@ function hostOf({ etcdLogs }: Collected, name: string, masters: number): EtcdMas
   );
 }
 
-/** Only where the namespace was gathered is a pod that is not there missing. */
+/** An absent pod counts as missing only if its namespace was gathered. */
 function podOf(collected: Collected, name: string): EtcdMaster['pod'] {
   return readingOf(collected, 'Pod', (pods: EtcdPodObject[]) => {
     const own = pods.filter(({ metadata }) => metadata?.namespace === etcdNamespace);
-    if (own.length === 0) throw new Error(`the must-gather has no pods of ${etcdNamespace}`);
+    if (own.length === 0) throw new Error(`the must-gather has no pods in ${etcdNamespace}`);
     return parseEtcdPod(own, name);
   });
 }
@@ -114,7 +114,7 @@ function machineOf(collected: Collected, name: string, node: NodeObject | undefi
   const annotations = node?.metadata?.annotations;
   const hasMachine = annotations?.['machine.openshift.io/machine'] !== undefined;
   const machines = objectsOf(collected, 'Machine');
-  // On a cluster without Machines none was gathered; where the Node names one, it is missing here.
+  // A cluster may have no Machines at all. If the Node refers to one, the must-gather is incomplete.
   if (machines.length === 0 && !hasMachine && node) return known({ state: 'none' }, sources.Machine);
   return readingOf(collected, 'Machine', (all: MachineObject[]) => parseMachine(all, { name, annotations }));
 }

@@ -10,7 +10,7 @@ import { minutesBetween } from '../read/minutes.ts';
 import type { EtcdAnswers } from './member-view.ts';
 import { objectsOf, sources } from './objects.ts';
 
-/** What a must-gather shows of one master. Nobody has looked at the node itself. */
+/** Observes one master from the must-gather. The node itself was not inspected. */
 export function observeMaster(
   collected: Collected,
   name: string,
@@ -27,10 +27,10 @@ export function observeMaster(
     node,
     mirrorPods: parsed(pods, parseMirrorPods),
     operatorPods: parsed(pods, (list) => parseOperatorPods(list, name)),
-    kubelet: unknown('nobody looks at a node for a must-gather', 'must-gather', 'NotGathered'),
+    kubelet: unknown('a must-gather does not include a node inspection', 'must-gather', 'NotGathered'),
     etcd: member.read.known ? member.read : podHealth(pods, `etcd-${name}`, node),
     apiServer: valueOf(node)?.isArbiter
-      ? known({ healthy: true, detail: 'an arbiter has none' }, node.source)
+      ? known({ healthy: true, detail: 'an arbiter has no API server' }, node.source)
       : podHealth(pods, `kube-apiserver-${name}`, node),
     member,
     kubeletLog: kubeletLogOf(collected, name, at),
@@ -42,7 +42,7 @@ function parsed<T, U>(reading: Reading<T>, parse: (value: T) => U): Reading<U> {
 }
 
 function nodeOf(object: NodeObject | undefined): Reading<NodeStatus> {
-  if (!object) return unknown('the must-gather does not have this Node', sources.Node);
+  if (!object) return unknown('the must-gather does not include this Node', sources.Node);
   return parsedReading(() => parseNode(object), sources.Node);
 }
 
@@ -55,7 +55,7 @@ function podsOn(collected: Collected, node: string): Reading<PodObject[]> {
   );
 }
 
-/** As the kubelet of the node has last reported it; what a kubelet that is silent has reported says nothing. */
+/** Pod health as last reported by the kubelet. Unknown if the kubelet has stopped reporting. */
 function podHealth(
   pods: Reading<PodObject[]>,
   name: string,
@@ -64,9 +64,9 @@ function podHealth(
   const source = pods.source;
   if (!pods.known) return pods;
   if (!node.known || node.value.ready === 'Unknown')
-    return unknown('the kubelet there does not report', source);
+    return unknown('the node’s kubelet is not reporting', source);
   const pod = pods.value.find(({ metadata }) => metadata?.name === name);
-  if (!pod) return unknown(`the must-gather does not have the pod ${name}`, source);
+  if (!pod) return unknown(`the must-gather does not include the pod ${name}`, source);
   return parsedReading(() => {
     const ready = (pod.status?.conditions ?? []).find(({ type }) => type === 'Ready');
     const isReady = ready?.status === 'True';
@@ -74,7 +74,7 @@ function podHealth(
   }, source);
 }
 
-/** Logs name a host with or without its domain. Of several logs the one that goes on for longest counts. */
+/** Logs may omit the host's domain. If several logs match, the one that ends latest is used. */
 function kubeletLogOf(
   { kubeletLogs }: Collected,
   node: string,
@@ -86,7 +86,7 @@ function kubeletLogOf(
       if (node !== host && !node.startsWith(`${host}.`)) continue;
       if (!own || minutesBetween(own.log.newest, log.newest) < HALF_A_YEAR) own = { file, log };
     }
-  if (!own) return unknown('the must-gather does not have the log of its kubelet', 'host_service_logs');
+  if (!own) return unknown('the must-gather does not include the kubelet log', 'host_service_logs');
   return known(factsOf(own.log, Date.parse(at)), own.file);
 }
 

@@ -4,8 +4,8 @@ import type { Collected } from '../read/collect.ts';
 import { objectsOf } from './objects.ts';
 
 /**
- * The names of the masters: those that a Node, the etcd operator or a static pod shows. A Node may be missing, and is then not
- * known. Logs name a host, perhaps without its domain, so they count only where nothing else is there.
+ * The master names found in Nodes, the etcd operator's status or static pods; a master's Node may be missing. Host names
+ * from logs are only a fallback, because they may omit the domain.
  */
 export function mastersIn(collected: Collected): string[] {
   const shown = [
@@ -23,7 +23,7 @@ export function mastersIn(collected: Collected): string[] {
   return [...new Set(shown.length > 0 ? shown : hostsIn(collected).filter(isNodeName))].sort();
 }
 
-/** The log of all masters is one file; every node may have one of its own. */
+/** All masters share one log file, whereas per-node logs can belong to any node. */
 function hostsIn({ kubeletLogs }: Collected): string[] {
   return [...kubeletLogs]
     .filter(([file]) => file.includes('host_service_logs/masters/'))

@@ -7,8 +7,8 @@ import { known, type Reading, unknown, valueOf } from '../../domain/cluster/read
 import type { Collected } from '../read/collect.ts';
 
 /**
- * What the member on each master says, from the files of `etcd_info`. All were asked from one pod, through all client URLs, so
- * members that cannot reach each other would look well here.
+ * Each member's responses, from the `etcd_info` files. One pod queried all client URLs, so members that cannot reach
+ * each other can still appear healthy.
  */
 export interface EtcdAnswers {
   members: Reading<EtcdMember[]>;
@@ -21,7 +21,7 @@ export function etcdAnswers({ etcd }: Pick<Collected, 'etcd'>): EtcdAnswers {
   const ask = <T>(name: string, parse: (text: string) => T): Reading<T> => {
     const text = etcd.get(name);
     const source = `etcd_info/${name}.json`;
-    if (text === undefined) return unknown('the must-gather does not have it', source);
+    if (text === undefined) return unknown('not included in the must-gather', source);
     return parsedReading(() => parse(text), source);
   };
   const members = mapReading(ask('member_list', parseMembers), (said) => said.members);
@@ -44,25 +44,25 @@ export function etcdAnswers({ etcd }: Pick<Collected, 'etcd'>): EtcdAnswers {
         reach,
         read: read
           ? known({ healthy: read.healthy, detail: read.detail }, reach.source)
-          : unknown('its member was not asked', reach.source),
+          : unknown('the etcd member was not queried', reach.source),
       };
     },
   };
 }
 
-/** A member that does not answer is left out of the list. */
+/** Unresponsive members are absent from the list. */
 function statusesIn(text: string): Answered[] {
-  // Each is parsed as the answer of one member; the numbers stay texts, so no id loses its last digits.
+  // Parse each entry as one member's response. Numbers stay strings so that 64-bit IDs keep their precision.
   return (listIn(parseLossless(text)) ?? []).map((one) => parseStatus(JSON.stringify([one])));
 }
 
 function statusOf(member: EtcdMember | undefined, statuses: Reading<Answered[]>): Reading<Answered> {
   if (!statuses.known) return statuses;
   const own = member && statuses.value.find(({ self }) => self.memberId === member.id);
-  return own ? known(own, statuses.source) : unknown('its member did not answer', statuses.source);
+  return own ? known(own, statuses.source) : unknown('the etcd member did not respond', statuses.source);
 }
 
-/** By its address, and by its name only where no address is known: after a replacement another member has the old name. */
+/** Matches by name only if no address is known, because a replacement member reuses the old name. */
 function memberAt(
   { name, addresses }: { name: string; addresses: string[] },
   members: EtcdMember[],

@@ -4,7 +4,7 @@ import type * as platform from '../../activities/connections/objects/platform-ob
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
 
-/** The files that hold each kind, as evidence names them. */
+/** The path of each kind's files, cited as the source of evidence. */
 export const sources = {
   BareMetalHost: 'namespaces/openshift-machine-api/metal3.io/baremetalhosts',
   CertificateSigningRequest: 'cluster-scoped-resources/certificates.k8s.io/certificatesigningrequests',
@@ -26,7 +26,7 @@ export const sources = {
 
 export type Kind = keyof typeof sources;
 
-/** Their fields are as they were written, so whoever parses them has to expect anything. */
+/** These objects are not validated, so parsers must handle arbitrary field values. */
 export interface Objects {
   BareMetalHost: platform.BareMetalHostObject;
   CertificateSigningRequest: CsrObject;
@@ -56,7 +56,7 @@ export function objectsOf<K extends Kind>({ objects }: Pick<Collected, 'objects'
   return [...(objects.get(kind)?.values() ?? [])] as Objects[K][];
 }
 
-/** Unknown if the must-gather has no such object, or if it cannot be parsed. */
+/** Unknown if the must-gather has no such object or the object cannot be parsed. */
 export function readingOf<K extends Kind, T>(
   collected: Pick<Collected, 'objects'>,
   kind: K,
@@ -67,7 +67,7 @@ export function readingOf<K extends Kind, T>(
   return parsedReading(() => parse(found), sources[kind]);
 }
 
-/** The same, for the only one: `cluster`, `version`. */
+/** Like `readingOf`, for singletons such as `cluster` and `version`. */
 export function readingOfOne<K extends Kind, T>(
   collected: Pick<Collected, 'objects'>,
   kind: K,

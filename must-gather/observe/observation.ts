@@ -11,7 +11,7 @@ import { etcdAnswers } from './member-view.ts';
 import { objectsOf, readingOf, sources } from './objects.ts';
 import { observePlatform } from './platform.ts';
 
-/** The look that a must-gather amounts to: what it does not hold is unknown. */
+/** Builds an observation from a must-gather. Anything not included is unknown. */
 export function observationOf(collected: Collected, cluster: string): Observation {
   const masters = mastersIn(collected);
   const etcd = etcdAnswers(collected);
@@ -23,7 +23,7 @@ export function observationOf(collected: Collected, cluster: string): Observatio
     at,
     api: apiIn(collected),
     masters: masters.map((name) => observeMaster(collected, name, { etcd, at })),
-    signer: absent('the lease of the kube-controller-manager'),
+    signer: absent('the kube-controller-manager Lease'),
     csrs: readingOf(collected, 'CertificateSigningRequest', (objects) =>
       objects
         .filter(({ spec }) => spec?.signerName === clientSigner)
@@ -31,7 +31,7 @@ export function observationOf(collected: Collected, cluster: string): Observatio
         .filter(({ commonName }) => masters.some((name) => commonName === nodeCommonName(name))),
     ),
     bootstrapSecret: absent('tokens'),
-    powers: absent('permissions of cpr'),
+    powers: absent('cpr’s permissions'),
     platform: observePlatform(collected, masters),
     lentSettings: [],
     workers: readingOf(collected, 'Node', (nodes) => parseWorkers(nodes, masters)),
@@ -41,10 +41,10 @@ export function observationOf(collected: Collected, cluster: string): Observatio
 }
 
 function absent(what: string) {
-  return unknown(`a must-gather does not have ${what}`, 'must-gather');
+  return unknown(`a must-gather does not include ${what}`, 'must-gather');
 }
 
-/** `https://api.prod-eu-1.example.com:6443`: the cluster's name is the second part. Empty: it is not said. */
+/** Extracts `prod-eu-1` from `https://api.prod-eu-1.example.com:6443`. Empty if the name is unknown. */
 export function nameOfCluster(collected: Collected): string {
   const [infrastructure] = objectsOf(collected, 'Infrastructure');
   const { apiServerURL = '', infrastructureName = '' } = infrastructure?.status ?? {};
@@ -52,7 +52,7 @@ export function nameOfCluster(collected: Collected): string {
   return verbatim(name ?? infrastructureName, 100);
 }
 
-/** Without an API that answers there is no must-gather. */
+/** The API must have been reachable, or there would be no must-gather. */
 function apiIn(collected: Collected): Observation['api'] {
   const [infrastructure] = objectsOf(collected, 'Infrastructure');
   const server = verbatim(infrastructure?.status?.apiServerInternalURI ?? '', 300);

@@ -17,7 +17,7 @@ import type { Collected } from '../read/collect.ts';
 import { unreachedIn } from '../read/operator-log.ts';
 import { objectsOf, readingOf, readingOfOne, sources } from './objects.ts';
 
-/** What the platform's operators said when it was gathered. */
+/** The status of the platform operators when the must-gather was collected. */
 export function observePlatform(collected: Collected, masters: string[]): PlatformView {
   return {
     operators: staticPodOperators(collected),
@@ -38,14 +38,14 @@ const operatorKinds = [
   ['KubeScheduler', 'kubescheduler'],
 ] as const;
 
-/** Those that are there: one that is missing says nothing about the others. */
+/** Returns the operators that are present; a missing one does not invalidate the others. */
 function staticPodOperators(collected: Collected): PlatformView['operators'] {
   const found = operatorKinds.flatMap(([kind, name]) =>
     objectsOf(collected, kind).map((object) => parseStaticPodOperator(name, object)),
   );
   const source = 'cluster-scoped-resources/operator.openshift.io';
   return found.length === 0
-    ? unknown('the must-gather has no operators of static pods', source)
+    ? unknown('the must-gather has no static pod operators', source)
     : known(found, source);
 }
 
@@ -53,10 +53,10 @@ function unreachedBy({ etcdOperatorLog }: Collected): NonNullable<PlatformView['
   const source = 'namespaces/openshift-etcd-operator/pods/*/etcd-operator/etcd-operator/logs/current.log';
   return etcdOperatorLog
     ? known(unreachedIn(etcdOperatorLog), source)
-    : unknown("the must-gather does not have the log of etcd's operator", source);
+    : unknown("the must-gather does not include the etcd operator's log", source);
 }
 
-/** A platform of another kind has none. */
+/** Only bare-metal platforms have BareMetalHosts. */
 function hostsIn(collected: Collected): NonNullable<PlatformView['hosts']> {
   const hosts = objectsOf(collected, 'BareMetalHost');
   return hosts.length === 0
@@ -73,7 +73,7 @@ function metal3In(collected: Collected): PlatformView['metal3'] {
   return known(parseMetal3(metal3, pods), sources.Deployment);
 }
 
-/** Where Machines were gathered there would be their health checks, too. */
+/** If Machines were gathered, any health checks would have been gathered too. */
 function remediatorsIn(
   collected: Collected,
   masters: string[],
@@ -83,7 +83,7 @@ function remediatorsIn(
   const nodeChecks = objectsOf(collected, 'NodeHealthCheck');
   const source = sources.MachineHealthCheck;
   if (machines.length + machineChecks.length + nodeChecks.length === 0)
-    return unknown('the must-gather has no health checks of nodes', source);
+    return unknown('the must-gather has no node health checks', source);
   const labelsOf = (objects: (MachineObject | NodeObject)[]) =>
     objects.length < masters.length ? undefined : objects.map(({ metadata }) => metadata?.labels ?? {});
   const ofMasters = machines.filter(({ status }) => masters.includes(status?.nodeRef?.name ?? ''));

@@ -10,7 +10,7 @@ const BLOCK = 512;
 /** An archive ends with two empty blocks. */
 const endMark = 2 * BLOCK;
 
-/** The files of a tar archive, gzipped or not, one after the other: nothing is unpacked to the disk. */
+/** Streams the files of a tar archive, optionally gzipped, without extracting anything to disk. */
 export async function* entriesOfArchive(path: string, watch: Watch): AsyncGenerator<Entry> {
   const { size } = await stat(path);
   const files = extract();
@@ -20,7 +20,7 @@ export async function* entriesOfArchive(path: string, watch: Watch): AsyncGenera
     for await (const file of files) {
       watch.signal.throwIfAborted();
       const { name, type, mtime } = file.header;
-      // Links lead elsewhere, and nothing that matters is one.
+      // Links can point outside the archive, and no required file is a link.
       if (type === 'file') {
         const content = () => untilDamaged(file as AsyncIterable<Uint8Array>, name, watch);
         yield { path: name, changedMs: mtime.getTime(), content };
@@ -44,13 +44,13 @@ async function* bytesOf(path: string, size: number, { signal, progress }: Watch)
   }
 }
 
-/** Throws at the end if it was cut off between two files, which nothing else would notice. */
+/** Throws at the end if the archive is truncated between two files, which would otherwise go undetected. */
 async function* wholeTar(tar: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let end: Uint8Array = new Uint8Array();
   for await (const chunk of tar) {
     end = Buffer.concat([end, chunk.subarray(-endMark)]).subarray(-endMark);
     yield chunk;
   }
-  if (end.length < BLOCK) throw new Error(end.length === 0 ? 'it is empty' : 'it is none');
-  if (end.some((byte) => byte !== 0)) throw new Error('it is cut off, so some files are missing');
+  if (end.length < BLOCK) throw new Error(end.length === 0 ? 'the file is empty' : 'not a tar archive');
+  if (end.some((byte) => byte !== 0)) throw new Error('the file is truncated, so some files are missing');
 }

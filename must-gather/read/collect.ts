@@ -9,30 +9,30 @@ import { type Place, placeOf } from './places.ts';
 import { forEachLine, textOf } from './text.ts';
 import { noteGathering, noteTimes, type Times } from './time.ts';
 
-/** What was found in a must-gather: as it was written, but each object once. */
+/** The raw contents of a must-gather, with objects deduplicated. */
 export interface Collected {
   objects: ObjectsByKind;
-  /** The answers of etcdctl, by the names of their files. */
+  /** etcdctl output, by file name. */
   etcd: Map<string, string>;
-  /** By the file, then by the host that it names. */
+  /** By file, then by host. */
   kubeletLogs: Map<string, Map<string, KubeletLog>>;
-  /** Hosts that run etcd or an API server, where no Node object says so. */
+  /** Hosts that run etcd or an API server, for masters that have no Node object. */
   masters: Set<string>;
   etcdOperatorLog?: OperatorLog;
-  /** The end of each log, by the name of its pod. */
+  /** The tail of each log, by pod name. */
   etcdLogs: Map<string, string[][]>;
-  /** What `cpr gather` has written. */
+  /** The observation saved by `cpr gather`. */
   look?: string;
   times: Times;
-  /** One of the archives that lie in it, unread. */
+  /** One of the nested archives, which are not read. */
   archive?: string;
-  /** Folders as `oc` names them, one for each must-gather. */
+  /** The directories that `oc` creates, one per must-gather. */
   gatherings: Set<string>;
-  /** The folder of each cluster, by the id of its only ClusterVersion. */
+  /** Each cluster's directory, by the UID of its ClusterVersion. */
   clusters: Map<string, string>;
 }
 
-/** Goes through all files once, in the order in which they lie there. */
+/** Reads all files in a single pass, in storage order. */
 export async function collect(
   entries: AsyncIterable<Entry>,
   damaged: (what: string) => void,
@@ -52,7 +52,7 @@ export async function collect(
     if (/\.(tar|tgz|tar\.gz)$/.test(entry.path)) found.archive ??= entry.path;
     if (place === undefined) continue;
     found.times.writtenMs = Math.max(found.times.writtenMs, entry.changedMs);
-    // `oc` names the folder so; below it there is one more for each image.
+    // `oc` creates this directory, with one subdirectory per image.
     const [folder] = /^(?:.*\/)?must-gather\.local\.[^/]+(?=\/)/.exec(entry.path) ?? [];
     if (folder !== undefined) found.gatherings.add(folder);
     try {
@@ -64,7 +64,7 @@ export async function collect(
   return found;
 }
 
-/** Whether there is anything from which a diagnosis could be made. */
+/** True if there is nothing to base a diagnosis on. */
 export function isEmpty({ look, objects, etcd, kubeletLogs, etcdLogs }: Collected): boolean {
   return look === undefined && [objects, etcd, kubeletLogs, etcdLogs].every(({ size }) => size === 0);
 }
@@ -73,8 +73,8 @@ async function take(found: Collected, entry: Entry, place: Place): Promise<void>
   const useLine = lineReader(found, entry.path, place);
   if (useLine) return forEachLine(entry, useLine);
   const text = await textOf(entry);
-  if (text === undefined) throw new Error('it is too large to be read');
-  // Nobody answered when it was gathered.
+  if (text === undefined) throw new Error('the file is too large to read');
+  // The command returned nothing during collection.
   if (text.trim() === '') return;
   if (place.holds === 'objects') takeObjects(found, text, entry.path);
   if (place.holds === 'etcd') found.etcd.set(place.answer, text);
@@ -84,7 +84,7 @@ async function take(found: Collected, entry: Entry, place: Place): Promise<void>
     found.masters.add(place.node);
 }
 
-/** For logs, which can be longer than the memory. */
+/** Logs are read line by line, because they may not fit in memory. */
 function lineReader(found: Collected, path: string, place: Place): ((line: string) => void) | undefined {
   if (place.holds === 'kubelet log') {
     const logs = new Map<string, KubeletLog>();

@@ -3,7 +3,7 @@ import { opendir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { type Entry, untilDamaged, type Watch } from './entry.ts';
 
-/** The files below a directory. Links are not followed: an unpacked archive may hold one that leads out of it. */
+/** Lists files recursively. Links are not followed, because an extracted archive may link outside its directory. */
 export async function* entriesOfDirectory(root: string, watch: Watch): AsyncGenerator<Entry> {
   let bytes = 0;
   const counted = async function* (file: string) {
@@ -15,7 +15,7 @@ export async function* entriesOfDirectory(root: string, watch: Watch): AsyncGene
   for await (const file of filesBelow(root, watch)) {
     watch.signal.throwIfAborted();
     const path = relative(root, file);
-    // One that has just been deleted is missed only if it is wanted.
+    // A file that was just deleted is reported only if its content is needed.
     const changedMs = (await stat(file).catch(() => undefined))?.mtimeMs ?? 0;
     yield { path, changedMs, content: () => untilDamaged(counted(file), path, watch) };
   }

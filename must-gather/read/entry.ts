@@ -1,23 +1,23 @@
 /** One file of a must-gather, in a directory or in an archive. */
 export interface Entry {
-  /** As in the archive, or relative to the directory. It is only a name: nothing is written by it. */
+  /** The path in the archive, or relative to the directory. It is never used for writing. */
   path: string;
-  /** When it was last changed, in ms. */
+  /** Modification time in ms. */
   changedMs: number;
-  /** To be read before the next entry is asked for, or not at all. It does not throw: it ends where the data is damaged. */
+  /** Read this before requesting the next entry, or skip it. Never throws: the stream ends at damaged data. */
   content: () => AsyncIterable<Uint8Array>;
 }
 
-/** What the reading is told, and what it tells. */
+/** Cancellation and callbacks for a read. */
 export interface Watch {
   signal: AbortSignal;
-  /** Bytes that were read from the disk; `of` is 0 where the whole is not known. */
+  /** Bytes read from disk. `of` is 0 if the total is unknown. */
   progress: (bytes: number, of: number) => void;
   /** What could not be read, and why. */
   damaged: (what: string) => void;
 }
 
-/** Ends where `bytes` fails, and says so. */
+/** Ends the stream and reports the error if `bytes` fails. */
 export async function* untilDamaged(
   bytes: AsyncIterable<Uint8Array>,
   name: string,

@@ -1,6 +1,6 @@
 import type { EtcdLogSign } from '../../domain/cluster/etcd/observation.ts';
 
-/** As much of each container's log as a look at the node reads: what it said before it gave up stands at the end. */
+/** The same number of lines that a node inspection reads per container. Fatal errors are at the end of the log. */
 const lastLines = 100;
 
 export function keepLast(lines: string[], line: string): void {
@@ -8,7 +8,7 @@ export function keepLast(lines: string[], line: string): void {
   if (lines.length > 2 * lastLines) lines.splice(0, lines.length - lastLines);
 }
 
-/** These end a start too, and say nothing about the data. */
+/** These errors also abort startup, but do not indicate corrupt data. */
 const outside =
   /already locked|permission denied|"error":"timeout"|no space left on device|too many open files/;
 
@@ -37,8 +37,8 @@ const signs: [Exclude<EtcdLogSign, 'dataCorrupt'>, RegExp][] = [
 ];
 
 /**
- * Counts what `observe-etcd.sh` counts on the node. `masters`: a member that finds other data at its peers is the wrong one only if
- * most of them differ from it.
+ * Counts the same log signatures as `observe-etcd.sh` does on the node. `masters` is needed because a member whose data
+ * differs from its peers' is corrupt only if a majority differs from it.
  */
 export function signsIn(logs: string[][], masters: number): Record<EtcdLogSign, number> {
   const counts: Record<EtcdLogSign, number> = {

@@ -3,16 +3,16 @@ import { constants, createGunzip } from 'node:zlib';
 
 const CHUNK = 256 * 1024;
 
-/** Unpacks what is gzipped, whatever its name, and passes on what is not. */
+/** Decompresses gzip data, detected by content rather than file name. Other data passes through. */
 export async function* inflated(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const chunks = bytes[Symbol.asyncIterator]();
   const first = await chunks.next();
   if (first.done) return;
   const whole = joined(first.value, { [Symbol.asyncIterator]: () => chunks });
   if (first.value[0] !== 0x1f || first.value[1] !== 0x8b) return yield* whole;
-  // A file that was cut off is used as far as it goes.
+  // Use as much of a truncated file as possible.
   const gunzip = createGunzip({ chunkSize: CHUNK, finishFlush: constants.Z_SYNC_FLUSH });
-  // A failure arrives through `gunzip`.
+  // Errors surface through `gunzip`.
   pipeline(Readable.from(whole), gunzip, () => {});
   yield* gunzip as AsyncIterable<Uint8Array>;
 }

@@ -1,22 +1,22 @@
 import type { ApiFaults, FailingPod, GatheredLog, JournalCounts } from '../../domain/cluster/observation.ts';
 import { isLater, minuteOf, minutesBetween, timeNear } from './minutes.ts';
 
-/** As long as the look at a node reads back. */
+/** The same window that a node inspection reads. */
 const windowMinutes = 15;
 
 type Sign = Exclude<keyof JournalCounts, 'windowMinutes' | 'incomplete'> | keyof ApiFaults;
 type Counts = Partial<Record<Sign, number>>;
 
-/** What one kubelet has logged, by the minute: the newest lines count, and which those are is known at the end. */
+/** One kubelet's log, counted per minute, because the recent window is known only after the last line. */
 export interface KubeletLog {
-  /** `11-10 14:17`, without a year: its lines have none. */
+  /** `11-10 14:17`. Journal lines have no year. */
   newest: string;
   minutes: Map<string, Counts>;
-  /** How often it had to say that a pod fails, and when last; by what fails, then the pod. */
+  /** The count and latest time of logged pod failures, keyed by fault and pod. */
   failing: Map<string, { times: number; last: string }>;
 }
 
-/** The patterns of `kubelet-log.sh`, which counts them on the node. klog escapes quotes inside an error. */
+/** The patterns that `kubelet-log.sh` counts on the node. klog escapes quotes inside errors. */
 const signs: [Sign, RegExp][] = [
   ['anonymousForbidden', /User \\?"system:anonymous\\?" cannot/],
   ['clientCertificateUnreadable', /unable to (?:read|load) .*existing bootstrap client config/],
@@ -31,10 +31,10 @@ const signs: [Sign, RegExp][] = [
   ['corruptPem', /could not convert data from .* into cert\/key pair|to be a symlink but it is a file/],
   ['certificateRotated', /[Cc]ertificate rotation detected/],
 ];
-/** Nearly every line has none: one look is enough for it. */
+/** A fast path: most lines match no pattern. */
 const anySign = new RegExp(signs.map(([, sign]) => sign.source).join('|'));
 
-/** A failed probe or image pull says nothing about the way to the API server; a call that the kubelet itself makes does. */
+/** Only the kubelet's own API calls indicate API connectivity; failed probes and image pulls do not. */
 const ofOthers = /[Pp]robe|authenticate the request/;
 const aboutApi =
   /:6443\b|(?:reflector|kubelet_node_status|controller|event|status_manager|mirror_client|token_manager|certificate_manager|csi_plugin)\.go:/;
@@ -53,7 +53,7 @@ const apiFaults: [keyof ApiFaults, RegExp][] = [
 
 const head = /^([A-Z][a-z]{2}) +(\d{1,2}) (\d\d:\d\d):\S+ (\S+) (?:kubenswrapper|hyperkube|kubelet)\[/;
 
-/** Adds one line of the journal to the log of its host: the lines of all masters are in one file. */
+/** Adds a journal line to its host's log. All masters share one file. */
 export function countLine(logs: Map<string, KubeletLog>, line: string): void {
   const written = head.exec(line);
   if (!written) return;
@@ -70,7 +70,7 @@ export function countLine(logs: Map<string, KubeletLog>, line: string): void {
   for (const sign of found) counts[sign] = (counts[sign] ?? 0) + 1;
 }
 
-/** Guards ask the static pod beside them for its health. Other probes fail all the time. */
+/** Guard pods probe the health of their static pod. Other probes fail too often to be useful. */
 const failures: [FailingPod['fault'], RegExp][] = [
   ['health check', /"Probe failed".* pod="(openshift-[\w-]+\/[\w-]+-guard-[\w.-]+)"/],
   ['crash loop', /CrashLoopBackOff.* pod="((?:openshift|kube)-[\w-]+\/[\w.-]+)"/],
@@ -98,7 +98,7 @@ function signsIn(line: string): Sign[] {
   return line.includes('dial tcp') ? [...own, fault, 'apiUnreachable'] : [...own, fault];
 }
 
-/** Of its newest lines. `atMs`: about when the log was gathered, since its lines have no year. */
+/** Summarizes the most recent lines. `atMs`, the approximate collection time, supplies the missing year. */
 export function factsOf({ newest, minutes, failing }: KubeletLog, atMs: number): GatheredLog {
   const isRecent = (minute: string) => minutesBetween(minute, newest) < windowMinutes;
   const recent = [...minutes].filter(([minute]) => isRecent(minute));
@@ -119,5 +119,5 @@ export function factsOf({ newest, minutes, failing }: KubeletLog, atMs: number):
   };
 }
 
-/** Minutes between two starts of a container that fails again and again. */
+/** The maximum minutes between restarts of a crash-looping container. */
 const longestBackOff = 5;

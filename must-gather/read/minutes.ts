@@ -1,11 +1,11 @@
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-/** `11-10 14:17`: the lines of a journal have no year, and nobody needs the seconds. */
+/** `11-10 14:17`. Journal lines have no year, and seconds are not needed. */
 export function minuteOf(month: string, day: string, clock: string): string {
   return `${String(months.indexOf(month) + 1).padStart(2, '0')}-${day.padStart(2, '0')} ${clock}`;
 }
 
-/** A log is a week long, so January comes after December. */
+/** A log covers one week, so January is later than December. */
 export function isLater(minute: string, other: string): boolean {
   const [month, otherMonth] = [minute.slice(0, 2), other.slice(0, 2)];
   if (month === '01' && otherMonth === '12') return true;
@@ -21,7 +21,7 @@ export function minutesBetween(earlier: string, later: string): number {
   return ((to - from) / 60_000 + minutesOfYear) % minutesOfYear;
 }
 
-/** The time of a line, in ms: its year is the one that brings it nearest to another time. */
+/** A line's time in ms, using the year that puts it closest to `otherMs`. */
 export function timeNear(minute: string, otherMs: number): number {
   const year = new Date(otherMs).getUTCFullYear();
   const times = [year - 1, year, year + 1]

@@ -3,7 +3,7 @@ import type { KubernetesObject } from './objects.ts';
 /** By kind, then by namespace and name. */
 export type ObjectsByKind = Map<string, Map<string, KubernetesObject>>;
 
-/** The same object stands in a list, in a file of its own, and perhaps in the data of another image. */
+/** The same object can appear in a list, in its own file, and in another image's output. */
 export function keepNewest(objects: ObjectsByKind, object: KubernetesObject): void {
   const { kind } = object;
   const key = keyOf(object);
@@ -24,7 +24,7 @@ function versionOf({ metadata }: KubernetesObject): bigint {
   return /^\d{1,30}$/.test(written) ? BigInt(written) : 0n;
 }
 
-/** Whether a file holds a single object that is known already: parsing it again would take longer than all the rest. */
+/** Detects a file whose single object is already loaded. Reparsing such files would dominate the run time. */
 export function isThere(objects: ObjectsByKind, text: string): boolean {
   const written = (pattern: RegExp) => pattern.exec(text)?.[1];
   const version = written(/^  resourceVersion: "(\d+)"$/m);
