@@ -1,20 +1,20 @@
 import { parseDocument } from 'yaml';
 import type { ObjectMeta } from '../../activities/connections/objects/objects.ts';
 
-/** An object of the cluster; what else is in it is checked by whoever reads it. */
+/** A Kubernetes object. Consumers validate all other fields. */
 export interface KubernetesObject {
   kind?: string;
   metadata?: ObjectMeta;
 }
 
-/** As often a broken file is cut shorter and parsed again. */
+/** How many times a malformed file is shortened and reparsed. */
 const attempts = 20;
 
 /**
- * The objects of one file: a single one, or a list. Throws if there is nothing to read.
+ * Parses a file that contains a single object or a list. Throws if nothing is readable.
  *
- * A file that was written twice ends with what was left of its longer first version, so what does not parse is cut off there.
- * One that ends within a line was cut off itself: its last object lacks fields, which would look like a fault of the cluster.
+ * An overwritten file can end with remnants of its longer first version, so the unparsable tail is dropped. A file that
+ * ends mid-line is truncated; its last object is dropped, because missing fields would look like a cluster fault.
  */
 export function objectsIn(text: string): KubernetesObject[] {
   const whole = withoutBallast(text);
@@ -26,18 +26,18 @@ export function objectsIn(text: string): KubernetesObject[] {
     if (!error) return objectsOf(document.toJS({ reviver: withoutNull }), isCut);
     rest = rest.slice(0, rest.lastIndexOf('\n', Math.min(error.pos[0], rest.length - 1) - 1) + 1);
   }
-  throw new Error('it is empty, or no YAML');
+  throw new Error('the file is empty or not YAML');
 }
 
-/** To the API server a field that is null is the same as none, and no list has such items. */
+/** The API server treats null fields as absent, and its lists never contain null items. */
 function withoutNull(_: unknown, value: unknown): unknown {
   if (value === null) return undefined;
-  // By now its items that were null are holes.
+  // Null items have already become holes, which `filter` removes.
   return Array.isArray(value) ? value.filter(() => true) : value;
 }
 
 function objectsOf(value: unknown, isCut: boolean): KubernetesObject[] {
-  if (!isObject(value)) throw new Error('there is no object in it');
+  if (!isObject(value)) throw new Error('the file contains no object');
   if (!value.kind?.endsWith('List')) return isCut ? [] : [value];
   const { items } = value as { items?: unknown };
   const objects = Array.isArray(items) ? items.filter(isObject) : [];
@@ -50,12 +50,12 @@ function isObject(value: unknown): value is KubernetesObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Who manages which field, and a node's images, are most of the text, and nobody asks for them. */
+/** Strips managed fields and node image lists, which make up most of the text and are not needed. */
 function withoutBallast(text: string): string {
   let ballast = -1;
   const isKept = (line: string) => {
     const indent = line.search(/\S/);
-    // The items of a list stand as far to the left as its name.
+    // List items have the same indentation as their key.
     if (ballast >= 0 && (indent < 0 || indent > ballast || line.startsWith('- ', ballast))) return false;
     ballast = /^ +(?:fieldsV1|images):$/.test(line) ? indent : -1;
     return ballast < 0;

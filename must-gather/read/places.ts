@@ -1,6 +1,6 @@
 import { lookFile } from '../gathered-look.ts';
 
-/** Where a must-gather keeps what a diagnosis needs. Everything else is passed over: most of it is logs. */
+/** The must-gather files that a diagnosis needs. All other files, mostly logs, are skipped. */
 export type Place =
   | { holds: 'objects' }
   /** `member_list`, `endpoint_status`, `endpoint_health`, `alarm_list`. */
@@ -8,13 +8,13 @@ export type Place =
   | { holds: 'kubelet log' }
   | { holds: 'pods of a node'; node: string }
   | { holds: 'log of etcd operator' }
-  /** Of the pod `pod`: its last words. */
+  /** Only the tail of this pod's log is kept. */
   | { holds: 'log of etcd'; pod: string }
   | { holds: 'timestamp' }
-  /** The look that `cpr gather` has written. */
+  /** The observation saved by `cpr gather`. */
   | { holds: 'look' };
 
-/** Namespaces with static pods, and with Machines. */
+/** Namespaces that contain static pods or Machines. */
 const ofPods = [
   'kube-system',
   'openshift-etcd',
@@ -40,7 +40,7 @@ const namespaced = [
   'openshift-machine-api/metal3.io/baremetalhosts',
 ].join('|');
 
-/** A list in one file, or a folder with one file for each. */
+/** Either one file with a list, or a directory with one file per object. */
 const objects = new RegExp(
   `^(?:cluster-scoped-resources/(?:${clusterScoped})|namespaces/(?:${namespaced}))(?:/[^/]+)?\\.yaml$`.replaceAll(
     '.openshift.io',
@@ -49,7 +49,7 @@ const objects = new RegExp(
 );
 const singlePod = new RegExp(`^namespaces/(?:${ofPods})/pods/([^/]+)/\\1\\.yaml$`);
 
-/** The folders of the data; what stands before them is wherever somebody has put it. */
+/** The top-level data directories, after an arbitrary path prefix. */
 const data =
   /^(?:.*?\/)??((?:cluster-scoped-resources|namespaces|etcd_info|host_service_logs|nodes)\/.+?)(?:\.gz)?$/;
 
@@ -70,7 +70,7 @@ const places: [RegExp, (...parts: string[]) => Place][] = [
   ],
 ];
 
-/** Undefined: a diagnosis does not need it. */
+/** Undefined if a diagnosis does not need the file. */
 export function placeOf(path: string): Place | undefined {
   const name = path.slice(path.lastIndexOf('/') + 1);
   if (name === 'timestamp') return { holds: 'timestamp' };

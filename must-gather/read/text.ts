@@ -1,12 +1,12 @@
 import type { Entry } from './entry.ts';
 import { inflated } from './gzip.ts';
 
-/** No file with objects that matter is nearly as long. To parse one takes 70 times as much memory. */
+/** Far larger than any relevant object file. Parsing takes 70 times the file size in memory. */
 const longestFile = 16 * 1024 * 1024;
-/** A longer line is cut: nothing that is looked for stands so far behind. */
+/** Longer lines are truncated; no pattern matches that far into a line. */
 const longestLine = 64 * 1024;
 
-/** A whole file, or undefined if it is too long to be kept in memory. */
+/** Reads a whole file. Undefined if it is too large to hold in memory. */
 export async function textOf({ content }: Entry): Promise<string | undefined> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
@@ -18,7 +18,7 @@ export async function textOf({ content }: Entry): Promise<string | undefined> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-/** Passes each line on; a log can be longer than the memory. */
+/** Streams lines, because a log may not fit in memory. */
 export async function forEachLine({ content }: Entry, use: (line: string) => void): Promise<void> {
   const decoder = new TextDecoder();
   let rest = '';

@@ -2,21 +2,21 @@ import type { KubeletLog } from './kubelet-log.ts';
 import { timeNear } from './minutes.ts';
 
 export interface Times {
-  /** When the gathering ended, as it says itself; ISO 8601. Empty, like the next: not known. */
+  /** When collection finished, according to the must-gather, in ISO 8601. Empty if unknown, as is `newestAt`. */
   gatheredAt: string;
-  /** The newest time in any object. */
+  /** The latest timestamp in any object. */
   newestAt: string;
   /** When the newest file was written, in ms. */
   writtenMs: number;
 }
 
-/** `2023-11-10 14:17:41.900439 +0000 UTC m=+0.17`: one line for the beginning, one for the end. */
+/** Parses `2023-11-10 14:17:41.900439 +0000 UTC m=+0.17`. There is one line for the start and one for the end. */
 export function noteGathering(times: Times, text: string): void {
   for (const [, day, clock] of text.matchAll(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)\S* \+0000/gm))
     times.gatheredAt = later(times.gatheredAt, `${day}T${clock}Z`);
 }
 
-/** Times at which something was seen or done: not those at which something will expire. */
+/** Timestamps of past events only, not expiry times. */
 const seenAt =
   /\b(?:time|lastTransitionTime|lastHeartbeatTime|startedAt|finishedAt|creationTimestamp): "?(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/g;
 
@@ -29,14 +29,14 @@ function later(one: string, other: string): string {
 }
 
 /**
- * When the cluster was seen, ISO 8601: all ages are told by it, and never by today's clock. Without a time of its own, that is the
- * newest time that anything in it has.
+ * When the cluster was observed, in ISO 8601. All ages are relative to this time, never to the current clock. If the
+ * must-gather has no timestamp file, the latest time found in its contents is used.
  */
 export function timeOfLook({ gatheredAt, newestAt, writtenMs }: Times, logs: KubeletLog[]): string {
   if (gatheredAt !== '') return new Date(gatheredAt).toISOString();
   const seenMs = newestAt === '' ? writtenMs : Date.parse(newestAt);
   const loggedMs = logs.map(({ newest }) => timeNear(newest, seenMs));
-  // The files of an unpacked archive may be much newer than what is in them.
+  // Files extracted from an archive can be much newer than their contents.
   const all = newestAt === '' && loggedMs.length > 0 ? loggedMs : [seenMs, ...loggedMs];
   return new Date(Math.max(...all)).toISOString();
 }

@@ -3,7 +3,7 @@ import type { EtcdAlarm, MemberView } from '../../domain/cluster/etcd/member.ts'
 import { valueOf } from '../../domain/cluster/reading.ts';
 import type { GatheredLook } from '../gathered-look.ts';
 
-/** The answers of the members, in the words of `etcdctl -w json`. */
+/** The members' responses, in the format of `etcdctl -w json`. */
 export function etcdFiles({ observation, etcd }: GatheredLook): [path: string, text: string][] {
   const views =
     etcd?.masters.map(({ view }) => view) ?? observation.masters.flatMap(({ member }) => member ?? []);
@@ -64,7 +64,7 @@ function headerOf(view: MemberView) {
   return { cluster_id: number(clusterId), member_id: number(memberId) };
 }
 
-/** Marks a text that becomes a number at the end: JavaScript cannot write those of 64 bits. It is in no name. */
+/** Marks strings to be written as numbers, because JavaScript numbers cannot hold 64-bit IDs. No name contains it. */
 const MARK = '\ue000';
 
 function number(hexadecimal: string): string {

@@ -9,11 +9,11 @@ import type { ClusterOperator, StaticPodOperator } from '../../domain/cluster/pl
 import { type Reading, valueOf } from '../../domain/cluster/reading.ts';
 import type { GatheredLook } from '../gathered-look.ts';
 
-/** The objects of the cluster, as far as the look knows them; each under the path that `oc adm must-gather` gives it. */
+/** The observed cluster objects, each at the path that `oc adm must-gather` uses. */
 export function objectFiles({ observation, etcd }: GatheredLook): [path: string, object: object][] {
   const { masters, csrs, platform, workers } = observation;
   const operator = etcd && valueOf(etcd.operator);
-  // The second look has these too; a look of an older worker only there.
+  // Observations from older workers have these only in the detailed etcd observation.
   const { pools = etcd?.pools, version = etcd?.version } = platform;
   return [
     ...masters.flatMap((master) => masterFile(master, etcd)),
@@ -46,7 +46,7 @@ function list<T>(reading: Reading<T[] | 'none'> | undefined): T[] {
 }
 
 function file(kind: string, name: string, object: object): [string, object] {
-  // A name of the API has none of these, but the look is only data.
+  // API names never contain these characters, but the observation is untrusted input.
   const safe = name.replaceAll(/[^\w.:-]/g, '_').replace(/^\.+/, '_');
   return [`cluster-scoped-resources/${kind}/${safe}.yaml`, object];
 }
@@ -89,7 +89,7 @@ function workerObject({ name, ready, cordoned }: WorkerNode) {
   };
 }
 
-/** Without the request itself: the look keeps only what is in it. */
+/** Omits `spec.request`, because an observation keeps only its parsed fields. */
 function csrObject(csr: ClientCsr) {
   return {
     apiVersion: 'certificates.k8s.io/v1',

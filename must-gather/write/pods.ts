@@ -5,7 +5,7 @@ import type { GatheredLook } from '../gathered-look.ts';
 
 type Pod = { metadata: { namespace: string; name: string } };
 
-/** The static pods, and the Machines of the masters: one list for each namespace. */
+/** The static pods, in one list per namespace, and the masters' Machines. */
 export function namespacedFiles({ observation, etcd }: GatheredLook): [path: string, object: object][] {
   const pods = observation.masters.flatMap((master) => podsOn(master, etcd?.masters));
   const lists = Map.groupBy(pods, ({ metadata }) => metadata.namespace);

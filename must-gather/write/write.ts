@@ -9,14 +9,14 @@ import { etcdFiles } from './etcd-info.ts';
 import { objectFiles } from './objects.ts';
 import { namespacedFiles } from './pods.ts';
 
-/** Only its owner may read it: it has no secret, but names every address. */
+/** Owner-only: the output contains no secrets, but it lists every address. */
 const modes = { file: 0o600, directory: 0o700 };
 
 type TextFile = [path: string, text: string];
 
 /**
- * The look as the files of a must-gather: those that other tools read, as far as the look knows them, and the look itself, from
- * which `cpr diagnose` gets the same findings.
+ * Converts an observation to must-gather files: the standard files that other tools read, as far as the data allows,
+ * and the observation itself, from which `cpr diagnose` reproduces the same findings.
  */
 export function filesOf(look: GatheredLook): TextFile[] {
   const at = look.observation.at.replace('T', ' ').replace('Z', ' +0000 UTC');
@@ -31,7 +31,7 @@ export function filesOf(look: GatheredLook): TextFile[] {
   ];
 }
 
-/** Writes a directory, or an archive if the path ends like one. Throws `EEXIST` if there is anything already. */
+/** Writes a directory, or an archive if the path has an archive extension. Throws `EEXIST` if the path exists. */
 export async function writeMustGather(look: GatheredLook, path: string): Promise<void> {
   const files = filesOf(look);
   await (isArchive(path) ? writeArchive(files, path, look.observation.at) : writeDirectory(files, path));
@@ -56,7 +56,7 @@ async function writeArchive(files: TextFile[], path: string, at: string): Promis
   for (const [name, text] of files)
     archive.entry({ name: `${folder}/${name}`, mode: modes.file, mtime: new Date(at) }, text);
   archive.finalize();
-  // A look has a few megabytes at most.
+  // An observation is a few megabytes at most, so buffering is safe.
   const tar = await buffer(archive);
   await writeFile(path, path.endsWith('.tar') ? tar : gzipSync(tar), { flag: 'wx', mode: modes.file });
 }
