@@ -129,7 +129,7 @@ function leftOf(state: RunState): string | undefined {
   const { outcome, plan } = state;
   if (!outcome) return undefined;
   const { owed, handOver, status } = outcome;
-  if (owed) return `${owed.what}. Tracked by: ${owed.keptBy}. ${handOver ?? ''}`;
+  if (owed) return `${owed.what}. Owner: ${owed.keptBy}. ${handOver ?? ''}`;
   if (handOver !== undefined) return handOver.replace(/^Still to do: /, '');
   if (status === 'dry-run') return `The entire plan. To start it, run "${commandOf(state)}".`;
   return status === 'healed' && plan ? summaryOf(plan).afterwards : 'Nothing.';
