@@ -44,7 +44,7 @@ subjects:
     namespace: control-plane-recovery
 ---
 # Reads addresses and validity dates from etcd's certificates. Restricted by name, because this namespace also holds the
-# signer's key. Replace master-0, master-1 and master-2 with your masters' names: see `node scripts/rbac.ts` (README.md).
+# signer's key. Replace master-0, master-1 and master-2 with your masters' names, using `node scripts/rbac.ts`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

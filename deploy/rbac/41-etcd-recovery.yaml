@@ -1,6 +1,6 @@
 # Write access for an approved EtcdRecovery plan, in addition to 30-override-lease.yaml. EtcdRecovery deletes one
 # master's certificates, or removes their key from etcd-all-certs, so that the operator regenerates them.
-# Replace master-0, master-1 and master-2 with your masters' names: see `node scripts/rbac.ts` (README.md).
+# Replace master-0, master-1 and master-2 with your masters' names, using `node scripts/rbac.ts`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
