@@ -88,7 +88,7 @@ function isAway({ master }: MasterLook): boolean {
 /** How long a reboot may take (`away`), and then how long the control plane pods may take to start (`back`). */
 const minutes = { away: 15, back: 5 };
 
-/** A pool also reports Updating while a node is not Ready, so the update must have started before the node went down. */
+/** A pool also reports Updating while a node is not Ready, so the update must predate the node's outage. */
 function restarting(look: MasterLook, { observation }: Looks): Found | undefined {
   const { platform, at, origin } = observation;
   const pool = existing(platform.pools)?.find(({ name, updating }) => name === 'master' && updating);

@@ -116,7 +116,7 @@ interface DataFault {
 
 /**
  * Returns the failed members if quorum is lost, or undefined if quorum may exist. A running member without a leader is
- * not failed, but it confirms that unreachable members are down. Any evidence that etcd still commits (a read, an alarm,
+ * not failed, but it confirms that unreachable members are down. Evidence that etcd still commits (a read, an alarm,
  * a recently renewed Lease) rules out quorum loss.
  */
 export function quorumLoss({ members, observation }: Looks): MemberLook[] | undefined {
