@@ -14,7 +14,7 @@ const listedAtMost = 100;
 const describedAtMost = 10;
 
 /**
- * Reads Temporal's workflow description, which needs no worker and is always current. The newest accepted pause decides.
+ * Reads Temporal's workflow description, which needs no worker and is never stale. The newest accepted pause decides.
  * A refused or immediately ended pause is ignored; otherwise anyone could use one to clear a terminated pause.
  */
 export async function findBrake(source: BrakeSource, workflowId: string): Promise<BrakeReading> {

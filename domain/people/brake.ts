@@ -65,7 +65,7 @@ export interface DescribedBrake {
 }
 
 /**
- * Interprets one run of the pause workflow, selected by `findPause`. Accepts any memo. A terminated pause still applies,
+ * Interprets one run of the pause workflow, selected by `findPause`. Accepts any memo. A terminated pause applies,
  * because it was never resumed. A failed run never applied: that is how a refused pause request ends.
  */
 export function brakeFrom(described: DescribedBrake | undefined): BrakeReading {

@@ -4,7 +4,7 @@ import { sameName } from './input.ts';
 import type { Proof, SignedFields, Subject } from './signed-fields.ts';
 
 /**
- * A person's response to an approval request. The payload is the same for signals and updates, whether it comes from the
+ * A person's response to an approval request. The payload is the same for signals and updates, sent from the
  * Web UI, the `temporal` CLI or `cpr`.
  */
 export interface Vote extends Partial<SignedFields> {

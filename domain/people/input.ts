@@ -1,7 +1,7 @@
 import { excerpt, invisible } from '../text.ts';
 
 /**
- * Parses untrusted messages. These functions never throw: a signal can contain bytes, arrays, numbers or nothing at all,
+ * Parses untrusted messages. These functions never throw: a signal can contain bytes, arrays, numbers or nothing,
  * and an exception would stall the run.
  */
 
