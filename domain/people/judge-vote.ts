@@ -14,7 +14,7 @@ import {
 import { statementOf } from './statement.ts';
 
 /**
- * An input template for "Send a Signal" or "Send an Update", with placeholders for the user to fill in. In `signed` mode
+ * An input template for "Send a Signal" or "Send an Update", with placeholders to fill in. In `signed` mode
  * these include the signature, which `cpr approve --print` creates.
  */
 export function votePayload(gate: Gate, decision: Vote['decision'] = 'approve'): string {

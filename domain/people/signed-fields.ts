@@ -2,7 +2,7 @@ import type { SignatureRefusal } from './refusals.ts';
 
 /**
  * A statement is a person's message to a run or a pause workflow. In `signed` mode it requires an OpenSSH signature
- * (`ssh-keygen -Y sign`) over the canonical JSON (RFC 8785) of all fields except the signature. Every field is a string,
+ * (`ssh-keygen -Y sign`) over the canonical JSON (RFC 8785) of all other fields. Every field is a string,
  * and every statement is bound to a run, a plan and a point in the run, so a signature cannot be reused for another run
  * or at a later point.
  */

@@ -10,7 +10,7 @@ import {
 } from './signed-fields.ts';
 
 /**
- * Checks common to all statements: each must be well-formed and bound to this run, this plan and the current time. In an
+ * Checks common to all statements: each must be well-formed and bound to this run, this plan and this time. In an
  * unsigned statement the binding fields are optional, but they must match if present.
  */
 

@@ -11,7 +11,7 @@ export type Intent =
 
 /**
  * Builds the statement for an intent. In `signed` mode, the caller must sign it and add `signature`. It includes the
- * cluster name, so for an approval of an irreversible plan, call this only after the person has typed that name or quoted
+ * cluster name, so to approve an irreversible plan, call this only after the person has typed that name or quoted
  * the plan's digest. Returns undefined if no matching approval request is open or no step is blocked.
  */
 export function statementFor(state: RunState, intent: Intent, said: Said): Statement | undefined {

@@ -82,7 +82,7 @@ function etcdMasterOf(
 }
 
 /**
- * Derives host state from the member's log, because the disk was not inspected. Without a fault in the log, the state is
+ * Derives host state from the member's log, because the disk was not inspected. Without a logged fault, the state is
  * unknown. With one, all other fields are reported as healthy so that only the log affects the diagnosis.
  */
 function hostOf({ etcdLogs }: Collected, name: string, masters: number): EtcdMaster['host'] {

@@ -4,7 +4,7 @@ import type { Collected } from '../read/collect.ts';
 import { objectsOf } from './objects.ts';
 
 /**
- * The master names found in Nodes, the etcd operator's status or static pods; a master's Node may be missing. Host names
+ * Master names from Nodes, the etcd operator's status or static pods; a master's Node may be missing. Host names
  * from logs are only a fallback, because they may omit the domain.
  */
 export function mastersIn(collected: Collected): string[] {
