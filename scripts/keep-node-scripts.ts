@@ -1,33 +1,55 @@
-import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { releasedCodes } from '../activities/node-scripts/released.ts';
-import { codeOf, filesOf, nodeScripts, scriptHashes } from '../activities/node-scripts/scripts.ts';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import {
+  archive,
+  currentVersions,
+  releasedScripts,
+  superseded,
+  versionOf,
+} from '../activities/node-scripts/released.ts';
+import { filesOf, nodeScripts, scriptHashes } from '../activities/node-scripts/scripts.ts';
 
 /**
- * `node scripts/keep-node-scripts.ts 0.2.0`, when that release is made: a run that is approved with its node scripts is
- * finished, or undone, with them, whatever later releases change.
+ * A run finishes or rolls back with the node scripts that were approved, so every release stays available.
+ *
+ *     node scripts/keep-node-scripts.ts 0.4.0   record the current scripts as a release
+ *     node scripts/keep-node-scripts.ts         after editing a script: archive its released version from Git
  */
-const [release = '', ...others] = process.argv.slice(2);
-if (!/^\w[\w.-]*$/.test(release) || others.length > 0) throw new Error('Name the release, such as 0.2.0.');
+const scripts = dirname(archive);
+const [release, ...others] = process.argv.slice(2);
+if (others.length > 0 || !/^\w[\w.-]*$/.test(release ?? 'none'))
+  throw new Error('Name one release, such as 0.4.0.');
+if (release !== undefined) writeManifest(join(archive, `${release}.txt`));
 
-const root = join(import.meta.dirname, '..');
-const scripts = join(root, 'activities/node-scripts');
-const folder = join(scripts, 'released', release);
-const hashes = join(root, 'test/activities/node-scripts/released');
+const current = currentVersions();
+const released = new Set(releasedScripts().flatMap(({ versions }) => versions));
+const needed = released.difference(current);
+const stored = new Set(readdirSync(superseded));
+for (const version of stored.difference(needed)) rmSync(join(superseded, version));
+for (const version of needed.difference(stored)) {
+  writeFileSync(join(superseded, version), findInGit(version));
+  console.log(`Archived ${version}`);
+}
 
-if (nodeScripts.every((name) => releasedCodes(name).includes(codeOf(name)))) {
-  console.log('Every node script is kept already.');
-} else if (existsSync(folder)) {
-  throw new Error(`${folder} has other scripts, and what is kept never changes. Name another release.`);
-} else {
-  mkdirSync(join(folder, 'lib'), { recursive: true });
-  for (const file of new Set(nodeScripts.flatMap(filesOf)))
-    copyFileSync(join(scripts, file), join(folder, file));
-  writeFileSync(
-    join(folder, 'parts.txt'),
-    nodeScripts.map((name) => `${filesOf(name).join(' ')}\n`).join(''),
-  );
-  mkdirSync(hashes, { recursive: true });
-  writeFileSync(join(hashes, `${release}.json`), `${JSON.stringify(scriptHashes(), undefined, 2)}\n`);
-  console.log(`The node scripts of ${release} are in ${folder}.`);
+function writeManifest(path: string): void {
+  const hashes = scriptHashes();
+  const lines = nodeScripts.map((name) => {
+    const versions = filesOf(name).map((file) => versionOf(file, readFileSync(join(scripts, file), 'utf8')));
+    return `${hashes[name]} ${versions.join(' ')}\n`;
+  });
+  if (existsSync(path) && readFileSync(path, 'utf8') !== lines.join(''))
+    throw new Error(`${path} lists different scripts, and a release never changes. Name a new release.`);
+  writeFileSync(path, lines.join(''));
+}
+
+function findInGit(version: string): string {
+  const git = (...args: string[]) => execFileSync('git', args, { cwd: scripts, encoding: 'utf8' });
+  const file = version.replace(/\.\w+\.sh$/, '.sh');
+  const changes = git('log', '--format=', '--raw', '--no-abbrev', '--no-renames', '--', file, `lib/${file}`);
+  for (const [, blob] of changes.matchAll(/ (\w+) [AM]\t/g)) {
+    const text = git('cat-file', 'blob', blob!);
+    if (versionOf(file, text) === version) return text;
+  }
+  throw new Error(`${version} is not in the Git history. In a shallow clone, run git fetch --unshallow.`);
 }

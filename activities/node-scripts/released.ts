@@ -1,14 +1,51 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 
-/** A folder for each release, with its scripts as they stood, and `parts.txt`. `scripts/keep-node-scripts.ts` makes it. */
-const releases = new URL('released/', import.meta.url);
+/**
+ * The archive of released node scripts, maintained by `scripts/keep-node-scripts.ts`. `<release>.txt` has one line per
+ * script: its SHA-256, then the file versions that it is assembled from. Only versions that are no longer current are stored.
+ */
+export const archive = join(import.meta.dirname, 'released');
+export const superseded = join(archive, 'superseded');
 
-/** All of a script, as each release had it. */
-export function releasedCodes(name: string): string[] {
-  return readdirSync(releases).flatMap((release) => {
-    const read = (file: string) => readFileSync(new URL(`${release}/${file}`, releases), 'utf8');
-    const scripts = read('parts.txt').split('\n');
-    const files = scripts.map((line) => line.split(' ')).find((parts) => parts.at(-1) === name);
-    return files ? [files.map(read).join('')] : [];
-  });
+export interface ReleasedScript {
+  name: string;
+  sha256: string;
+  versions: string[];
+}
+
+/** Names one version of a file, such as `prelude.0f3c9a51d2e4.sh`. */
+export function versionOf(file: string, text: string): string {
+  return `${basename(file, '.sh')}.${hash('sha256', text).slice(0, 12)}.sh`;
+}
+
+/** The text of each current script and library, by version. */
+export function currentVersions(): Map<string, string> {
+  const files = globSync(['*.sh', 'lib/*.sh'], { cwd: import.meta.dirname });
+  const texts = files.map((file) => [file, readFileSync(join(import.meta.dirname, file), 'utf8')] as const);
+  return new Map(texts.map(([file, text]) => [versionOf(file, text), text]));
+}
+
+/** The scripts of one release, or of all releases. */
+export function releasedScripts(release = '*'): ReleasedScript[] {
+  return globSync(`${release}.txt`, { cwd: archive })
+    .flatMap((manifest) => readFileSync(join(archive, manifest), 'utf8').trim().split('\n'))
+    .map((line) => {
+      const [sha256 = '', ...versions] = line.split(' ');
+      return { name: versions.at(-1)!.replace(/\.\w+\.sh$/, '.sh'), sha256, versions };
+    });
+}
+
+/** Undefined if no release has this script, or if one of its files is missing or modified. */
+export function releasedCode(name: string, sha256: string): string | undefined {
+  const script = releasedScripts().find((each) => each.name === name && each.sha256 === sha256);
+  if (!script) return undefined;
+  const current = currentVersions();
+  const read = (version: string) => {
+    const file = join(superseded, version);
+    return current.get(version) ?? (existsSync(file) ? readFileSync(file, 'utf8') : '');
+  };
+  const code = script.versions.map(read).join('');
+  return hash('sha256', code) === sha256 ? code : undefined;
 }

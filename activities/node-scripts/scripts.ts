@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { releasedCodes } from './released.ts';
+import { releasedCode } from './released.ts';
 
 /** Every script that may run on a node. Those that observe, read or stream are read-only. */
 export const nodeScripts = [
@@ -85,7 +85,7 @@ export function codeOf(name: NodeScriptName): string {
 export function codeWithHash(name: NodeScriptName, hash: string | undefined): string | undefined {
   if (hash === undefined || !/^[0-9a-f]{64}$/.test(hash)) return undefined;
   if (sha256(codeOf(name)) === hash) return codeOf(name);
-  return releasedCodes(name).find((code) => sha256(code) === hash);
+  return releasedCode(name, hash);
 }
 
 /** The input for `bash -s`. It is one command group, so a truncated script does nothing. */

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { releasedScripts } from '../../activities/node-scripts/released.ts';
 import type * as NodeScripts from '../../activities/node-scripts/scripts.ts';
 import { mustRun, run } from '../../lab/host/run.ts';
 import { installed, type Installed, packed, root } from './support/install.ts';
@@ -43,12 +44,8 @@ describe('the package, installed outside any checkout', () => {
   it('has every released node script', async () => {
     const scripts = join(product.folder, 'dist/activities/node-scripts/scripts.js');
     const { codeWithHash } = (await import(scripts)) as typeof NodeScripts;
-    const releases = join(root, 'test/activities/node-scripts/released');
-    for (const release of await readdir(releases)) {
-      const hashes = JSON.parse(await readFile(join(releases, release), 'utf8')) as Record<string, string>;
-      for (const [name, hash] of Object.entries(hashes))
-        assert.ok(codeWithHash(name as NodeScripts.NodeScriptName, hash), `${name} of ${release}`);
-    }
+    for (const { name, sha256 } of releasedScripts())
+      assert.ok(codeWithHash(name as NodeScripts.NodeScriptName, sha256), `${name} with hash ${sha256}`);
   });
 
   it('shows its version and its help', async () => {

@@ -1,5 +1,6 @@
 import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { releasedScripts } from '../../activities/node-scripts/released.ts';
 import { mustRun, run } from '../../lab/host/run.ts';
 
 /** The commit of the last release. */
@@ -23,4 +24,8 @@ export async function checkOutRelease(directory: string): Promise<string> {
   await mustRun(['tar', '-xf', archive, '-C', directory]);
   await symlink(join(here, 'node_modules'), join(directory, 'node_modules'));
   return directory;
+}
+
+export function releasedHashes(release: string): Record<string, string> {
+  return Object.fromEntries(releasedScripts(release).map(({ name, sha256 }) => [name, sha256]));
 }

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { approvedOnly } from '../../../activities/connections/node/lane.ts';
 import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
@@ -17,12 +15,11 @@ import {
   put,
   withAdminKubeconfigs,
 } from '../support/credentials.ts';
+import { releasedHashes } from '../../support/released.ts';
 import { bootstrapFile, fakeNode, type FakeNode, kubeconfigText, nodeServer } from '../support/fakes/node.ts';
 
 /** The first release asked everything one by one, with a process for each. */
-const thorough = JSON.parse(
-  readFileSync(join(import.meta.dirname, '../node-scripts/released/070bd17.json'), 'utf8'),
-) as Record<string, string>;
+const thorough = releasedHashes('070bd17');
 
 const durable = token({ sub: bootstrapRequester });
 const old = { notAfter: new Date(Date.now() - 86_400_000) };

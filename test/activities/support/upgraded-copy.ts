@@ -17,12 +17,22 @@ export function makeUpgradedCopy(): string {
     cpSync(join(project, path), join(directory, path), { recursive: true });
   }
   symlinkSync(join(project, 'node_modules'), join(directory, 'node_modules'));
-  execFileSync(process.execPath, [join(directory, 'scripts/keep-node-scripts.ts'), 'present']);
+  const keep = (...release: string[]) =>
+    execFileSync(process.execPath, [join(directory, 'scripts/keep-node-scripts.ts'), ...release]);
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
+      cwd: directory,
+    });
+  git('init', '--quiet');
+  git('add', 'activities/node-scripts');
+  git('commit', '--quiet', '--no-gpg-sign', '--no-verify', '--message=Release');
+  keep('present');
   for (const name of nodeScripts) {
     const file = join(directory, 'activities/node-scripts', name);
     const isLook = /^(observe|read|hash|stream)-/.test(name);
     const first = isLook ? '# The next release.' : 'fail "this text was not approved"';
     writeFileSync(file, `${first}\n${readFileSync(file, 'utf8')}`);
   }
+  keep();
   return directory;
 }

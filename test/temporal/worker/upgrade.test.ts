@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { onCluster } from '../../../simulator/file.ts';
 import { breakKubelet, nodeIn } from '../../../simulator/state.ts';
 import { dataGoes, fillsUp, type TestEtcd } from '../../simulator/etcd/state.ts';
-import { checkOutRelease, noRelease, released } from '../../support/released.ts';
+import { checkOutRelease, noRelease, released, releasedHashes } from '../../support/released.ts';
 import { expireCertificates } from '../support/fault-pairs.ts';
 import { approve, castVote, voteAt } from '../support/people/commands.ts';
 import { ended, type Recovery, type Runbook, startRecovery, untilGate } from '../support/recoveries.ts';
@@ -106,8 +106,7 @@ describe(`Runs that the worker of release ${released} started`, { skip: await no
       it(`${runbook} after its first change, with the released scripts and no new approval`, async () => {
         const { outcome, state } = await ended(begun.get(runbook)!);
         assert.equal(outcome.status, 'healed', outcome.sentence);
-        const manifest = new URL(`../../activities/node-scripts/released/${released}.json`, import.meta.url);
-        assert.partialDeepStrictEqual(JSON.parse(await readFile(manifest, 'utf8')), state.plan!.pins.scripts);
+        assert.partialDeepStrictEqual(releasedHashes(released), state.plan!.pins.scripts);
       });
     }
 
