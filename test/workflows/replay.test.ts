@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { before, describe, it } from 'node:test';
+import { gunzipSync } from 'node:zlib';
 import { historyFromJSON } from '@temporalio/common/lib/proto-utils.js';
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { DeterminismViolationError } from '@temporalio/workflow';
@@ -9,7 +10,8 @@ import { workflowBundle } from '../../worker/bundle.ts';
 
 /** Those of a release lie in a folder of its name, and are never recorded anew. */
 const directory = new URL('../histories/', import.meta.url).pathname;
-const recorded = globSync('**/*.json', { cwd: directory }).sort();
+const recorded = globSync('**/*.json.gz', { cwd: directory }).sort();
+const read = (file: string) => gunzipSync(readFileSync(join(directory, file))).toString();
 const outcomes = [
   'healed',
   'refused',
@@ -57,20 +59,24 @@ describe('a change of the workflows does not break a run that is open', () => {
   };
 
   for (const file of recorded) {
-    it(`${file} replays`, () => replay(readFileSync(join(directory, file), 'utf8')));
+    it(`${file} replays`, () => replay(read(file)));
   }
+
+  it('no history contains a path of the machine that recorded it', () => {
+    for (const file of recorded) assert.doesNotMatch(read(file), /(?:file:\/\/|[( ])\/(?!cpr\/)\S+\.[jt]s:\d/, file);
+  });
 
   for (const outcome of outcomes) {
     it(`there is a recorded run that ended ${outcome}`, () => {
       assert.ok(
-        recorded.some((file) => basename(file) === `${outcome}.json`),
-        'record it: CPR_RECORD=1 npm run test:temporal',
+        recorded.some((file) => basename(file) === `${outcome}.json.gz`),
+        'record it: CPR_RECORD=<release> npm run test:temporal',
       );
     });
   }
 
   it('and this test can fail: a run whose activities have other names does not replay', async () => {
-    const text = readFileSync(join(directory, recorded[0] ?? assert.fail('nothing is recorded')), 'utf8');
+    const text = read(recorded[0]!);
     const other = text.replaceAll('"observeControlPlane"', '"observeSomethingElse"');
     assert.ok(other !== text, 'every recovery begins with a look');
     await assert.rejects(replay(other), DeterminismViolationError);

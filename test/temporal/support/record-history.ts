@@ -1,17 +1,18 @@
 import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import type { WorkflowHandle } from '@temporalio/client';
 import { historyToJSON } from '@temporalio/common/lib/proto-utils.js';
 
-const histories = new URL('../../histories/', import.meta.url);
+const root = join(import.meta.dirname, '../../..');
 
-/**
- * With `CPR_RECORD=1`, keeps the run's history as `test/histories/<name>.json`, which `test/workflows/replay.test.ts` replays from
- * then on. Encoded as the server has it: the decoded form cannot be replayed. Without the variable, does nothing: a
- * history is recorded when a change of the workflow was meant, never by the way.
- */
+/** With `CPR_RECORD=<release>`, saves the history under `test/histories/<release>/` for the replay test. */
 export async function recordHistory(handle: WorkflowHandle, name: string): Promise<void> {
-  if (process.env['CPR_RECORD'] !== '1') return;
-  const history = await handle.fetchHistory();
-  await mkdir(histories, { recursive: true });
-  await writeFile(new URL(`${name}.json`, histories), `${historyToJSON(history)}\n`);
+  const release = process.env['CPR_RECORD'];
+  if (!release) return;
+  // Stack traces contain the path of the checkout.
+  const history = historyToJSON(await handle.fetchHistory()).replaceAll(`${root}/`, '/cpr/');
+  const directory = join(root, 'test/histories', release);
+  await mkdir(directory, { recursive: true });
+  await writeFile(join(directory, `${name}.json.gz`), gzipSync(history, { level: 9 }));
 }
