@@ -8,17 +8,17 @@ import { type BrakeRow, setBrakes } from '../people/set-brakes.ts';
 export const declarePause: Declare = (parent, withContext) => {
   const command = parent
     .command('pause')
-    .summary('put the brake on: runs change nothing more')
+    .summary('Pause all recoveries of a cluster')
     .description(
-      'Puts the brake of a cluster on. A change that has begun is finished; after that each run waits at its step until `cpr resume`. Runs that start later wait too. Asks nothing and needs no worker. Aborts still work.',
+      'Pause all recoveries of a cluster. A change that is in progress completes, then each run waits at its current step until `cpr resume`. Runs that start later also wait.\n\nThis command does not prompt and does not require a worker. You can still abort a paused recovery.',
     )
-    .argument('[cluster]', 'cluster of the inventory');
-  addBrakeOptions(command, 'who pauses')
+    .argument('[cluster]', 'Cluster name from the inventory');
+  addBrakeOptions(command, 'Name to record for the pause')
     .addHelpText(
       'after',
       examples(
-        ["cpr pause prod-eu-1 --reason 'switch is being replaced'", 'stop before the next change'],
-        ["cpr pause --all --reason 'do not touch anything'", 'every cluster'],
+        ["cpr pause prod-eu-1 --reason 'switch is being replaced'", 'Pause before the next change'],
+        ["cpr pause --all --reason 'do not touch anything'", 'Pause recoveries of all clusters'],
       ),
     )
     .action(
@@ -36,11 +36,10 @@ async function putOn(gateway: Gateway, request: BrakeRequest): Promise<BrakeRow>
   const brake = await gateway.brake.putOn(request);
   const row = (sentence: string, exitCode: ExitCode): BrakeRow => ({ cluster, brake, sentence, exitCode });
   if (brake === 'on')
-    return row(`runs change nothing more until cpr resume ${cluster} releases it`, exitCodes.done);
-  if (brake === 'unconfirmed')
-    return row('no worker has confirmed it yet; runs wait until one does', exitCodes.error);
+    return row(`no further changes until you run \`cpr resume ${cluster}\``, exitCodes.done);
+  if (brake === 'unconfirmed') return row('runs wait until a worker confirms the pause', exitCodes.error);
   const reading = await gateway.brake.read(cluster);
-  if (reading.state !== 'on') return row('but somebody has released it since; pause again', exitCodes.error);
+  if (reading.state !== 'on') return row('but they have since been resumed; pause again', exitCodes.error);
   const { since, by, reason } = reading.brake;
   return row(`since ${since}, by ${by}: ${reason}`, exitCodes.done);
 }

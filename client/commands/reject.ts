@@ -5,18 +5,18 @@ import { sendMessage, voteMessage } from '../people/send-message.ts';
 export const declareReject: Declare = (parent, withContext) => {
   const command = parent
     .command('reject')
-    .summary('reject the plan at the gate; the recovery ends')
+    .summary('Reject the pending plan')
     .description(
-      'Rejects the plan at the open gate. One rejection ends the recovery, and nothing is changed.',
+      'Reject the plan that is waiting for approval. A single rejection ends the recovery, and nothing is changed.',
     )
-    .argument('<cluster>', 'cluster of the inventory')
-    .requiredOption('--reason <text>', 'why; goes into the report');
-  addStatementOptions(command, 'who rejects')
+    .argument('<cluster>', 'Cluster name from the inventory')
+    .requiredOption('--reason <text>', 'Reason, recorded in the report');
+  addStatementOptions(command, 'Name to record for the rejection')
     .addHelpText(
       'after',
       examples([
         "cpr reject prod-eu-1 --reason 'master-1 is being replaced today'",
-        'the recovery ends here',
+        'Reject the plan and end the recovery',
       ]),
     )
     .action(

@@ -9,24 +9,25 @@ import { connectFor } from '../inventory/require-known.ts';
 import { printable } from '../render/text.ts';
 import { formatTime } from '../render/time.ts';
 import { requireRun, requireRunNamed } from '../runs/find-run.ts';
+import { outcomeLabel } from '../runs/run-exit-code.ts';
 import { isText, printNote, printResult } from '../terminal/output.ts';
 
 export const declareReport: Declare = (parent, withContext) => {
   parent
     .command('report')
-    .summary('print the incident report')
+    .summary('Print the incident report')
     .description(
-      'Prints the report of the newest recovery of a cluster in Markdown: summary, timeline, plan, approvals, evidence, what is left to do. For an open recovery it prints the report so far. At a terminal it prints only the summary; use -o wide for all of it.',
+      "Print the Markdown report of a cluster's latest recovery: summary, timeline, plan, approvals, evidence and follow-up work. For an open recovery, the report covers the progress so far.\n\nIn a terminal, only the summary is printed. Use -o wide for the full report.",
     )
-    .argument('<cluster>', 'cluster of the inventory')
-    .option('--run <id>', 'an earlier recovery, by the beginning of its run id')
+    .argument('<cluster>', 'Cluster name from the inventory')
+    .option('--run <id>', 'Run ID, or ID prefix, of an earlier recovery')
     .addHelpText(
       'after',
       examples(
-        ['cpr report prod-eu-1', 'the summary, to paste into a ticket'],
-        ['cpr report prod-eu-1 > incident.md', 'all of it, to keep'],
-        ['cpr report prod-eu-1 -o json', 'the same facts as data'],
-        ['cpr report prod-eu-1 --run 01a29444-5f3c', 'the recovery before, if a later one was refused'],
+        ['cpr report prod-eu-1', 'Print the summary to paste into a ticket'],
+        ['cpr report prod-eu-1 > incident.md', 'Save the full report'],
+        ['cpr report prod-eu-1 -o json', 'Print the report as JSON'],
+        ['cpr report prod-eu-1 --run 01a29444-5f3c', 'Print the report of an earlier recovery'],
       ),
     )
     .action(
@@ -38,7 +39,10 @@ export const declareReport: Declare = (parent, withContext) => {
           text: () => (isWhole(context) ? printable(data.report).trimEnd() : summaryOf(data.report, run)),
         });
         if (keptIn !== undefined && isText(context))
-          printNote(context, `Temporal no longer has this recovery; its report was kept in ${keptIn}.`);
+          printNote(
+            context,
+            `Temporal no longer retains this recovery. Showing the report saved in ${keptIn}.`,
+          );
         if (named === undefined) await noteEarlier(context, gateway, run);
         return exitCodes.done;
       }),
@@ -47,7 +51,7 @@ export const declareReport: Declare = (parent, withContext) => {
 
 interface Reported {
   run: Pick<RunSummary, 'cluster' | 'runId' | 'startedAt'>;
-  /** The file, if Temporal no longer has the run. */
+  /** Path of the saved report, if Temporal no longer retains the run. */
   keptIn?: string;
   data: { report: string; [fact: string]: unknown };
 }
@@ -76,7 +80,7 @@ async function findReport(
   }
 }
 
-/** The reports on this machine of recoveries that Temporal no longer has, the newest first. */
+/** Locally saved reports of recoveries that Temporal no longer retains, newest first. */
 async function keptBeyond({ options, io }: Context, gateway: Gateway, cluster: string, named?: string) {
   const { readReportsDirectory } = await import('../inventory/known-clusters.ts');
   const directory = await readReportsDirectory(options.config, io.env);
@@ -87,7 +91,7 @@ async function keptBeyond({ options, io }: Context, gateway: Gateway, cluster: s
   return kept.filter(({ runId }) => there.every((run) => run.runId !== runId));
 }
 
-/** A later run that was refused, or found nothing, must not hide the one that repaired something. */
+/** Lists earlier runs, so that a later refused or no-op run does not hide the run that made the repair. */
 async function noteEarlier(context: Context, gateway: Gateway, newest: Reported['run']): Promise<void> {
   if (!isText(context)) return;
   const { cluster, runId: shown } = newest;
@@ -99,7 +103,7 @@ async function noteEarlier(context: Context, gateway: Gateway, newest: Reported[
       runId,
       incident: outcome.status,
       startedAt: new Date(state.startedAt),
-      where: `, kept in ${dirname(path)}`,
+      where: `, saved in ${dirname(path)}`,
     })),
   ];
   const earlier = all
@@ -109,11 +113,11 @@ async function noteEarlier(context: Context, gateway: Gateway, newest: Reported[
   for (const { runId, incident, startedAt, where } of earlier)
     printNote(
       context,
-      `Before: ${incident}, started ${formatTime(startedAt, context.io.now())}${where}: \`cpr report ${cluster} --run ${shortRunId(runId)}\``,
+      `Earlier run: ${outcomeLabel(incident)}, started ${formatTime(startedAt, context.io.now())}${where}: \`cpr report ${cluster} --run ${shortRunId(runId)}\``,
     );
 }
 
-/** A screen only has room for the summary; a file gets the whole report. */
+/** A terminal gets only the summary; a file or pipe gets the full report. */
 function isWhole({ io, options }: Context): boolean {
   return !io.terminalOut || options.output === 'wide';
 }
@@ -121,5 +125,5 @@ function isWhole({ io, options }: Context): boolean {
 /** Everything before the first section. */
 function summaryOf(report: string, { cluster }: Reported['run']): string {
   const [summary = ''] = printable(report).split('\n## ');
-  return `${summary.trimEnd()}\n\nAll of it, with plan, approvals and timeline:\n  cpr report ${cluster} > incident.md`;
+  return `${summary.trimEnd()}\n\nFor the full report with plan, approvals and timeline:\n  cpr report ${cluster} > incident.md`;
 }

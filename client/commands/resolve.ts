@@ -10,20 +10,20 @@ import { printNote } from '../terminal/output.ts';
 export const declareResolve: Declare = (parent, withContext) => {
   const command = parent
     .command('resolve')
-    .summary('decide about a failed step: retry, skip or abort')
+    .summary('Retry, skip or abort a failed step')
     .description(
-      'If a step fails, the recovery waits. retry runs the step again; skip continues without it, if the plan allows that, or leaves what an abort could not undo; abort undoes what can be undone and ends. After the point of no return abort is refused, with advice on what to do instead. Where approvals are signed, skip and abort are signed too.',
+      'Choose how to continue a recovery that is blocked on a failed step.\n\n`retry` runs the step again. `skip` continues without the step if the plan allows it, or leaves in place a change that an abort could not roll back. `abort` rolls back the reversible changes and ends the recovery.\n\nAfter the point of no return, `abort` is refused and cpr suggests what to do instead. If approvals are signed, `skip` and `abort` are also signed.',
     )
-    .argument('<cluster>', 'cluster of the inventory')
-    .addArgument(new Argument('<action>', 'what to do').choices(['retry', 'skip', 'abort']))
-    .requiredOption('--reason <text>', 'why; goes into the report');
-  addStatementOptions(command, 'who decides')
+    .argument('<cluster>', 'Cluster name from the inventory')
+    .addArgument(new Argument('<action>', 'Action to take').choices(['retry', 'skip', 'abort']))
+    .requiredOption('--reason <text>', 'Reason, recorded in the report');
+  addStatementOptions(command, 'Name to record for the decision')
     .addHelpText(
       'after',
       examples(
-        ["cpr resolve prod-eu-1 retry --reason 'disk is free again'", 'run the step again'],
-        ["cpr resolve prod-eu-1 skip --reason 'did it by hand'", 'continue without the step'],
-        ["cpr resolve prod-eu-1 abort --reason 'node is being replaced'", 'undo and end'],
+        ["cpr resolve prod-eu-1 retry --reason 'disk is free again'", 'Retry the step'],
+        ["cpr resolve prod-eu-1 skip --reason 'fixed manually'", 'Continue without the step'],
+        ["cpr resolve prod-eu-1 abort --reason 'node is being replaced'", 'Roll back and end the recovery'],
       ),
     )
     .action(
@@ -40,13 +40,13 @@ function resolveMessage(context: Context, action: ResolveAction): Message<Resolv
     check: ({ blocked, cluster, phase }) => {
       if (!blocked) {
         throw failure('NothingBlocked', {
-          what: `No step of the recovery of ${cluster} is blocked; it is ${phase}.`,
-          next: `\`cpr status ${cluster}\` shows its state.`,
+          what: `The recovery of ${cluster} has no blocked step (phase: ${phase}).`,
+          next: `Run \`cpr status ${cluster}\` to see its status.`,
         });
       }
       const { skipMeans, stepId } = blocked;
       if (action === 'skip' && skipMeans !== undefined)
-        printNote(context, `Continuing without ${stepId} means: ${skipMeans}`);
+        printNote(context, `Effect of skipping ${stepId}: ${skipMeans}`);
     },
     send: (gateway, run, decision) => gateway.resolve(run, decision),
   };

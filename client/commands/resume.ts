@@ -9,17 +9,20 @@ import { setBrakes } from '../people/set-brakes.ts';
 export const declareResume: Declare = (parent, withContext) => {
   const command = parent
     .command('resume')
-    .summary('release the brake: runs continue where they wait')
+    .summary('Resume paused recoveries')
     .description(
-      'Releases the brake of a cluster. Its runs continue at the step where they wait. A run that has not changed anything yet looks at the cluster again first, and asks for approval again if its plan has changed.',
+      'Resume the paused recoveries of a cluster. Each run continues from the step where it was paused.\n\nA run that has not changed anything yet rechecks the cluster first, and requests approval again if its plan has changed.',
     )
-    .argument('[cluster]', 'cluster of the inventory');
-  addBrakeOptions(command, 'who releases it')
+    .argument('[cluster]', 'Cluster name from the inventory');
+  addBrakeOptions(command, 'Name to record for resuming')
     .addHelpText(
       'after',
       examples(
-        ["cpr resume prod-eu-1 --reason 'switch is replaced'", 'and say which run continues'],
-        ["cpr resume --all --reason 'all clear'", 'every cluster'],
+        [
+          "cpr resume prod-eu-1 --reason 'switch is replaced'",
+          'Resume recoveries and show which run continues',
+        ],
+        ["cpr resume --all --reason 'all clear'", 'Resume recoveries of all clusters'],
       ),
     )
     .action(
@@ -28,7 +31,7 @@ export const declareResume: Declare = (parent, withContext) => {
         return setBrakes(context, 'resume', cluster, options.all, async (gateway, each) => {
           const reading = await gateway.brake.read(each);
           const row = { cluster: each, exitCode: exitCodes.done };
-          if (reading.state === 'off') return { ...row, brake: 'was not on', sentence: 'no run was paused' };
+          if (reading.state === 'off') return { ...row, brake: 'was not on', sentence: 'nothing to resume' };
           requireOpen(each, reading);
           const sentence = await whatContinues(gateway, each);
           await gateway.brake.release(each, await releaseRequest(context, gateway, each, options));
@@ -38,13 +41,13 @@ export const declareResume: Declare = (parent, withContext) => {
     );
 };
 
-/** A brake whose workflow was terminated or cancelled stays on, but nothing is left that could take the release. */
+/** A terminated or canceled pause workflow leaves the cluster paused, with no workflow to accept the resume request. */
 function requireOpen(cluster: string, reading: BrakeReading): void {
   if (reading.state !== 'on' || reading.ended === undefined) return;
   throw failure('BrakeEnded', {
-    what: `The brake of ${cluster} was ${reading.ended} and not released: it is still on, but nothing is left that could release it.`,
-    where: `brake/${cluster}, put on by ${reading.brake.by}: ${reading.brake.reason}`,
-    next: `Put it on again, then release it: cpr pause ${cluster} --reason '…', then cpr resume ${cluster} --reason '…'.`,
+    what: `Cannot resume ${cluster}: its pause workflow was ${reading.ended}. Recoveries are still paused, but no workflow is running to accept the request.`,
+    where: `brake/${cluster}, paused by ${reading.brake.by}: ${reading.brake.reason}`,
+    next: `Pause again, then resume: run \`cpr pause ${cluster} --reason '…'\`, then \`cpr resume ${cluster} --reason '…'\`.`,
   });
 }
 
@@ -52,8 +55,8 @@ async function whatContinues(gateway: Gateway, cluster: string): Promise<string>
   const run = await gateway.newestRun(cluster);
   if (run?.status !== 'RUNNING') return 'no run is open';
   const state = await gateway.state(run).catch(() => undefined);
-  const name = `${run.runbook}${state?.node === undefined ? '' : ` of ${state.node}`}`;
-  if (!state?.paused) return `${name} is open; it was not paused`;
+  const name = `${run.runbook}${state?.node === undefined ? '' : ` on ${state.node}`}`;
+  if (!state?.paused) return `${name} is open and was not paused`;
   const next = state.steps.find((step) => step.state === 'pending');
-  return `${name} continues${next ? ` with step ${next.id}` : ''}; cpr watch ${cluster} follows it`;
+  return `${name} continues${next ? ` with step ${next.id}` : ''}. Run \`cpr watch ${cluster}\` to follow it`;
 }

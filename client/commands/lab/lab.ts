@@ -13,9 +13,9 @@ import { declareSsh } from './ssh.ts';
 export const declareLab: Declare = (parent, withContext) => {
   const lab = parent
     .command('lab')
-    .summary('a real three-master control plane on this machine, to break and heal')
+    .summary('Manage a local lab control plane')
     .description(
-      'A real three-master control plane in namespaces of this machine (Debian or Ubuntu, root): systemd, containerd, kubelet, etcd, kube-apiserver. Break it, and let cpr repair it.',
+      'Run a real three-master control plane (systemd, containerd, kubelet, etcd, kube-apiserver) in Linux namespaces on this machine. Inject faults into the lab and recover it with cpr.\n\nRequires Debian or Ubuntu, and root.',
     );
   for (const declare of [
     declareUp,
@@ -32,31 +32,31 @@ export const declareLab: Declare = (parent, withContext) => {
 const declareUp: Declare = (lab, withContext) => {
   lab
     .command('up')
-    .summary('bring the lab up')
+    .summary('Start the lab')
     .description(
-      'Brings the lab up. The first time it downloads or builds what the lab needs, which takes minutes; after that it takes about a minute. A lab that is up stays as it is; one that is half up is removed first.',
+      'Start the lab. The first start takes several minutes to download or build dependencies; later starts take about a minute.\n\nA running lab is left as is. A partially running lab is removed first.',
     )
     .addOption(
       new Option(
         '--platform <platform>',
-        "add OpenShift's objects and stand-ins for its operators, as in this release",
+        'Add the OpenShift objects and operator stand-ins for this release',
       ).choices(PLATFORMS),
     )
     .addOption(
       new Option(
         '--operator <operator>',
-        'who plays the etcd operator of the platform; none: nobody, so that a real one can take over',
+        'etcd operator to run for the platform; use none to let a real operator take over',
       ).choices(ETCD_OPERATORS),
     )
-    .option('--worker', 'with a worker beside the masters; a lab that is up gets one')
+    .option('--worker', 'Add a worker node (also to a running lab)')
     .addOption(downloadOption())
     .addOption(buildOption())
     .addHelpText(
       'after',
       examples(
-        ['cpr lab up', ''],
-        ['cpr lab up --platform main', "with OpenShift's kinds, Machines and etcd operator"],
-        ['cpr dev', 'then, in another terminal: a Temporal server and a worker for it'],
+        ['cpr lab up', 'Start the lab'],
+        ['cpr lab up --platform main', 'Include OpenShift resource types, Machines and the etcd operator'],
+        ['cpr dev', 'Then, in another terminal, start a Temporal server and a worker'],
       ),
     )
     .action(
@@ -92,19 +92,19 @@ interface UpCommand extends SourceOptions {
 function requirePlatformFor({ platform = 'none', operator }: UpCommand): void {
   if (operator === undefined || platform !== 'none') return;
   throw failure('BadUsage', {
-    what: 'Without a platform the lab has no etcd operator.',
-    next: `\`cpr lab up --platform main --operator ${operator}\``,
+    what: '--operator requires --platform: without a platform, the lab has no etcd operator.',
+    next: `Run \`cpr lab up --platform main --operator ${operator}\`.`,
   });
 }
 
 const declareDown: Declare = (lab, withContext) => {
   lab
     .command('down')
-    .summary('remove the lab; nothing is left on the machine')
+    .summary('Remove the lab from this machine')
     .description(
-      'Removes the lab, even if it is only half up, and leaves the machine as it was. What was built stays in the cache.',
+      'Remove the lab, even if it is only partially running, and restore the machine to its previous state. Build artifacts stay in the cache.',
     )
-    .addHelpText('after', examples(['cpr lab down', '']))
+    .addHelpText('after', examples(['cpr lab down', 'Remove the lab']))
     .action(
       withContext(async (context) => {
         const { labDown } = await import('../../../lab/lab.ts');
@@ -119,11 +119,11 @@ const declareDown: Declare = (lab, withContext) => {
 const declareLabStatus: Declare = (lab, withContext) => {
   lab
     .command('status')
-    .summary('show whether the lab is up, and its nodes')
+    .summary('Show the status of the lab and its nodes')
     .description(
-      'Shows whether the lab is up, and which of its nodes are running. Exit code 3 if it is not up.',
+      'Show whether the lab is up and which nodes are running. Exits with code 3 if the lab is not up.',
     )
-    .addHelpText('after', examples(['cpr lab status', '']))
+    .addHelpText('after', examples(['cpr lab status', 'Show the status of the lab']))
     .action(
       withContext(async (context) => {
         const { labStatus } = await import('../../../lab/lab.ts');

@@ -9,13 +9,13 @@ export function renderLabUp(lab: {
   platform?: string | undefined;
 }): string {
   const next: [command: string, what: string][] = [
-    ['cpr dev', 'Temporal, with a worker'],
+    ['cpr dev', 'start Temporal and a worker'],
     ['cpr lab break kubelet-anonymous master-1', 'break a kubelet'],
-    // Only an etcd operator brings the member back.
+    // Recovering the member requires an etcd operator.
     ...((lab.platform ?? 'none') === 'none'
       ? []
-      : [['cpr lab break etcd-address-change master-2', 'or an etcd member'] as [string, string]]),
-    [`cpr diagnose ${lab.cluster}`, 'see what cpr says'],
+      : [['cpr lab break etcd-address-change master-2', 'or break an etcd member'] as [string, string]]),
+    [`cpr diagnose ${lab.cluster}`, 'diagnose the fault'],
   ];
   const width = Math.max(...next.map(([command]) => command.length)) + 2;
   return [
@@ -40,11 +40,11 @@ export function renderLabStatus(status: {
     running ? 'running' : 'not running',
   ]);
   const next =
-    { up: '', down: '\n`cpr lab up` brings it up.' }[status.state] ??
-    '\n`cpr lab up` starts it again; `cpr lab down` removes it.';
+    { up: '', down: '\nRun `cpr lab up` to start it.' }[status.state] ??
+    '\nRun `cpr lab up` to restart it, or `cpr lab down` to remove it.';
   const { platform } = status;
   const operators = platform
-    ? `\nThe operators of ${platform.name} ${platform.running ? 'are running' : 'are not running; `cpr lab up` starts them'}.`
+    ? `\nThe ${platform.name} operators ${platform.running ? 'are running' : 'are not running; run `cpr lab up` to start them'}.`
     : '';
   const nodes = table(['NODE', 'ADDRESS', 'STATE'], rows);
   return `The lab is ${status.state}.\n\n${nodes}${operators && `\n${operators}`}${next && `\n${next}`}`;
@@ -59,7 +59,7 @@ export function renderFaults(
     const rows = faults.map(({ name, sentence }) =>
       wrap(sentence, ' '.repeat(width), undefined, name.padEnd(width)),
     );
-    return [`${'FAULT'.padEnd(width)}WHAT IT BREAKS`, ...rows].join('\n');
+    return [`${'FAULT'.padEnd(width)}DESCRIPTION`, ...rows].join('\n');
   }
   return faults
     .map(({ name, sentence, symptom, heal }) =>
@@ -67,7 +67,7 @@ export function renderFaults(
         name,
         wrap(sentence, '           ', undefined, '  breaks   '),
         wrap(symptom, '           ', undefined, '  symptom  '),
-        wrap(heal, '           ', undefined, '  by force '),
+        wrap(heal, '           ', undefined, '  revert   '),
       ].join('\n'),
     )
     .join('\n\n');

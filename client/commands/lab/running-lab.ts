@@ -6,7 +6,10 @@ export async function requireLab(): Promise<Lab> {
   const { openLab } = await import('../../../lab/lab.ts');
   const lab = await openLab();
   if (lab) return lab;
-  throw failure('NoLab', { what: 'No lab is up on this machine.', next: '`cpr lab up` brings one up.' });
+  throw failure('NoLab', {
+    what: 'No lab is running on this machine.',
+    next: 'Run `cpr lab up` to start one.',
+  });
 }
 
 export function requireNode({ masters, workers }: Pick<Lab, 'masters' | 'workers'>, node: string): void {

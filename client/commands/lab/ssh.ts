@@ -6,17 +6,17 @@ import { requireLab, requireNode } from './running-lab.ts';
 export const declareSsh: Declare = (lab, withContext) => {
   lab
     .command('ssh')
-    .summary('log in to a node of the lab')
+    .summary('Log in to a lab node')
     .description(
-      'Logs in to a node of the lab as core (sudo needs no password), or runs one command there. The exit code is 0 or 1.',
+      'Log in to a lab node as the core user (with passwordless sudo), or run a single command on the node. Exits with code 0 or 1.',
     )
-    .argument('<node>', 'node of the lab')
-    .argument('[command...]', 'command to run there, after --')
+    .argument('<node>', 'Lab node name')
+    .argument('[command...]', 'Command to run on the node, after --')
     .addHelpText(
       'after',
       examples(
-        ['cpr lab ssh master-1', 'a shell'],
-        ['cpr lab ssh master-1 -- sudo journalctl -u kubelet -n 50', 'one command'],
+        ['cpr lab ssh master-1', 'Open a shell on master-1'],
+        ['cpr lab ssh master-1 -- sudo journalctl -u kubelet -n 50', 'Run a single command'],
       ),
     )
     .action(

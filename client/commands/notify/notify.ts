@@ -3,17 +3,17 @@ import { type Declare, examples } from '../../declare-command.ts';
 export const declareNotify: Declare = (parent, withContext) => {
   parent
     .command('notify')
-    .summary('show who is told about recoveries, and test it')
+    .summary('List or test notification targets')
     .description(
-      'Shows who is told when a recovery of the cluster waits for approval, is blocked or ends. With --test the worker sends each of them a test message, in the same way as a real one.',
+      "List the targets that are notified when a cluster's recovery needs approval, is blocked or finishes.\n\nWith --test, the worker sends each target a test notification in the same way as a real one.",
     )
-    .argument('<cluster>', 'cluster of the inventory')
-    .option('--test', 'send a test message, and wait until it has arrived')
+    .argument('<cluster>', 'Cluster name from the inventory')
+    .option('--test', 'Send a test notification and wait for delivery')
     .addHelpText(
       'after',
       examples(
-        ['cpr notify prod-eu-1', 'who is told'],
-        ['cpr notify prod-eu-1 --test', 'send each of them a test message'],
+        ['cpr notify prod-eu-1', 'List the notification targets'],
+        ['cpr notify prod-eu-1 --test', 'Send a test notification to each target'],
       ),
     )
     .action(

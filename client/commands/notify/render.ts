@@ -13,9 +13,9 @@ const kinds: Record<NotifierKind, string> = {
 };
 
 const nobody = (cluster: string) =>
-  `Nobody is told about recoveries of ${cluster}.\n\n\`cpr explain notifications\` says how to switch it on.`;
+  `No notification targets are configured for ${cluster}.\n\nSee \`cpr explain notifications\` to set them up.`;
 
-/** `failed`: undefined if Temporal could not be asked. */
+/** `failed` is undefined if Temporal could not be queried. */
 export function renderNotifiers(
   cluster: string,
   told: readonly KnownNotifier[],
@@ -25,21 +25,17 @@ export function renderNotifiers(
   if (told.length === 0) return nobody(cluster);
   const width = widest(told);
   return [
-    `Told about recoveries of ${cluster}:`,
+    `Notification targets for ${cluster}:`,
     ...told.map(({ name, kind }) => `  ${name.padEnd(width)}  ${kinds[kind]}`),
     ...(failed === undefined
-      ? [
-          '',
-          'Whether messages have arrived is not known: Temporal cannot be asked.',
-          '`cpr doctor` says why.',
-        ]
+      ? ['', 'Delivery status is unknown: cannot query Temporal.', 'Run `cpr doctor` to find out why.']
       : []),
-    ...(failed?.length ? ['', 'Lately not delivered:'] : []),
+    ...(failed?.length ? ['', 'Recent delivery failures:'] : []),
     ...(failed ?? []).map(({ at, sentence }) =>
       wrap(sentence, '    ', undefined, `  ${formatTime(at, now)}  `),
     ),
     '',
-    `Send a test message: \`cpr notify ${cluster} --test\``,
+    `To send a test notification: \`cpr notify ${cluster} --test\``,
   ].join('\n');
 }
 
@@ -52,14 +48,14 @@ export function renderDeliveries(cluster: string, deliveries: readonly Delivery[
       const arrived = state !== 'failed';
       const mark = arrived ? style.green('✓') : style.red('✗');
       const said = arrived
-        ? `the test message has arrived${kind ? ` (${kinds[kind]})` : ''}`
+        ? `test notification delivered${kind ? ` (${kinds[kind]})` : ''}`
         : (because ?? '');
       return wrap(said, ' '.repeat(width + 4), undefined, `${mark} ${name.padEnd(width)}  `);
     }),
     '',
     failed === 0
-      ? 'Ask whoever is on call whether they saw it.'
-      : `${failed} of ${deliveries.length} did not get it. Mend that, and test again.`,
+      ? 'Confirm with the on-call engineer that they saw the notification.'
+      : `${failed} of ${deliveries.length} deliveries failed. Fix the reported errors and test again.`,
   ].join('\n');
 }
 

@@ -7,7 +7,7 @@ import { printResult, styleOf } from '../../terminal/output.ts';
 import { hostUser } from '../../user-name.ts';
 import { renderDeliveries, renderNotifiers } from './render.ts';
 
-/** The worker gives up after half a minute, once it knows who is to be told. */
+/** The worker gives up 30 seconds after it has determined the targets. */
 const patienceMs = 75_000;
 
 export async function runNotify(
@@ -28,10 +28,10 @@ async function show(
 ): Promise<ExitCode> {
   if (!told)
     throw failure('BadConfiguration', {
-      what: 'There is no inventory on this machine, which would say who is told.',
-      next: `\`cpr notify ${cluster} --test\` asks the worker, and sends each of them a test message.`,
+      what: 'Cannot list notification targets: there is no inventory on this machine.',
+      next: `Run \`cpr notify ${cluster} --test\` to have the worker send a test notification to each of its targets.`,
     });
-  // Who is told stands in the inventory, also while Temporal is away.
+  // The targets come from the inventory, so they can be listed while Temporal is unreachable.
   const undelivered = await context
     .connect()
     .then((gateway) => gateway.undelivered(cluster))
@@ -57,9 +57,9 @@ async function sendTest(
   return isHeard ? exitCodes.done : exitCodes.error;
 }
 
-/** The usual mistake: the inventory was edited, and the worker still has the one before. */
+/** Catches a common mistake: the inventory was edited, but the worker was not restarted. */
 function missing({ name, kind }: KnownNotifier, told: readonly Delivery[]): Delivery[] {
   if (told.some((delivery) => delivery.name === name)) return [];
-  const because = 'the worker does not know it: restart the worker with this inventory';
+  const because = 'the worker does not have this target; restart the worker with this inventory';
   return [{ name, kind, state: 'failed', because }];
 }

@@ -4,7 +4,7 @@ import type { Gateway } from '../../gateway.ts';
 import { chooseRecovery, DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 
-/** The runbook that `cpr recover` starts: that of the open recovery, or else the one that fits the findings. */
+/** The runbook for `cpr recover`: that of the open recovery, if any, or else the one that matches the findings. */
 export async function chooseRunbook(
   context: Context,
   gateway: Gateway,
@@ -16,7 +16,7 @@ export async function chooseRunbook(
   if (joined) return joined.name;
   const options = { timeoutMs: DIAGNOSIS_MINUTES * 60_000, signal: context.io.signal };
   return chooseRecovery(
-    showWaiting(context, `Looking at ${cluster}`, () => gateway.diagnose(cluster, options)),
+    showWaiting(context, `Inspecting ${cluster}`, () => gateway.diagnose(cluster, options)),
     node,
   );
 }

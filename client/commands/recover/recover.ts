@@ -6,35 +6,44 @@ import type { RecoverOptions } from './start-recovery.ts';
 export const declareRecover: Declare = (parent, withContext) => {
   const command = parent
     .command('recover')
-    .summary('start the runbook that fits; it stops at its gate')
+    .summary('Plan a recovery and request approval')
     .description(
-      'Starts the recovery of a cluster, or joins the one that is open. The recovery looks at the cluster, makes a plan and waits at its gate: nothing is changed before the plan is approved. This command follows it to the gate (exit code 6), to a refusal (5), or with --wait to its end.',
+      'Start a recovery of a cluster, or join the open one. The recovery inspects the cluster, makes a plan and waits for approval. Nothing is changed until the plan is approved.\n\nThe command returns when the recovery is waiting for approval (exit code 6) or is refused (exit code 5). With --wait, it follows the recovery until it finishes.',
     )
-    .argument('<cluster>', 'cluster of the inventory');
-  addStartOptions(command, 'node to recover (default: the affected one)')
-    .option('--runbook <name>', 'runbook to start, such as EtcdRecovery (default: the one that fits)')
+    .argument('<cluster>', 'Cluster name from the inventory');
+  addStartOptions(command, 'Node to recover (default: the affected node)')
+    .option('--runbook <name>', 'Runbook to start, such as EtcdRecovery (default: based on the diagnosis)')
     .option(
       '--break-glass',
-      'if nothing safer works, propose to give the kubelet cluster-admin (system:masters) temporarily; two people must approve',
+      'If no safer strategy works, propose temporarily granting the kubelet cluster-admin (system:masters); requires two approvers',
     )
-    .option('--supersede', 'end the open recovery first, if it waits at its gate and has changed nothing')
-    .option('--reason <text>', 'with --supersede: why; goes into the report of the recovery that ends')
-    .option('--key <file>', 'with --supersede, where approvals are signed: as for `cpr abort`');
+    .option(
+      '--supersede',
+      'End the open recovery first, if it is waiting for approval and has changed nothing',
+    )
+    .option('--reason <text>', 'Reason for --supersede, recorded in the report of the superseded recovery')
+    .option('--key <file>', 'Signing key for --supersede, if approvals are signed (see `cpr abort`)');
   addRestoreOptions(command)
     .addHelpText(
       'after',
       examples(
-        ['cpr recover prod-eu-1', 'start it, show the plan and how to approve it'],
-        ['cpr recover prod-eu-1 --dry-run', 'only show the plan'],
-        ['cpr recover prod-eu-1 --node master-1 --wait', 'and follow it to its end'],
-        ['cpr recover prod-eu-1 --runbook EtcdRecovery', 'this runbook, whatever is wrong'],
+        ['cpr recover prod-eu-1', 'Start a recovery and show its plan for approval'],
+        ['cpr recover prod-eu-1 --dry-run', 'Show the plan only'],
+        [
+          'cpr recover prod-eu-1 --node master-1 --wait',
+          'Recover master-1 and follow the recovery until it finishes',
+        ],
+        [
+          'cpr recover prod-eu-1 --runbook EtcdRecovery',
+          'Use a specific runbook, regardless of the diagnosis',
+        ],
         [
           'cpr recover prod-eu-1 --way snapshot --dry-run',
-          'what a restore of the newest snapshot would lose',
+          'Show what restoring the latest snapshot would lose',
         ],
         [
           "cpr recover prod-eu-1 --node master-2 --supersede --reason 'wrong node'",
-          'instead of the one that waits',
+          'Replace a recovery that is waiting for approval',
         ],
       ),
     )

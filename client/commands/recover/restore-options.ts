@@ -11,23 +11,31 @@ const collect = (value: string, before: string[] = []) => [
 
 export function addRestoreOptions(command: Command): Command {
   return command
-    .optionsGroup(`When etcd has lost its quorum (each starts ${restoreRunbook}):`)
+    .optionsGroup(`Quorum loss options (each selects ${restoreRunbook}):`)
     .option(
       '--way <way>',
-      `${ways.join(', ')} (default: the one that loses least); --node says from which master`,
+      `Restore method: ${ways.join(', ')} (default: the one with the least data loss); --node selects the source master`,
     )
-    .option('--snapshot <path>', 'restore this file on one of the masters')
-    .option('--intact <masters>', 'their data of etcd was not set back', collect)
+    .option('--snapshot <path>', 'Snapshot file to restore, located on one of the masters')
     .option(
-      '--set-back <masters>',
-      'their data may have been set back: a restored disk or VM, a copied directory',
+      '--intact <masters>',
+      'Masters whose etcd data has not been reverted to an earlier state',
       collect,
     )
-    .option('--off <masters>', 'these machines are off and stay off; two people must sign that', collect)
+    .option(
+      '--set-back <masters>',
+      'Masters whose etcd data may have been reverted (restored disk or VM, copied directory)',
+      collect,
+    )
+    .option(
+      '--off <masters>',
+      'Masters that are powered off and will stay off; two people must sign off on this',
+      collect,
+    )
     .optionsGroup('Options:');
 }
 
-/** Undefined: none of these options was given. */
+/** Returns undefined if none of these options was given. */
 export function restoreChoices(options: RestoreChoices & { runbook?: string }): RestoreChoices | undefined {
   const { way, snapshot, intact, setBack, off, runbook = restoreRunbook } = options;
   const given = Object.entries({ way, snapshot, intact, setBack, off }).filter(
@@ -39,11 +47,11 @@ export function restoreChoices(options: RestoreChoices & { runbook?: string }): 
   const fault =
     runbook === restoreRunbook
       ? choicesFault(choices, flagOf)
-      : `${flagOf(first[0])} is only for ${restoreRunbook}`;
+      : `${flagOf(first[0])} applies only to ${restoreRunbook}`;
   if (fault === undefined) return choices;
   throw failure('BadUsage', {
     what: `${fault}.`,
-    next: `\`cpr explain ${restoreRunbook}\` says what each of them means.`,
+    next: `See \`cpr explain ${restoreRunbook}\` for these options.`,
   });
 }
 

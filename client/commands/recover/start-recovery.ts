@@ -30,21 +30,21 @@ export async function startRecovery(
   const gateway = await connectFor(context, cluster);
   const named = restore ? restoreRunbook : options.runbook;
   const runbook = named ?? (await chooseRunbook(context, gateway, cluster, options));
-  // The inventory names masters alone; whether there is such a worker the run itself finds out.
-  const andNot = named ? '' : ', and no worker of that name is known to need a recovery';
+  // The inventory lists only masters. The run itself checks whether a worker node exists.
+  const andNot = named ? '' : ', and no worker node with that name is known to need recovery';
   if (!runbookNamed(runbook)?.alsoWorkers) await requireKnown(context, cluster, options.node, andNot);
   if (options.supersede) await supersedeOpenRun(context, gateway, cluster, options);
   else if (restore) await requireNoneOpen(gateway, cluster);
   return startRun(context, runbook, cluster, { ...options, ...(restore && { restore }) });
 }
 
-/** Joining it would show a plan that knows nothing of what this person has said. */
+/** Joining an open run would show a plan that ignores the given restore options. */
 async function requireNoneOpen(gateway: Gateway, cluster: string): Promise<void> {
   const open = await gateway.newestRun(cluster);
   if (open?.status !== 'RUNNING') return;
   throw failure('BadUsage', {
-    what: `${open.runbook} of ${cluster} is open, and takes no new choices.`,
-    next: `Add --supersede --reason '…' to plan anew; \`cpr status ${cluster}\` shows the open one.`,
+    what: `${open.runbook} is already open on ${cluster} and cannot accept new options.`,
+    next: `Add --supersede --reason '…' to make a new plan, or run \`cpr status ${cluster}\` to see the open recovery.`,
   });
 }
 
@@ -52,21 +52,21 @@ function requireRunbook(written: string | undefined): void {
   const names = recoveries.map(({ name }) => name);
   if (written === undefined || names.includes(written)) return;
   throw failure('BadUsage', {
-    what: `There is no runbook ${written}.`,
+    what: `Unknown runbook: ${written}.`,
     next: knownNames('runbooks', written, names),
   });
 }
 
-/** It may end somebody else's recovery, and they will ask why. */
+/** Superseding may end another user's recovery, so it requires a reason. */
 function requireReason({ supersede, reason, key }: RecoverOptions): void {
   if (!supersede && (reason !== undefined || key !== undefined))
     throw failure('BadUsage', {
-      what: '--reason and --key are only for --supersede.',
-      next: 'Leave them out, or add --supersede.',
+      what: '--reason and --key require --supersede.',
+      next: 'Remove these options, or add --supersede.',
     });
   if (supersede && !reason?.trim())
     throw failure('BadUsage', {
-      what: '--supersede needs --reason: it ends an open recovery.',
+      what: '--supersede requires --reason, because it ends an open recovery.',
       next: "Add --reason '…'.",
     });
 }

@@ -9,8 +9,8 @@ import { printNote } from '../../terminal/output.ts';
 const ENDS_WITHIN_MS = 10_000;
 
 /**
- * Asks the open recovery to end, and waits until it has. Only one that waits at its gate: a recovery that has changed
- * something must finish or undo it. Does nothing if no recovery is open.
+ * Ends the open recovery, if any, and waits for it to close. The recovery must be waiting for approval: one that has
+ * made changes must finish or roll back.
  */
 export async function supersedeOpenRun(
   context: Context,
@@ -35,12 +35,12 @@ function requireAtGate({ runbook, workflowId, startedAt }: RunSummary, state: Ru
   const hasActed = steps.some((step) => step.startedAt !== undefined);
   throw failure('CannotSupersede', {
     what: hasActed
-      ? `${runbook} of ${cluster} has already begun its steps (it is ${phase}); only a run that waits at its gate can be superseded.`
-      : `${runbook} of ${cluster} is not waiting at its gate: it is ${phase}.`,
+      ? `${runbook} on ${cluster} has already started its steps (phase: ${phase}). Only a run that is waiting for approval can be superseded.`
+      : `${runbook} on ${cluster} is not waiting for approval (phase: ${phase}).`,
     where: `${workflowId}, since ${startedAt.toISOString()}`,
     next: hasActed
-      ? `\`cpr watch ${cluster}\` follows it; \`cpr abort ${cluster} --reason '…'\` undoes what can be undone.`
-      : `\`cpr watch ${cluster}\` follows it; try again when it waits.`,
+      ? `Run \`cpr watch ${cluster}\` to follow it, or \`cpr abort ${cluster} --reason '…'\` to roll back its reversible changes.`
+      : `Run \`cpr watch ${cluster}\` to follow it, and try again when it is waiting for approval.`,
   });
 }
 
@@ -52,8 +52,8 @@ async function untilEnded(context: Context, gateway: Gateway, run: RunSummary): 
     await sleep(context.pollMs, signal);
   }
   throw failure('TimedOut', {
-    what: `The open recovery of ${run.cluster} was asked to end, but has not ended yet.`,
+    what: `Timed out waiting for the superseded recovery of ${run.cluster} to close.`,
     where: run.workflowId,
-    next: `\`cpr status ${run.cluster}\` shows it; then run \`cpr recover ${run.cluster}\` again.`,
+    next: `Check \`cpr status ${run.cluster}\`, then run \`cpr recover ${run.cluster}\` again.`,
   });
 }

@@ -1,27 +1,35 @@
 import type { ScheduleView } from '../../gateway.ts';
 import { oneLine, type Style } from '../../render/text.ts';
+import { wrap } from '../../render/text.ts';
 import { formatDuration, formatRelative, formatTime } from '../../render/time.ts';
+import { withLocalTimes } from '../../render/time.ts';
 
 export function renderSchedule(schedule: ScheduleView, now: number, style: Style): string {
   const { cluster, everyMs, paused, note, recent, next, said } = schedule;
   const last = recent.at(-1);
-  const state = paused ? style.yellow('paused') : style.green('on');
+  const state = paused ? style.yellow('paused') : style.green('active');
   const lines = [`${style.bold(cluster)}: health check every ${formatDuration(everyMs)}, ${state}`];
   if (note) lines.push(`note   ${oneLine(note)}`);
   lines.push(last ? `last   ${formatTime(last.at, now)} (${formatRelative(last.at, now)})` : 'last   never');
-  if (said) lines.push(...saidLines(said));
+  if (said) lines.push(...saidLines(said, now));
   const upcoming = next[0];
   if (!paused && upcoming)
     lines.push(`next   ${formatTime(upcoming, now)} (${formatRelative(upcoming, now)})`);
   return lines.join('\n');
 }
 
-/** The findings, and the recovery that was proposed, or why none was. */
-function saidLines({ findings, recovery, notProposed }: NonNullable<ScheduleView['said']>): string[] {
-  const found = findings.length === 0 ? 'nothing' : findings.join(', ');
+/** The findings, and the proposed recovery or the reason why none was proposed. */
+function saidLines(
+  { findings, recovery, notProposed }: NonNullable<ScheduleView['said']>,
+  now: number,
+): string[] {
+  const found = findings.length === 0 ? 'no faults' : findings.join(', ');
+  const indent = ' '.repeat(7);
   return [
-    `found  ${oneLine(found)}`,
-    ...(recovery === undefined ? [] : [`       ${oneLine(recovery)}`]),
-    ...(notProposed === undefined ? [] : [`       no recovery is proposed: ${oneLine(notProposed)}`]),
+    wrap(found, indent, undefined, 'found  '),
+    ...(recovery === undefined ? [] : [wrap(withLocalTimes(recovery, now), indent)]),
+    ...(notProposed === undefined
+      ? []
+      : [wrap(`No recovery proposed: ${withLocalTimes(notProposed, now)}`, indent)]),
   ];
 }

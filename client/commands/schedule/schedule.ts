@@ -13,21 +13,21 @@ interface Target {
   cluster: string;
   context: Context;
   user: string;
-  /** Each subcommand has only its own. */
+  /** Each subcommand receives only its own options. */
   options: { every: number; reason?: string };
 }
 
 export const declareSchedule: Declare = (parent, withContext) => {
   const group = parent
     .command('schedule')
-    .summary('check the health of a cluster regularly')
+    .summary('Manage scheduled health checks')
     .description(
-      'A scheduled health check looks at a cluster and has a plan waiting at its gate before anyone is awake. It never changes anything.',
+      'Manage scheduled health checks. A health check inspects a cluster periodically and, if it finds a fault, prepares a recovery plan for approval. It never changes the cluster.',
     );
   const declare = (name: string, example: string, work: (target: Target) => Promise<Result>) =>
     group
       .command(name)
-      .argument('<cluster>', 'cluster of the inventory')
+      .argument('<cluster>', 'Cluster name from the inventory')
       .addHelpText('after', examples([`cpr schedule ${name} prod-eu-1${example}`, '']))
       .action(
         withContext(async (context, cluster: string, options: Target['options']) => {
@@ -40,22 +40,23 @@ export const declareSchedule: Declare = (parent, withContext) => {
 
   declare('set', ' --every 5m', async ({ schedule, cluster, options: { every } }) => {
     const change = await schedule.set(cluster, every);
-    const text = () => `The health check of ${cluster}, every ${formatDuration(every)}: ${change}.`;
+    const result = change === 'already so' ? 'unchanged' : change;
+    const text = () => `Health check for ${cluster} ${result} (every ${formatDuration(every)}).`;
     return { data: { cluster, everyMs: every, change }, text };
   })
-    .summary('create the schedule, or change its interval')
+    .summary('Create a schedule or change its interval')
     .description(
-      'Creates the scheduled health check of a cluster, or changes its interval. A paused schedule stays paused.',
+      'Create the scheduled health check for a cluster, or change its interval. A paused schedule stays paused.',
     )
-    // A shorter interval would burden a cluster that is already in trouble.
-    .addOption(durationOption('--every <duration>', 'interval', '5m', '10s'));
+    // A shorter interval would add load to a cluster that is already unhealthy.
+    .addOption(durationOption('--every <duration>', 'Interval between checks', '5m', '10s'));
 
   declare('show', '', async ({ schedule, cluster, context }) => {
     const view = await schedule.show(cluster);
     return { data: view, text: () => renderSchedule(view, context.io.now(), styleOf(context)) };
   })
-    .summary('show the interval, the last result and the next check')
-    .description('Shows the scheduled health check of a cluster: interval, last result and next check.');
+    .summary('Show a schedule and its last result')
+    .description("Show the interval, last result and next run of a cluster's scheduled health check.");
 
   declare(
     'pause',
@@ -65,32 +66,32 @@ export const declareSchedule: Declare = (parent, withContext) => {
       return changed(cluster, 'paused');
     },
   )
-    .summary('pause the health check')
-    .description('Pauses the scheduled health check of a cluster. An open recovery continues.')
-    .option('--reason <text>', 'why; shown with the schedule');
+    .summary('Pause a scheduled health check')
+    .description('Pause the scheduled health check for a cluster. An open recovery continues.')
+    .option('--reason <text>', 'Reason, shown with the schedule');
 
   declare('resume', '', async ({ schedule, cluster, user }) => {
     await schedule.resume(cluster, `resumed by ${user}`);
     return changed(cluster, 'resumed');
   })
-    .summary('resume the health check')
-    .description('Resumes the scheduled health check of a cluster.');
+    .summary('Resume a scheduled health check')
+    .description('Resume the scheduled health check for a cluster.');
 
   declare('trigger', '', async ({ schedule, cluster }) => {
     await schedule.trigger(cluster);
     return changed(cluster, 'triggered');
   })
-    .summary('run the health check once, now')
-    .description('Runs the scheduled health check of a cluster once, now.');
+    .summary('Run a scheduled health check now')
+    .description('Run the scheduled health check for a cluster once, immediately.');
 
   declare('delete', '', async ({ schedule, cluster }) => {
     await schedule.remove(cluster);
     return changed(cluster, 'deleted');
   })
-    .summary('delete the schedule')
-    .description('Deletes the scheduled health check of a cluster.');
+    .summary('Delete a schedule')
+    .description('Delete the scheduled health check for a cluster.');
 };
 
 function changed(cluster: string, change: string): Result {
-  return { data: { cluster, change }, text: () => `The health check of ${cluster} was ${change}.` };
+  return { data: { cluster, change }, text: () => `Health check for ${cluster} ${change}.` };
 }

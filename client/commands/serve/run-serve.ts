@@ -12,15 +12,15 @@ import { azureApi } from '../../triggers/azure/api.ts';
 import { recoveriesApi } from '../../triggers/recoveries/recoveries-api.ts';
 import { startServer } from '../../triggers/server.ts';
 
-/** In the order in which they are asked. */
+/** In routing order: the first match handles the request. */
 const apis: readonly Api[] = [alertsApi, azureApi, recoveriesApi];
 
 export async function runServe(context: Context, { listen }: { listen?: string }): Promise<ExitCode> {
   const { io, options } = context;
   if (listen !== undefined && !listenAddress.safeParse(listen).success)
     throw failure('BadUsage', {
-      what: `--listen needs IP:PORT, not '${listen}'.`,
-      next: 'Write an address of this machine, such as 127.0.0.1:8443.',
+      what: `Invalid --listen value '${listen}': expected IP:PORT.`,
+      next: 'Use an address of this machine, such as 127.0.0.1:8443.',
     });
   const { file, triggers, clusters } = await findInventory({
     config: options.config,
@@ -29,8 +29,8 @@ export async function runServe(context: Context, { listen }: { listen?: string }
   });
   if (!triggers)
     throw failure('BadConfiguration', {
-      what: `${file} has no \`triggers\`, so nobody may call.`,
-      next: '`cpr explain triggers` shows what to write there.',
+      what: `${file} has no \`triggers\` section, so no callers are authorized.`,
+      next: 'See `cpr explain triggers` to configure it.',
     });
   const log = createLogger();
   const server = await startServer({

@@ -3,16 +3,16 @@ import { type Declare, examples } from '../../declare-command.ts';
 export const declareServe: Declare = (parent, withContext) => {
   parent
     .command('serve')
-    .summary('let other programs ask for a recovery')
+    .summary('Serve the HTTPS trigger APIs')
     .description(
-      "Answers HTTPS requests that ask for a recovery: the admin API's maintenance task, alerts of Alertmanager, and a small API for everybody else. A request opens a gate and can do nothing more. Address, certificate and callers are under `triggers` in the inventory. It needs no access to any cluster, only to Temporal. Ctrl-C and SIGTERM stop it cleanly.",
+      'Accept recovery requests over HTTPS: the admin API maintenance task, Alertmanager webhooks, and a small general-purpose API. A request can only propose a recovery; it cannot approve one.\n\nConfigure the address, certificate and callers under `triggers` in the inventory. The server needs access to Temporal only, not to any cluster. Ctrl-C or SIGTERM shuts it down gracefully.',
     )
-    .option('--listen <ip:port>', 'another address than that of the inventory')
+    .option('--listen <ip:port>', 'Listen address (default: from the inventory)')
     .addHelpText(
       'after',
       examples(
-        ['cpr serve', 'as the inventory says'],
-        ['cpr serve --listen 127.0.0.1:8443', 'only for programs on this host'],
+        ['cpr serve', 'Serve on the address from the inventory'],
+        ['cpr serve --listen 127.0.0.1:8443', 'Accept local connections only'],
       ),
     )
     .action(

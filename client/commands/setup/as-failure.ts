@@ -1,7 +1,7 @@
 import type { SetupError } from '../../../setup/error.ts';
 import { failure } from '../../failure.ts';
 
-/** What `setup/` throws, and what a cluster's API answers, as an error of this command. */
+/** Converts errors from `setup/` and from the cluster API into command failures. */
 export async function asFailures<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
@@ -23,15 +23,15 @@ function asFailure(error: unknown): unknown {
   }
   if (type === 'ApiForbidden') {
     return failure('NotAuthorized', {
-      what: `The cluster does not allow it: ${message}`,
-      next: 'Set-up needs the rights of cluster-admin: name such a kubeconfig with --kubeconfig.',
+      what: `The cluster denied the request: ${message}`,
+      next: 'Setup requires cluster-admin permissions. Pass an admin kubeconfig with --kubeconfig.',
       cause: error,
     });
   }
   if (name === 'ApplicationFailure' || (error as { status?: number }).status !== undefined) {
     return failure('SetupFailed', {
-      what: `The cluster's API has not done it: ${message}`,
-      next: 'Nothing is half done. Run the command again when the API answers.',
+      what: `Cluster API request failed: ${message}`,
+      next: 'No step was left partially applied. Run the command again when the API responds.',
       cause: error,
     });
   }

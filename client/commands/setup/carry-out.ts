@@ -5,20 +5,20 @@ import { cancelled } from '../../terminal/interruptible.ts';
 import { printNote } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 
-/** Asks once for everything. Without a terminal the answer must be an option. */
+/** Prompts once for all changes. Without a terminal, `--yes` is required. */
 export async function confirm(context: Context, question: string, yes: boolean | undefined): Promise<void> {
   if (yes) return;
   if (!context.io.interactive) {
     throw failure('ConfirmationNeeded', {
-      what: 'Without a terminal nobody can agree to this.',
-      next: 'Read what it would do with --dry-run, then add --yes.',
+      what: 'Cannot prompt for confirmation without a terminal.',
+      next: 'Review the changes with --dry-run, then add --yes.',
     });
   }
   const answer = (await context.io.ask(`${question} [y/N] `, context.io.signal))?.trim() ?? '';
   if (!/^y(es)?$/i.test(answer)) throw cancelled('Nothing was changed.');
 }
 
-/** One step after the other. Each may be repeated, so the next call goes on wherever this one is interrupted. */
+/** Applies the steps in order. Each is idempotent, so running the command again continues after an interruption. */
 export async function carryOut(context: Context, steps: readonly Step[]): Promise<void> {
   const { signal } = context.io;
   for (const step of steps.filter(isToDo)) {
@@ -29,8 +29,8 @@ export async function carryOut(context: Context, steps: readonly Step[]): Promis
     await showWaiting(context, `${step.change} ${step.what}`, carryingOut).catch((error: unknown) => {
       if (!signal.aborted) throw error;
       throw cancelled(
-        'Interrupted. Nothing is half done.',
-        'Run the same command again: it goes on from here.',
+        'Interrupted. No step was left partially applied.',
+        'Run the same command again to continue.',
       );
     });
     printNote(context, `${done[step.change]} ${step.what}`);
@@ -38,7 +38,7 @@ export async function carryOut(context: Context, steps: readonly Step[]): Promis
 }
 
 const done: Record<Step['change'], string> = {
-  create: 'Made',
+  create: 'Created',
   change: 'Changed',
   remove: 'Removed',
   'already so': '',

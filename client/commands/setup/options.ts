@@ -14,17 +14,17 @@ export interface SetupOptions {
   remove?: boolean;
 }
 
-/** The file that has the cluster, or will have it. */
+/** The inventory file that contains the cluster, or will contain it. */
 export async function inventoryFor({ io, options }: Context, cluster: string): Promise<string> {
   requireName(cluster);
   return inventoryFileToWrite({ config: options.config, env: io.env });
 }
 
-/** As the inventory wants it; later it would be an error about a file. */
+/** Applies the inventory's naming rule early, so that the error is about the name and not about a file. */
 function requireName(cluster: string): void {
   if (/^[a-z0-9]([-a-z0-9.]{0,61}[a-z0-9])?$/.test(cluster) && !cluster.startsWith('simulated-')) return;
   throw failure('BadUsage', {
-    what: `'${cluster}' is no name for a cluster that is real.`,
-    next: 'Use lower-case letters, digits, dots and dashes, at most 63, and nothing that begins with `simulated-`.',
+    what: `'${cluster}' is not a valid name for a real cluster.`,
+    next: 'Use at most 63 lowercase letters, digits, dots and dashes. The name must not start with `simulated-`.',
   });
 }

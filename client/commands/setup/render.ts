@@ -11,7 +11,7 @@ export function renderCluster(
   const width = Math.max(...Object.keys(masters).map((name) => name.length));
   const checks = seen.healthChecks.map(({ kind, name }) => `${kind} ${name}`);
   return [
-    wrap(`${style.bold(cluster)} is ${seen.release} at ${server}`),
+    wrap(`${style.bold(cluster)} runs ${seen.release} at ${server}`),
     ...Object.entries(masters).map(([name, address]) => `  ${name.padEnd(width)}  ${address}`),
     ...(checks.length > 0 ? [wrap(`Paused during a recovery: ${checks.join(', ')}`, '  ')] : []),
     ...(hostKeys.length > 0 ? ['', renderKeys(hostKeys)] : []),
@@ -19,17 +19,17 @@ export function renderCluster(
       ? [
           '',
           wrap(
-            `The host key of ${shortListOf(skippedWorkers)} could not be read. Runbooks cannot repair a worker node until a later setup has recorded its key.`,
+            `Could not read the host key of ${shortListOf(skippedWorkers)}. Runbooks cannot repair a worker node until you run setup again and its key is recorded.`,
           ),
         ]
       : []),
   ].join('\n');
 }
 
-/** The one thing that no program can check. */
+/** Host keys cannot be verified automatically, so the user must compare them. */
 function renderKeys(hostKeys: SetupPlan['hostKeys']): string {
   const how =
-    'Compare these host keys before you agree. On the console of the machine `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` shows its own; for a node, so does `oc debug node/NAME -- chroot /host` with the same command.';
+    'Verify these host keys before you continue. Run `ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub` on the console of each machine or, for a node, through `oc debug node/NAME -- chroot /host`.';
   const width = Math.max(...hostKeys.map(({ name }) => name.length));
   const rows = hostKeys.map(({ name, fingerprint }) => {
     const line = `  ${name.padEnd(width)}  ${fingerprint}`;
@@ -44,14 +44,14 @@ const places: [Step['where'], string][] = [
   ['temporal', 'In Temporal'],
 ];
 
-/** Only what differs; the rest is counted. */
+/** Lists the steps that differ from the current state, and counts the rest. */
 export function renderSteps(steps: readonly Step[], style: Style): string {
   const blocks = places.flatMap(([where, title]) => {
     const here = steps.filter((step) => step.where === where);
     if (here.length === 0) return [];
     const same = here.filter(({ change }) => change === 'already so').length;
     const rows = here.filter(({ change }) => change !== 'already so').map((step) => renderStep(step, style));
-    const count = same === 0 ? [] : [`  ${style.dim(`already so: ${same}`)}`];
+    const count = same === 0 ? [] : [`  ${style.dim(`unchanged: ${same}`)}`];
     return [[style.bold(title), ...rows, ...count].join('\n')];
   });
   return blocks.join('\n\n');
@@ -60,7 +60,7 @@ export function renderSteps(steps: readonly Step[], style: Style): string {
 const indent = ' '.repeat(12);
 
 function renderStep({ where, what, change, details }: Step, style: Style): string {
-  const first = `  ${change.padEnd(8)}  ${what}`;
+  const first = `  ${(change === 'left out' ? 'skip' : change).padEnd(8)}  ${what}`;
   if (details.length === 0) return first;
   const rest =
     where === 'host'
@@ -75,5 +75,5 @@ export function stepData({ where, what, change, details }: Step) {
 
 export function summary(steps: readonly Step[]): string {
   const count = steps.filter(isToDo).length;
-  return count === 0 ? 'everything was so already' : `${plural(count, 'change')} made`;
+  return count === 0 ? 'no changes needed' : `${plural(count, 'change')} made`;
 }

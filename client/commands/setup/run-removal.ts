@@ -23,7 +23,7 @@ export function runRemoval(context: Context, cluster: string, options: SetupOpti
     const gateway = await connectOrRefuse(context, cluster);
     await refuseWhileOpen(gateway, cluster, masters);
     const looking = () => lookInCluster(context, cluster, inventory, options);
-    const found = await showWaiting(context, `looking for what belongs to ${cluster}`, looking);
+    const found = await showWaiting(context, `finding the resources of ${cluster}`, looking);
     try {
       const schedule = await temporalRemoval(gateway, cluster);
       const rest = [...found.steps, ...(await planLocalRemoval(cluster, inventory))];
@@ -34,7 +34,7 @@ export function runRemoval(context: Context, cluster: string, options: SetupOpti
         .trim();
       const result = { data: { cluster, steps: steps.map(stepData) } };
       if (!steps.some(isToDo)) {
-        const first = `Nothing of ${cluster} is left that set-up has made${found.unseen ? ' outside the cluster' : ''}.`;
+        const first = `Nothing to remove for ${cluster}${found.unseen ? ' outside the cluster' : ''}.`;
         await printResult(context, { ...result, text: () => `${first}\n${text}`.trim() });
         return exitCodes.done;
       }
@@ -43,15 +43,15 @@ export function runRemoval(context: Context, cluster: string, options: SetupOpti
         return exitCodes.done;
       }
       printNote(context, `${text}\n`);
-      await confirm(context, `Take ${cluster} away?`, options.yes);
+      await confirm(context, `Remove the cpr setup for ${cluster}?`, options.yes);
       await carryOut(context, schedule);
-      // The last health check may have opened one.
+      // The last health check may have started a recovery.
       await refuseWhileOpen(gateway, cluster, masters);
       await carryOut(context, rest);
       const next = found.unseen
-        ? `If the cluster still exists, \`cpr setup ${cluster} --remove --kubeconfig FILE\` removes its account and roles.`
-        : 'Restart the workers that served it.';
-      const end = [`${cluster} is taken away: ${summary(steps)}.`, labelled('Next', next, style)];
+        ? `If the cluster still exists, run \`cpr setup ${cluster} --remove --kubeconfig FILE\` to remove the account and roles.`
+        : 'Restart the workers that served this cluster.';
+      const end = [`Removed the cpr setup for ${cluster}: ${summary(steps)}.`, labelled('Next', next, style)];
       await printResult(context, { ...result, text: () => end.join('\n') });
       return found.unseen ? exitCodes.findings : exitCodes.done;
     } finally {
@@ -63,13 +63,13 @@ export function runRemoval(context: Context, cluster: string, options: SetupOpti
 interface InCluster {
   admin?: Admin;
   steps: Step[];
-  /** Why what is there stays. */
+  /** Why the in-cluster resources are not removed. */
   unseen?: string;
 }
 
 /**
- * A kubeconfig that was named must lead to the cluster. The one that `kubectl` would use may lead elsewhere, or to a cluster that is gone:
- * then only what is outside of it can go.
+ * An explicit kubeconfig must reach the cluster. The default one may point to another cluster, or to one that no
+ * longer exists; then only the resources outside the cluster are removed.
  */
 async function lookInCluster(
   { io }: Context,
@@ -87,21 +87,21 @@ async function lookInCluster(
     if (isNamed || io.signal.aborted) throw error;
     return {
       steps: [],
-      unseen: `The account and its roles stay in the cluster. ${(error as Error).message}`,
+      unseen: `The account and its roles remain in the cluster. ${(error as Error).message}`,
     };
   }
 }
 
-/** Unknown means no: without Temporal nobody can say whether a recovery is open. */
+/** Fails closed: without Temporal, there is no way to check for an open recovery. */
 async function connectOrRefuse(context: Context, cluster: string): Promise<Gateway> {
   try {
     return await context.connect();
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error;
     throw failure('SetupRefused', {
-      what: `Whether a recovery of ${cluster} is open is not known: ${error.text.what}`,
+      what: `Cannot check whether a recovery of ${cluster} is open: ${error.text.what}`,
       where: error.text.where,
-      next: `${error.text.next ?? ''} \`cpr explain setup\` says how to take it away by hand.`.trim(),
+      next: `${error.text.next ?? ''} See \`cpr explain setup\` for manual removal.`.trim(),
       cause: error,
     });
   }

@@ -21,7 +21,7 @@ export async function runSetup(context: Context, cluster: string, options: Setup
     const admin = await connectAsAdmin({ ...options, env, signal });
     try {
       const request = { ...options, cluster, inventory, signal };
-      const plan = await showWaiting(context, `looking at ${cluster}`, () => planSetup(admin, request));
+      const plan = await showWaiting(context, `inspecting ${cluster}`, () => planSetup(admin, request));
       return await agreeAndDo(context, cluster, options, plan);
     } finally {
       admin.api.close();
@@ -46,7 +46,7 @@ async function agreeAndDo(
     return exitCodes.done;
   }
   printNote(context, `${text()}\n`);
-  if (steps.some(isToDo)) await confirm(context, 'Do this?', options.yes);
+  if (steps.some(isToDo)) await confirm(context, 'Apply these changes?', options.yes);
   await carryOut(context, plan.steps);
   const scheduled = await inTemporal(() => carryOut(context, temporal.result ?? []));
   const open = [...plan.open, ...temporal.open, ...scheduled.open];
@@ -59,7 +59,7 @@ async function planTemporal(context: Context, cluster: string, every: number | u
   return temporalSteps(await context.connect(), cluster, every);
 }
 
-/** Everything else is worth having without Temporal, and the next call does the rest. */
+/** Tolerates Temporal failures: the other steps are still useful, and the next run completes the setup. */
 async function inTemporal<T>(work: () => Promise<T>): Promise<{ result?: T; open: string[] }> {
   try {
     return { result: await work(), open: [] };
@@ -83,17 +83,17 @@ function renderEnd(
 ): string {
   const style = styleOf(context);
   if (open.length > 0) {
-    const first = style.yellow(`${cluster} is not set up completely.`);
+    const first = style.yellow(`Setup of ${cluster} is incomplete.`);
     return [
       first,
       ...open.map(openText),
-      labelled('Next', `Mend this, then run \`cpr setup ${cluster}\` again.`, style),
+      labelled('Next', `Fix the reported problems, then run \`cpr setup ${cluster}\` again.`, style),
     ].join('\n');
   }
   const next = [
     ...(approvals === 'none' ? [chooseApprovals] : []),
-    'Start `cpr worker`, or restart it: it reads the inventory when it starts.',
-    `\`cpr doctor ${cluster}\` then shows whether everything is ready.`,
+    'Start or restart `cpr worker`: it reads the inventory only at startup.',
+    `Run \`cpr doctor ${cluster}\` to check that everything is ready.`,
   ];
   return [
     style.green(`${cluster} is set up: ${summary(steps)}.`),
@@ -104,7 +104,7 @@ function renderEnd(
 }
 
 const chooseApprovals =
-  'Choose how plans are approved (`cpr explain security`), and write `approvals` into its entry. Until then cpr looks and plans, but changes nothing.';
+  "Choose an approval mode (see `cpr explain security`) and set `approvals` in the cluster's inventory entry. Until then, cpr can diagnose and plan, but makes no changes.";
 
 function openText(sentence: string): string {
   return wrapKeepingCode(sentence, '    ', undefined, '  - ');

@@ -4,7 +4,7 @@ import type { SetupOptions } from './options.ts';
 const everyOption = () =>
   durationOption(
     '--every <duration>',
-    'how often the health check looks (default: as it is, or 5m)',
+    'Health check interval (default: the current interval, or 5m)',
     undefined,
     '10s',
   );
@@ -12,26 +12,29 @@ const everyOption = () =>
 export const declareSetup: Declare = (parent, withContext) => {
   parent
     .command('setup')
-    .summary('set cpr up for a cluster, or change what differs')
+    .summary('Set up or update access to a cluster')
     .description(
-      "Sets cpr up for a cluster with an administrator's kubeconfig, which is used once and kept nowhere. It finds the masters, shows the account and the roles that it will make, and asks. Then it writes a kubeconfig for that account, an ssh configuration with the nodes' host keys, and the cluster's entry in the inventory, and schedules the health check. Run it again to change what differs, or to go on after an interruption.",
+      "Set up cpr for a cluster. This requires an admin kubeconfig, which is used once and never stored.\n\nThe command discovers the masters, shows the account and roles that it will create, and asks for confirmation. It then writes a kubeconfig for the account, an SSH configuration with the nodes' host keys, and the cluster's inventory entry, and schedules the health check.\n\nRun it again to apply changes or to continue after an interruption.",
     )
-    .argument('<cluster>', 'name for the cluster, such as prod-eu-1')
-    .option('--kubeconfig <file>', "an administrator's kubeconfig (default: KUBECONFIG, ~/.kube/config)")
-    .option('--context <name>', 'context in it (default: its current one)')
-    .option('--identity <file>', 'private SSH key for the masters (default: as ssh chooses)')
-    .option('--user <name>', 'user on the masters who may run sudo (default: core)')
-    .option('--jump <host>', 'jump host to the masters, as for `ssh -J`')
+    .argument('<cluster>', 'Name for the cluster, such as prod-eu-1')
+    .option('--kubeconfig <file>', 'Admin kubeconfig (default: KUBECONFIG, ~/.kube/config)')
+    .option('--context <name>', 'Kubeconfig context (default: the current context)')
+    .option('--identity <file>', 'SSH private key for the masters (default: chosen by ssh)')
+    .option('--user <name>', 'SSH user with sudo access on the masters (default: core)')
+    .option('--jump <host>', 'Jump host for the masters, as in `ssh -J`')
     .addOption(everyOption())
-    .option('--dry-run', 'show what would be done; change nothing')
-    .option('--yes', 'do not ask')
-    .option('--remove', 'take everything away again; refused while a recovery or a lease is open')
+    .option('--dry-run', 'Show the changes without applying them')
+    .option('--yes', 'Do not prompt for confirmation')
+    .option(
+      '--remove',
+      'Remove everything that setup created; refused while a recovery or temporary override is active',
+    )
     .addHelpText(
       'after',
       examples(
-        ['cpr setup prod-eu-1 --kubeconfig admin.kubeconfig', 'set it up'],
-        ['cpr setup prod-eu-1 --dry-run', 'show what would be done'],
-        ['cpr setup prod-eu-1 --remove', 'take it all away'],
+        ['cpr setup prod-eu-1 --kubeconfig admin.kubeconfig', 'Set up a cluster'],
+        ['cpr setup prod-eu-1 --dry-run', 'Preview the changes'],
+        ['cpr setup prod-eu-1 --remove', 'Remove everything that setup created'],
       ),
     )
     .action(

@@ -5,10 +5,10 @@ import { CommandFailure, failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
 import { formatDuration } from '../../render/time.ts';
 
-/** As `cpr schedule set` does it by itself. */
+/** Same default as `cpr schedule set`. */
 const usualInterval = 5 * 60_000;
 
-/** Undefined: keep the interval that is set. */
+/** If `every` is undefined, keeps the current interval. */
 export async function temporalSteps(
   gateway: Gateway,
   cluster: string,
@@ -41,7 +41,7 @@ export async function temporalRemoval(gateway: Gateway, cluster: string): Promis
   return [{ where: 'temporal', what: 'health check', change: 'remove', details: [], carryOut }];
 }
 
-/** What is open needs the credential to end well: a lease to put a setting back, a recovery to undo its steps. */
+/** Open workflows still need the credential: an override to revert its setting, a recovery to roll back. */
 export async function refuseWhileOpen(
   gateway: Gateway,
   cluster: string,
@@ -53,9 +53,9 @@ export async function refuseWhileOpen(
   const all = [...(run?.status === 'RUNNING' ? [run.workflowId] : []), ...open.flat()];
   if (all.length === 0) return;
   throw failure('SetupRefused', {
-    what: `${cluster} cannot be taken away yet: ${all.join(', ')} ${all.length === 1 ? 'is' : 'are'} open.`,
+    what: `Cannot remove the setup for ${cluster} yet: ${all.join(', ')} ${all.length === 1 ? 'is' : 'are'} open.`,
     where: `namespace ${gateway.place.namespace} at ${gateway.place.address}`,
-    next: `\`cpr status ${cluster}\` shows a recovery; \`cpr abort ${cluster} --reason '…'\` ends it. A lease ends by itself within the hour, a follow-up once the kubelet has renewed its certificate.`,
+    next: `Run \`cpr status ${cluster}\` to see a recovery, or \`cpr abort ${cluster} --reason '…'\` to end it. A temporary override expires within an hour. A follow-up finishes when the kubelet has rotated its certificate.`,
   });
 }
 

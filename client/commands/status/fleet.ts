@@ -5,21 +5,21 @@ import type { ClusterChecks, Gateway, RunSummary } from '../../gateway.ts';
 import { stateOf } from '../../runs/find-run.ts';
 import { createPartialAnswer, type PartialAnswer, sideBySide } from './partial-answer.ts';
 
-/** What Temporal knows of one cluster. */
+/** The status of one cluster, as recorded in Temporal. */
 export interface ClusterStatus {
   cluster: string;
   brake: BrakeReading;
-  /** The newest recovery. */
+  /** The latest recovery. */
   run?: RunSummary;
   state?: RunState;
-  /** The newest health check that has a result. */
+  /** The latest health check that has a result. */
   look?: HealthCheckResult;
   schedule?: ClusterChecks['schedule'];
 }
 
 export interface Fleet {
   clusters: ClusterStatus[];
-  /** Why something is missing. */
+  /** Reasons why some data could not be read. */
   missing: string[];
 }
 
@@ -27,8 +27,8 @@ const CLUSTERS_AT_ONCE = 16;
 const WITHIN_MS = 20_000;
 
 /**
- * The clusters of the inventory, and those that have an open recovery or a schedule. Needs a few calls for each cluster, however
- * often it was looked at.
+ * Reads the clusters in the inventory, plus those with an open recovery or a schedule. Takes a few calls per cluster,
+ * regardless of how many health checks have run.
  */
 export async function readFleet(gateway: Gateway, known: readonly string[]): Promise<Fleet> {
   const answer = createPartialAnswer(WITHIN_MS);
@@ -61,7 +61,7 @@ async function readCluster(
     open ?? answer.attempt(() => gateway.newestRun(cluster)),
     checks && answer.attempt(() => gateway.newestLook(checks)),
   ]);
-  // Without a worker the details of a run are missing, which its line says.
+  // Without a worker the run's details are unavailable; its status line reports that.
   const state = run && (await stateOf(gateway, run).catch(() => undefined));
   return {
     cluster,
@@ -73,4 +73,4 @@ async function readCluster(
   };
 }
 
-const unread: BrakeReading = { state: 'unknown', because: 'Temporal did not answer' };
+const unread: BrakeReading = { state: 'unknown', because: 'Temporal did not respond' };
