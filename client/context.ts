@@ -2,23 +2,23 @@ import type { NotifierKind } from '../domain/notices/notice.ts';
 import type { ExitCode } from './exit-codes.ts';
 import type { Gateway } from './gateway.ts';
 
-/** The terminal, or what stands in for it. Results go to `out`, everything else to `err`. */
+/** The terminal, or a fake. Results go to `out`, everything else to `err`. */
 export interface Io {
   out: (text: string) => void;
   err: (text: string) => void;
-  /** stderr is a terminal: a line on it can be redrawn. */
+  /** stderr is a terminal, so lines can be redrawn. */
   live: boolean;
   /** stdout is a terminal, not a file or a pipe. */
   terminalOut?: boolean;
-  /** A person can answer: stdin and stderr are both terminals. */
+  /** stdin and stderr are both terminals, so the user can be prompted. */
   interactive: boolean;
   columns: number;
   /** Undefined if unknown. */
   rows?: number | undefined;
   color: boolean;
-  /** Asks for a line; undefined when the input has ended. Only called if `interactive`. */
+  /** Prompts for a line; undefined at end of input. Only called if `interactive`. */
   ask(question: string, signal: AbortSignal): Promise<string | undefined>;
-  /** The next key pressed; undefined when the input has ended or `signal` is aborted. Only called if `interactive`. */
+  /** The next keypress; undefined at end of input or if `signal` is aborted. Only called if `interactive`. */
   key(signal: AbortSignal): Promise<string | undefined>;
   /** Milliseconds since the epoch. */
   now(): number;
@@ -37,15 +37,15 @@ export interface GlobalOptions {
   color: boolean;
 }
 
-/** What the command line needs to know from the inventory. */
+/** The parts of the inventory that the CLI uses. */
 export interface KnownClusters {
   path: string;
   masters: Map<string, readonly string[]>;
   /** The allowed-signers file of each cluster that has one; it may not exist on this machine. */
   allowedSigners?: Map<string, string>;
-  /** Who is told about recoveries of each cluster. */
+  /** The notification targets of each cluster. */
   notifiers?: Map<string, readonly KnownNotifier[]>;
-  /** Where Temporal is, if the inventory says so. */
+  /** Temporal settings from the inventory, if any. */
   temporal?: { profile?: string; webUi?: string };
 }
 
@@ -57,12 +57,12 @@ export interface KnownNotifier {
 export interface Context {
   io: Io;
   options: GlobalOptions;
-  /** How often the state of a run is read while it is followed. */
+  /** Polling interval while following a run. */
   pollMs: number;
-  /** Runs another command line; the demo types some. */
+  /** Runs another command line. Used by the demo. */
   runCommand(argv: readonly string[], io: Io): Promise<ExitCode>;
-  /** Opens the connection to Temporal on the first call, and returns the same one after that. */
+  /** Connects to Temporal on the first call and reuses the connection afterward. */
   connect(): Promise<Gateway>;
-  /** Undefined if no inventory was named and none was found. */
+  /** Undefined if no inventory was specified or found. */
   inventory(): Promise<KnownClusters | undefined>;
 }

@@ -1,4 +1,4 @@
-/** What a script may rely on. Each has its line in docs/commands.md. */
+/** Stable exit codes for scripts. Each is documented in docs/commands.md. */
 export const exitCodes = {
   done: 0,
   error: 1,
@@ -13,12 +13,12 @@ export const exitCodes = {
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
 export const exitCodeMeanings: Record<ExitCode, string> = {
-  0: 'done, or healthy',
+  0: 'success, or healthy',
   1: 'error',
-  2: 'wrong usage or configuration, or cancelled',
-  3: 'findings, or a recovery that still owes something',
+  2: 'invalid usage or configuration, or canceled',
+  3: 'findings, or a recovery that requires follow-up',
   4: 'authentication or authorization failed',
   5: 'refused for safety',
-  6: 'waits for a person: an approval, or a decision about a blocked step',
+  6: 'waiting for approval, or for a decision about a blocked step',
   7: 'timed out',
 };

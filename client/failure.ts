@@ -1,6 +1,6 @@
 import { type ExitCode, exitCodes } from './exit-codes.ts';
 
-/** The exit code of every way in which a command can fail. */
+/** The exit code for each kind of command failure. */
 const exitCodeOf = {
   BadUsage: exitCodes.usage,
   BadConfiguration: exitCodes.usage,
@@ -51,14 +51,14 @@ export const failureCodes = Object.keys(exitCodeOf) as FailureCode[];
 interface FailureText {
   what: string;
   where?: string | undefined;
-  /** What the reader can do about it. */
+  /** What the user should do next. */
   next?: string | undefined;
-  /** The name of a refusal by the run or worker: `WrongNonce`, `PastPointOfNoReturn`. */
+  /** The refusal name from the run or worker, such as `WrongNonce` or `PastPointOfNoReturn`. */
   reason?: string | undefined;
   cause?: unknown;
 }
 
-/** An error that a person can do something about. Any other error is a defect and is shown as one. */
+/** An error that the user can act on. Any other error is a bug and is reported as one. */
 export class CommandFailure extends Error {
   readonly code: FailureCode;
   readonly text: FailureText;
@@ -79,19 +79,19 @@ export function failure(code: FailureCode, text: FailureText): CommandFailure {
   return new CommandFailure(code, { ...text, what: cacheRemedy(text.what) ?? text.what });
 }
 
-/** Turns anything that was thrown into a failure. */
+/** Converts any thrown value into a failure. */
 export function failureFrom(error: unknown): CommandFailure {
   if (error instanceof CommandFailure) return error;
   const { name, message, stack } = error instanceof Error ? error : new Error(String(error));
   const cause = error;
-  if (name === 'AbortError') return failure('Cancelled', { what: 'Cancelled.', cause });
+  if (name === 'AbortError') return failure('Cancelled', { what: 'Canceled.', cause });
   if (name === 'WorkerError') return fromWorker(message, error);
   if (name === 'MustGatherError')
     return failure('NoMustGather', { what: message, next: (error as { next?: string }).next, cause });
   if (name === 'InventoryError') {
     return failure('BadConfiguration', {
       what: message,
-      next: '`cpr explain configuration` explains every key.',
+      next: 'See `cpr explain configuration` for all keys.',
       cause,
     });
   }
@@ -100,12 +100,12 @@ export function failureFrom(error: unknown): CommandFailure {
   return failure('Unexpected', {
     what: message || name,
     where: at?.trim().replace(/^at /, ''),
-    next: 'Run it again with CPR_DEBUG=1 to see the whole stack trace.',
+    next: 'Run the command again with CPR_DEBUG=1 to see the full stack trace.',
     cause,
   });
 }
 
-/** The codes are those of `workerExitCodes`. The message already says where, and what to do. */
+/** The codes come from `workerExitCodes`. The message already includes the location and the next step. */
 function fromWorker(what: string, error: unknown): CommandFailure {
   const { code } = error as { code: string };
   const known = failureCodes.find((each) => each === code);
@@ -114,9 +114,9 @@ function fromWorker(what: string, error: unknown): CommandFailure {
 
 const cacheError = /^(E[A-Z]+): [^,]+, \w+ '([^']*\/control-plane-recovery)(?:\/[^']*)?'$/;
 
-/** What to do about "EACCES: permission denied, mkdir '…'" if the path is in cpr's cache; otherwise undefined. */
+/** Advice for "EACCES: permission denied, mkdir '…'" if the path is in cpr's cache; otherwise undefined. */
 function cacheRemedy(message: string): string | undefined {
   const [, code, folder] = cacheError.exec(message) ?? [];
   if (folder === undefined) return undefined;
-  return `${folder} cannot be written (${code}). Make it writable for this user, or set XDG_CACHE_HOME to a directory that is.`;
+  return `Cannot write to ${folder} (${code}). Make it writable for this user, or set XDG_CACHE_HOME to a writable directory.`;
 }

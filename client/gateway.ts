@@ -7,33 +7,33 @@ import type { CheckRef } from '../worker/scheduled-checks.ts';
 import type { Delivery, HealthCheckResult, RecoveryResult, VoteAnswer } from '../workflows/messages.ts';
 
 /**
- * What the commands need from Temporal, implemented in `temporal/gateway.ts`. Commands do not import the SDK, so `cpr --help`
- * starts fast and tests need no server. Every function throws only `CommandFailure`.
+ * The Temporal operations that commands use, implemented in `temporal/gateway.ts`. Commands do not import the SDK, so
+ * `cpr --help` starts fast and tests need no server. Every function throws only `CommandFailure`.
  */
 export interface Gateway {
   readonly place: TemporalPlace;
   /** Runs a health check that does not propose a recovery. Throws `NoWorker` if no worker is running. */
   diagnose(cluster: string, options: WaitOptions): Promise<HealthCheckResult>;
-  /** All that a new health check sees, or that `check`, an earlier one, has seen. */
+  /** The observation from a new health check, or from the earlier one identified by `check`. */
   gather(cluster: string, options: WaitOptions & { check?: string | undefined }): Promise<GatheredLook>;
-  /** By cluster, in a few calls however many there are. Needs no worker. */
+  /** Health checks by cluster, in a few calls regardless of fleet size. Needs no worker. */
   checks(): Promise<Map<string, ClusterChecks>>;
-  /** The newest look at a cluster; undefined if there is none, or Temporal no longer keeps it. Needs no worker. */
+  /** The latest health check result; undefined if there is none within retention. Needs no worker. */
   newestLook(checks: ClusterChecks): Promise<HealthCheckResult | undefined>;
-  /** Starts a recovery or joins the open one. Throws `AnotherRecoveryOpen` if that is another runbook, or for another node. */
+  /** Starts a recovery or joins the open one. Throws `AnotherRecoveryOpen` if its runbook or node differs. */
   startRecovery(request: RecoveryRequest, runbook: string): Promise<StartedRun>;
   /**
-   * Starts a health check that proposes what mends the cluster, or has the one that runs look once more. Needs no worker: the check waits
-   * for one, and for nobody who called.
+   * Starts a health check that proposes a recovery, or makes the running one recheck. Needs no worker: the check waits
+   * for one, independently of the caller.
    */
   callForCheck(cluster: string, calledBy: string): Promise<{ started: boolean }>;
-  /** Tells an open run which alerts are over. */
+  /** Notifies an open run of resolved alerts. */
   tellResolved(run: RunRef, alerts: string[]): Promise<void>;
-  /** The newest recovery of a cluster, open or closed; undefined if Temporal has none, or no longer keeps it. */
+  /** The latest recovery of a cluster, open or closed; undefined if there is none within retention. */
   newestRun(cluster: string): Promise<RunSummary | undefined>;
-  /** The recovery of a cluster that has this run id; undefined if there is none, or Temporal no longer keeps it. */
+  /** The recovery with this run ID; undefined if there is none within retention. */
   runWithId(cluster: string, runId: string): Promise<RunSummary | undefined>;
-  /** The recoveries of a cluster that Temporal still has, the newest first; at most twenty. */
+  /** Up to 20 retained recoveries of a cluster, newest first. */
   recentRuns(cluster: string): Promise<RunSummary[]>;
   /** Every open recovery in the namespace. */
   openRuns(): Promise<RunSummary[]>;
@@ -41,22 +41,22 @@ export interface Gateway {
   state(run: RunRef): Promise<RunState>;
   /** The result of a closed run; needs no worker. */
   result(run: RunRef): Promise<RecoveryResult>;
-  /** The report so far of an open run; needs a worker. */
+  /** The interim report of an open run; needs a worker. */
   report(run: RunRef): Promise<string>;
-  /** A sentence instead of the answer, if the vote could only be sent as a signal. */
+  /** Returns a message instead of the run's response if the approval had to be sent as a signal. */
   vote(run: RunRef, vote: Vote): Promise<VoteAnswer | string>;
   resolve(run: RunRef, decision: ResolveStep): Promise<string>;
   abort(run: RunRef, request: AbortRequest): Promise<string>;
-  /** Asks a run that waits at its gate to end, so that another one can start. */
+  /** Ends a run that is waiting for approval, so that another can start. */
   supersede(run: RunRef, request: AbortRequest): Promise<string>;
-  /** Sends a test message to all who are told about recoveries of the cluster, and waits for each. */
+  /** Sends a test notification to each of the cluster's targets and waits for the results. */
   testNotifiers(cluster: string, options: WaitOptions & { by: string }): Promise<Delivery[]>;
-  /** The newest messages that did not reach everybody. Needs no worker. */
+  /** The latest notifications with failed deliveries. Needs no worker. */
   undelivered(cluster: string): Promise<Undelivered[]>;
   brake: BrakeGateway;
   schedule: ScheduleGateway;
   searchAttributes: SearchAttributeGateway;
-  /** Whether a workflow with this id is open. Needs no worker. */
+  /** Whether a workflow with this ID is open. Needs no worker. */
   isOpen(workflowId: string): Promise<boolean>;
   doctor: DoctorGateway;
   close(): Promise<void>;
@@ -65,13 +65,13 @@ export interface Gateway {
 export interface TemporalPlace {
   address: string;
   namespace: string;
-  /** Base address of the Web UI, if known. */
+  /** Base URL of the Web UI, if known. */
   webUi?: string;
-  /** "profile prod of the inventory": by which it was found. */
+  /** Where the settings came from, such as "profile prod of the inventory". */
   profile?: string;
-  /** The `temporal` command for the same server. Absent: `temporal`. */
+  /** The `temporal` CLI invocation for this server. Defaults to `temporal`. */
   cli?: string;
-  /** Why this address is asked, where nobody has named it. */
+  /** Why this address is used, if none was configured. */
   assumed?: string;
 }
 
@@ -88,27 +88,27 @@ export interface RunRef {
 
 export interface RunSummary extends RunRef {
   runbook: string;
-  /** As Temporal names it: RUNNING, COMPLETED, FAILED, TERMINATED… */
+  /** The Temporal status: RUNNING, COMPLETED, FAILED, TERMINATED… */
   status: string;
   startedAt: Date;
   closedAt?: Date;
-  /** `healed`, `refused`…: the search attribute IncidentState. */
+  /** The IncidentState search attribute: `healed`, `refused`… */
   incident?: string;
 }
 
-/** Where the results of a cluster's newest health checks are. */
+/** References to a cluster's latest health checks. */
 export interface ClusterChecks {
   schedule?: { everyMs: number; paused: boolean; note: string };
-  /** By the schedule, newest first. The first may still run, and any may have failed. */
+  /** Scheduled checks, newest first. The first may still be running, and any may have failed. */
   scheduled: CheckRef[];
-  /** The newest one of `cpr diagnose`, or that an alert called for, that has a result. */
+  /** The latest completed check that was started by `cpr diagnose` or by an alert. */
   diagnosed?: CheckRef;
 }
 
 export interface Undelivered {
   /** ISO 8601. */
   at: string;
-  /** Who was not told, and why. */
+  /** Which targets failed, and why. */
   sentence: string;
 }
 
@@ -128,34 +128,34 @@ export interface ScheduleGateway {
 }
 
 export interface SearchAttributeGateway {
-  /** Those that runs need and the namespace does not have. */
+  /** The required search attributes that the namespace lacks. */
   missing(): Promise<string[]>;
-  /** Throws `NotAuthorized`, with the command for an administrator, where a client may not do this. */
+  /** Throws `NotAuthorized`, with a command for an administrator, if the client lacks permission. */
   register(): Promise<void>;
 }
 
 export interface BrakeGateway {
-  /** Whether the brake is on. Needs no worker. */
+  /** Whether recoveries are paused. Needs no worker. */
   read(cluster: string): Promise<BrakeReading>;
-  /** Everything about a brake that is on. Needs a worker. */
+  /** The full state of an active pause. Needs a worker. */
   state(cluster: string): Promise<BrakeState>;
   /**
-   * `on already`: somebody else had put it on. `unconfirmed`: no worker has checked the request yet; until then runs wait.
-   * Throws `RefusedByRun` if the request is not valid.
+   * `on already`: recoveries were already paused. `unconfirmed`: no worker has validated the request yet, and runs wait
+   * until one does. Throws `RefusedByRun` if the request is invalid.
    */
   putOn(request: BrakeRequest): Promise<'on' | 'on already' | 'unconfirmed'>;
   release(cluster: string, release: BrakeRelease): Promise<string>;
 }
 
-/** What is checked changes nothing, but for the workflow that asks the worker. */
+/** Read-only checks, apart from starting the workflow that runs the worker's access check. */
 export interface DoctorGateway {
-  /** The server, the way to it, and the namespace. */
+  /** Checks the server, the connection and the namespace. */
   checkTemporal(): Promise<Check[]>;
-  /** Those that run the workflows; undefined if this person may not ask. */
+  /** The workers that run workflows; undefined if the user may not list them. */
   workers(): Promise<RunningWorker[] | undefined>;
-  /** Those that reach the cluster. */
+  /** The workers that serve the cluster. */
   workersOf(cluster: string): Promise<RunningWorker[] | undefined>;
-  /** What the worker's host can tell about its access to the cluster. */
+  /** Checks access to the cluster from the worker host. */
   checkAccess(cluster: string, options: WaitOptions): Promise<Check[]>;
 }
 
@@ -172,7 +172,7 @@ export interface ScheduleView {
   everyMs: number;
   paused: boolean;
   note: string;
-  /** The result of the newest finished health check; absent if there is none. */
+  /** The result of the latest completed health check, if any. */
   said?: { findings: string[]; recovery?: string; notProposed?: string };
   /** ISO 8601, oldest first. */
   recent: { at: string; workflowId: string }[];

@@ -3,8 +3,8 @@ import { enableCompileCache } from 'node:module';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-// Without this cache, three quarters of the start go to stripping types. It is not in /tmp, the default: there anybody could
-// put code that root would run.
+// Without this cache, type stripping takes three quarters of the startup time. The default location, /tmp, is avoided
+// because any user could plant code there for root to run.
 const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
 enableCompileCache(join(cache, 'control-plane-recovery', 'compiled'));
 

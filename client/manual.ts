@@ -2,17 +2,17 @@ import { globSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { root } from './installation.ts';
 
-/** What `cpr explain` can explain: a page, a section of it, or a row in a table of refusals. */
+/** A `cpr explain` topic: a page, a section, or a row in a table of refusals. */
 export interface Topic {
   name: string;
-  /** The name of its page, as for `cpr explain`. */
+  /** The page name, as accepted by `cpr explain`. */
   page: string;
   /** Markdown. */
   text: string;
   isPage?: true;
 }
 
-/** If several pages explain a name, they are shown in this order. */
+/** If several pages cover a name, they are shown in this order. */
 const pages = [
   'docs/findings.md',
   'docs/refusals.md',
@@ -28,7 +28,7 @@ export function readManual(): Topic[] {
   return [...files].flatMap((file) => topicsOf(pageAt(file), readFileSync(join(root, file), 'utf8')));
 }
 
-/** A README has the name of its folder. */
+/** A README is named after its folder. */
 function pageAt(path: string): string {
   return basename(path.replace(/\/README\.md$/, ''), '.md');
 }
@@ -36,7 +36,7 @@ function pageAt(path: string): string {
 function topicsOf(page: string, text: string): Topic[] {
   const [, title = ''] = /^# (\w+)$/m.exec(text) ?? [];
   return [
-    // A runbook's page has the name of the runbook, not of the file.
+    // A runbook page is named after the runbook, not the file.
     { name: page.includes('-') && keyOf(title) === keyOf(page) ? title : page, page, text, isPage: true },
     ...sectionsOf(page, text),
     ...rowsOf(page, text),
@@ -53,7 +53,7 @@ function sectionsOf(page: string, text: string): Topic[] {
   });
 }
 
-/** Refused votes and commands are explained in tables: a name and its meaning. */
+/** Refused approvals and commands are documented as table rows: a name and its meaning. */
 function rowsOf(page: string, text: string): Topic[] {
   return text.split(/^(?=\| refusal \|)/m).flatMap((part) =>
     part.startsWith('| refusal |')
@@ -66,7 +66,7 @@ function rowsOf(page: string, text: string): Topic[] {
   );
 }
 
-/** A finding and a refusal may have the same name. Case, spaces and a leading `cpr` or `a` do not matter. */
+/** A finding and a refusal can share a name. Ignores case, spaces and a leading `cpr` or `a`. */
 export function findTopics(manual: readonly Topic[], wanted: string): Topic[] {
   const named = (name: string) => manual.filter((topic) => sameKey(topic, name));
   const found = ['', 'cpr ', 'a '].map((before) => named(`${before}${wanted}`));
@@ -82,7 +82,7 @@ function keyOf(name: string): string {
   return name.toLowerCase().replaceAll(/[^a-z0-9]/g, '');
 }
 
-/** Replaces a link on a page by the command that explains its target; web addresses are shown as they are. */
+/** Replaces a link with the `cpr explain` command for its target. Web URLs are shown as is. */
 export function linkFrom(manual: readonly Topic[], page: string) {
   return (target: string, words: string, before = ''): string | undefined => {
     if (/^https?:/.test(target)) return `${words} (${target})`;

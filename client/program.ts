@@ -31,7 +31,7 @@ import { version } from './installation.ts';
 
 const groups: [string, Declare[]][] = [
   [
-    'Recovering a cluster:',
+    'Recovery commands:',
     [
       declareDiagnose,
       declareRecover,
@@ -44,7 +44,7 @@ const groups: [string, Declare[]][] = [
     ],
   ],
   [
-    'Deciding:',
+    'Approval and control commands:',
     [
       declareApprove,
       declareReject,
@@ -56,7 +56,7 @@ const groups: [string, Declare[]][] = [
     ],
   ],
   [
-    'Running it:',
+    'Administration commands:',
     [
       declareSetup,
       declareDoctor,
@@ -68,30 +68,28 @@ const groups: [string, Declare[]][] = [
       declareDev,
     ],
   ],
-  ['Trying it:', [declareDemo, declareLab]],
+  ['Demo and lab commands:', [declareDemo, declareLab]],
 ];
 
 export function buildProgram(withContext: WithContext): Command {
   const program = new Command('cpr')
     .description(
-      'Durable, human-approved runbooks that bring a broken Kubernetes or OpenShift control plane back.',
+      'Recover broken Kubernetes and OpenShift control planes with durable, human-approved runbooks.',
     )
     .option(
       '--config <file>',
-      'inventory to use (default: CPR_CONFIG, ./clusters.yaml, ~/.config/…, a running lab)',
+      'Inventory file (default: CPR_CONFIG, ./clusters.yaml, ~/.config/…, a running lab)',
     )
     .option('--profile <name>', 'Temporal profile, as in `temporal config` (default: TEMPORAL_PROFILE)')
     .option(
       '--address <host:port>',
-      "address of Temporal's frontend (default: the profile's, localhost:7233)",
+      'Temporal frontend address (default: from the profile, or localhost:7233)',
     )
-    .addOption(
-      new Option('-o, --output <format>', 'format of the results').choices(outputFormats).default('text'),
-    )
-    .option('--no-color', 'no colours (NO_COLOR does the same)')
-    .helpOption('-h, --help', 'show help')
+    .addOption(new Option('-o, --output <format>', 'Output format').choices(outputFormats).default('text'))
+    .option('--no-color', 'Disable colors (same as NO_COLOR)')
+    .helpOption('-h, --help', 'Show help')
     .helpCommand(false)
-    .version(version(), '-V, --version', 'show the version')
+    .version(version(), '-V, --version', 'Show the version')
     .configureHelp({ showGlobalOptions: true })
     .showSuggestionAfterError()
     .addHelpText('after', `\n${exitCodeHelp()}`);
@@ -106,12 +104,12 @@ export function buildProgram(withContext: WithContext): Command {
 /** `command()` copies the settings of the parent, but not its help option. */
 function inherit(command: Command): void {
   for (const child of command.commands) {
-    child.helpOption('-h, --help', 'show help').helpCommand(false);
+    child.helpOption('-h, --help', 'Show help').helpCommand(false);
     inherit(child);
   }
 }
 
 function exitCodeHelp(): string {
   const lines = Object.entries(exitCodeMeanings).map(([code, meaning]) => `  ${code}  ${meaning}`);
-  return `Exit codes:\n${lines.join('\n')}\n\nHelp on one command: cpr <command> --help. On all of them: cpr explain commands`;
+  return `Exit codes:\n${lines.join('\n')}\n\nUse "cpr <command> --help" for more information about a command.\nUse "cpr explain commands" for the full command reference.`;
 }

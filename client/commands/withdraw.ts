@@ -5,16 +5,16 @@ import { sendMessage, voteMessage } from '../people/send-message.ts';
 export const declareWithdraw: Declare = (parent, withContext) => {
   const command = parent
     .command('withdraw')
-    .summary('take back your approval, before anything is changed')
+    .summary('Withdraw your approval')
     .description(
-      'Takes back the approval that you gave at the open gate. The gate waits again, as if you had not voted. Once the first step has begun it is too late: use `cpr abort`.',
+      'Withdraw your approval of the pending plan. The recovery keeps waiting for approval, as if you had not responded.\n\nAn approval cannot be withdrawn after the first step has started. Use `cpr abort` instead.',
     )
-    .argument('<cluster>', 'cluster of the inventory')
-    .requiredOption('--reason <text>', 'why; goes into the report');
-  addStatementOptions(command, 'who approved')
+    .argument('<cluster>', 'Cluster name from the inventory')
+    .requiredOption('--reason <text>', 'Reason, recorded in the report');
+  addStatementOptions(command, 'Name of the approver')
     .addHelpText(
       'after',
-      examples(["cpr withdraw prod-eu-1 --reason 'the node has just come back'", 'the gate waits again']),
+      examples(["cpr withdraw prod-eu-1 --reason 'the node has just come back'", 'Withdraw your approval']),
     )
     .action(
       withContext((context, cluster: string, options: StatementOptions) =>

@@ -5,8 +5,8 @@ import { isInventoryError } from '../../worker/config/problems.ts';
 import type { KnownClusters, KnownNotifier } from '../context.ts';
 
 /**
- * Undefined if there is no inventory and none was named: to vote from a laptop, nobody needs one. An inventory that exists
- * must be valid.
+ * Returns undefined if no inventory was specified or found: approving from a laptop does not require one. An existing
+ * inventory must be valid.
  */
 export async function readKnownClusters(
   config: string | undefined,
@@ -36,7 +36,7 @@ export async function readKnownClusters(
   }
 }
 
-/** `cpr setup` connects before it writes the inventory that was named; every other command refuses a missing one before. */
+/** `cpr setup` connects before it creates the specified inventory. Other commands reject a missing one earlier. */
 export async function unlessMissing<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
@@ -53,7 +53,7 @@ function notifiersOf({ notify = {} }: Inventory, names: readonly string[] = []):
   });
 }
 
-/** The directory with the copies of a cluster's etcd snapshots; undefined if the inventory names none. */
+/** The directory for a cluster's etcd snapshot copies; undefined if none is configured. */
 export async function readSnapshotDirectory(
   config: string | undefined,
   cluster: string,
@@ -63,7 +63,7 @@ export async function readSnapshotDirectory(
   return clusters[cluster]?.snapshots?.directory;
 }
 
-/** Where the worker keeps reports, if this machine has an inventory that says so. */
+/** The directory where the worker saves reports, if a local inventory configures one. */
 export async function readReportsDirectory(
   config: string | undefined,
   env: NodeJS.ProcessEnv,

@@ -4,8 +4,8 @@ import type { Gateway } from '../gateway.ts';
 import { knownNames } from '../render/known-names.ts';
 
 /**
- * Checks names against the inventory, if there is one. A run for a misspelt cluster would wait for a worker for ever.
- * `andNot`: what else an unknown node is not.
+ * Validates names against the inventory, if there is one: a run for a misspelled cluster would wait for a worker
+ * indefinitely. `errorSuffix` is appended to the error for an unknown node.
  */
 export async function requireKnown(
   context: Context,
@@ -18,7 +18,7 @@ export async function requireKnown(
   const masters = inventory.masters.get(cluster);
   if (!masters) {
     throw failure('UnknownCluster', {
-      what: `There is no cluster ${cluster} in the inventory.`,
+      what: `Cluster ${cluster} is not in the inventory.`,
       where: inventory.path,
       next: knownNames('clusters', cluster, [...inventory.masters.keys()]),
     });
@@ -31,7 +31,7 @@ export async function requireKnown(
   });
 }
 
-/** Connects to Temporal, after the names were checked. */
+/** Validates the names, then connects to Temporal. */
 export async function connectFor(context: Context, cluster: string, node?: string): Promise<Gateway> {
   await requireKnown(context, cluster, node);
   return context.connect();

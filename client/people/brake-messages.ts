@@ -9,7 +9,7 @@ import type { BrakeOptions } from './options.ts';
 import { signerName } from './signer-name.ts';
 import { issuedNow, SHORT_EXPIRY_MS, showAndSign } from './statement.ts';
 
-/** Signed if a key was named, or if the inventory at hand says that this cluster requires it. */
+/** Signs the request if a key was specified, or if the local inventory requires signatures for this cluster. */
 export async function pauseRequest(
   context: Context,
   cluster: string,
@@ -24,7 +24,7 @@ export async function pauseRequest(
   return (await signedRequest(context, subject, options)) as Statement & BrakeRequest;
 }
 
-/** Signed if the brake itself requires it. */
+/** Signs the request if the pause workflow requires it. */
 export async function releaseRequest(
   context: Context,
   gateway: Gateway,

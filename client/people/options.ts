@@ -3,7 +3,7 @@ import { durationOption } from '../declare-command.ts';
 
 const keyOption = [
   '--key <file>',
-  'where approvals are signed: private key, or .pub of one in ssh-agent (default: CPR_SIGNING_KEY, or the one in ssh-agent)',
+  'Key for signed approvals: a private key, or the .pub file of a key in ssh-agent (default: CPR_SIGNING_KEY, or the only key in ssh-agent)',
 ] as const;
 
 /** Options of every command that sends a message to a run. */
@@ -17,19 +17,19 @@ export interface StatementOptions {
   from?: string;
 }
 
-/** Adds all but `--reason`, which is not always required. The default expiry leaves time to copy it to another machine. */
+/** Omits `--reason`, which is not always required. The default expiry allows time to copy to another machine. */
 export function addStatementOptions(command: Command, who: string): Command {
   return command
     .option(
       '--by <name>',
-      `${who} (default: CPR_USER, or you@this-host; where approvals are signed, the key's owner)`,
+      `${who} (default: CPR_USER, or you@this-host; for signed approvals, the key owner)`,
     )
     .option(...keyOption)
-    .addOption(durationOption('--expires <duration>', 'how long it stays valid', '10m'))
-    .option('--print', 'send nothing; print the JSON to paste into the Temporal Web UI')
+    .addOption(durationOption('--expires <duration>', 'How long the request stays valid', '10m'))
+    .option('--print', 'Print JSON to paste into the Temporal Web UI instead of sending it')
     .option(
       '--from <file>',
-      'like --print, without Temporal: fill in and sign the JSON copied from the Web UI (- reads it from stdin)',
+      'Like --print, but without Temporal: complete and sign JSON copied from the Web UI (- for stdin)',
     );
 }
 
@@ -42,8 +42,8 @@ export interface BrakeOptions {
 
 export function addBrakeOptions(command: Command, who: string): Command {
   return command
-    .option('--all', 'every cluster of the inventory, one by one')
-    .requiredOption('--reason <text>', 'why; shown to everybody whose run waits')
+    .option('--all', 'Apply to each cluster in the inventory, one at a time')
+    .requiredOption('--reason <text>', 'Reason, shown to anyone whose run is paused')
     .option(...keyOption)
     .option('--by <name>', `${who} (default: CPR_USER, or you@this-host)`);
 }

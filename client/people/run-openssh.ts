@@ -4,19 +4,19 @@ import type { Context } from '../context.ts';
 import { failure } from '../failure.ts';
 import { cancelled } from '../terminal/interruptible.ts';
 
-/** Without a terminal nobody can type a passphrase, but ssh-agent may ask its owner on another screen. */
+/** Without a terminal there is no passphrase prompt, but ssh-agent may still prompt its owner elsewhere. */
 const TIMEOUT_MS = 60_000;
 
 interface ToolResult {
   code: number | null;
   out: string;
-  /** Empty at a terminal, where it was printed directly. */
+  /** Empty in a terminal, where stderr is passed through. */
   err: string;
 }
 
 /**
- * Runs ssh-keygen or ssh-add. At a terminal the tool asks the person directly. Otherwise it is detached from the terminal, so
- * that a script fails instead of waiting for an answer.
+ * Runs ssh-keygen or ssh-add. In a terminal, the tool prompts the user directly. Otherwise it is detached from the
+ * terminal, so that a script fails instead of waiting for input.
  */
 export async function runOpenSsh(
   { io }: Context,
@@ -35,7 +35,7 @@ export async function runOpenSsh(
   io.signal.addEventListener('abort', stop, { once: true });
   try {
     const end = await endOf(child, input);
-    if (io.signal.aborted) throw cancelled('Cancelled; nothing was signed.');
+    if (io.signal.aborted) throw cancelled('Canceled. Nothing was signed.');
     return end;
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) throw error;
@@ -52,7 +52,7 @@ async function endOf(child: ChildProcess, input: string): Promise<ToolResult> {
     child.once('error', reject);
     child.once('close', resolve);
   });
-  // A tool may end without reading its input; its exit code says whether it failed.
+  // A tool may exit without reading its input; rely on its exit code.
   stdin?.on('error', () => {});
   stdin?.end(input);
   const printed = [stdout, stderr].map(async (stream) => (stream ? text(stream) : ''));

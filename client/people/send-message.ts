@@ -13,12 +13,12 @@ import { printResult } from '../terminal/output.ts';
 import type { StatementOptions } from './options.ts';
 import { printForPasting, statementTo } from './statement.ts';
 
-/** What a person tells a run: a vote, or a command such as an abort. */
+/** A message from a user to a run: an approval response, or a command such as abort. */
 export interface Message<Sent> {
   intent: Intent;
   /** Its field in `-o json`. */
   name: string;
-  /** Throws if the run is not waiting for it. */
+  /** Throws if the run is not waiting for this message. */
   check?: (state: RunState) => void;
   send: (gateway: Gateway, run: RunRef, message: Sent) => Promise<string | VoteAnswer>;
 }
@@ -36,12 +36,12 @@ export function voteMessage(decision: Vote['decision']): Message<Vote> {
 
 export function noGate({ cluster, phase }: RunState): Error {
   return failure('NoGateOpen', {
-    what: `The recovery of ${cluster} is not waiting for approval: it is ${phase}.`,
-    next: `\`cpr watch ${cluster}\` follows it.`,
+    what: `The recovery of ${cluster} is not waiting for approval (phase: ${phase}).`,
+    next: `Run \`cpr watch ${cluster}\` to follow it.`,
   });
 }
 
-/** Sends a message to the open run of a cluster. With `--from` it only signs what was copied from the Web UI. */
+/** Sends a message to the cluster's open run. With `--from`, only signs JSON copied from the Web UI. */
 export async function sendMessage<Sent>(
   context: Context,
   cluster: string,
@@ -59,7 +59,7 @@ export async function sendMessage<Sent>(
   return exitCodes.done;
 }
 
-/** Signs the message if it must be signed, sends it and prints the answer. With `--print` it sends nothing and returns false. */
+/** Signs the message if required, sends it and prints the response. With `--print`, sends nothing and returns false. */
 export async function sendTo<Sent>(
   context: Context,
   { gateway, run, state }: { gateway: Gateway; run: RunRef; state: RunState },

@@ -24,17 +24,17 @@ export async function setBrakes(
   const clusters = await namedClusters(context, command, cluster, all);
   const gateway = await context.connect();
   const rows: BrakeRow[] = [];
-  // One after another: ssh-keygen may ask for a passphrase or a touch each time.
+  // Run sequentially: ssh-keygen may prompt for a passphrase or a key touch each time.
   for (const each of clusters) {
     const row = set(gateway, each);
-    // One cluster that fails must not keep the others from being stopped.
+    // A failure for one cluster must not prevent the others from being paused.
     rows.push(await (clusters.length === 1 ? row : row.catch((error: unknown) => failed(each, error))));
   }
   await printResult(context, { data: { clusters: rows }, text: () => rows.map(renderRow).join('\n') });
   return rows.find(({ exitCode }) => exitCode !== exitCodes.done)?.exitCode ?? exitCodes.done;
 }
 
-/** No cluster never means all of them: that takes `--all`. */
+/** Omitting the cluster never selects all clusters: that requires `--all`. */
 async function namedClusters(
   context: Context,
   command: 'pause' | 'resume',
@@ -43,8 +43,8 @@ async function namedClusters(
 ): Promise<string[]> {
   if ((cluster === undefined) !== all) {
     throw failure('BadUsage', {
-      what: all ? 'Name a cluster or use --all, not both.' : 'No cluster was named.',
-      next: `cpr ${command} <cluster> --reason '…', or cpr ${command} --all --reason '…' for every cluster of the inventory.`,
+      what: all ? 'Specify a cluster or --all, not both.' : 'No cluster specified.',
+      next: `Run \`cpr ${command} <cluster> --reason '…'\`, or \`cpr ${command} --all --reason '…'\` for all clusters in the inventory.`,
     });
   }
   if (cluster !== undefined) {
@@ -55,8 +55,8 @@ async function namedClusters(
   const known = [...(inventory?.masters.keys() ?? [])];
   if (known.length > 0) return known;
   throw failure('BadUsage', {
-    what: '--all means every cluster of the inventory, but no inventory was found.',
-    next: 'Name the inventory with --config, or name the cluster.',
+    what: '--all requires an inventory, but none was found.',
+    next: 'Select an inventory with --config, or specify a cluster.',
   });
 }
 
@@ -66,6 +66,15 @@ function failed(cluster: string, error: unknown): BrakeRow {
   return { cluster, brake: 'failed', sentence: text.what, exitCode };
 }
 
+/** Display text for the values of `brake`, which are part of the JSON output and cannot change. */
+const stateLabels: Record<string, string> = {
+  on: 'recoveries paused',
+  'on already': 'recoveries already paused',
+  unconfirmed: 'pause not yet confirmed',
+  released: 'recoveries resumed',
+  'was not on': 'not paused',
+};
+
 function renderRow({ cluster, brake, sentence }: BrakeRow): string {
-  return wrap(`${cluster}: ${brake}; ${sentence}`, '  ', undefined, '');
+  return wrap(`${cluster}: ${stateLabels[brake] ?? brake}; ${sentence}`, '  ', undefined, '');
 }

@@ -14,7 +14,7 @@ import { sign } from './sign.ts';
 import { signerName } from './signer-name.ts';
 import { issuedNow, printForPasting, showStatement } from './statement.ts';
 
-/** The fields that only this kind of statement has. */
+/** The fields specific to each kind of statement. */
 const ownFields: Record<Intent['kind'], string[]> = {
   vote: ['gate', 'decision'],
   resolveStep: ['stepId', 'since', 'action'],
@@ -23,8 +23,8 @@ const ownFields: Record<Intent['kind'], string[]> = {
 };
 
 /**
- * `--print --from`: signs JSON that was copied from the run's page, on a machine that cannot reach Temporal. The plan itself
- * cannot be shown here, only its digest, which the person confirms. JSON with anything unknown in it is not signed.
+ * Implements `--print --from`: signs JSON copied from the run's page, on a machine that cannot reach Temporal. The plan
+ * is unavailable here, so the user confirms its digest. JSON with unknown content is never signed.
  */
 export async function signCopied(
   context: Context,
@@ -37,7 +37,7 @@ export async function signCopied(
   requireRecoveryOf(cluster, copied);
   const { plan = '', signature: _, ...fields } = copied;
   const reason = options.reason ?? fields['reason'] ?? '';
-  if (isBlank(reason)) throw refused('has no reason', 'Say why with --reason; it goes into the report.');
+  if (isBlank(reason)) throw refused('has no reason', 'Add --reason. The reason is recorded in the report.');
   const named = options.by ?? (isBlank(fields['by']) ? undefined : fields['by']);
   const by = await signerName(context, { cluster, by: named, key });
   const statement = { ...fields, plan, ...intent, ...issuedNow(context, by, reason, expires) };
@@ -47,36 +47,39 @@ export async function signCopied(
   printForPasting(context, { ...statement, signature: await sign(context, statement, key) });
 }
 
-/** Requires every field of this kind of statement and no other, each a text without invisible characters. */
+/** Requires exactly the fields of this kind of statement, each a string without invisible characters. */
 function parseCopied(text: string, kind: Intent['kind']): Statement {
   const fields = fieldsOf(parseJson(text));
   if (!fields && curlyQuote.test(text))
-    throw refused('has curly quotes', 'Some program has changed them: copy it from the run’s page directly.');
-  if (!fields) throw refused('is not one JSON object', 'Copy everything from { to } on the run’s page.');
+    throw refused(
+      'contains curly quotes',
+      'Another program changed the quotes. Copy the JSON directly from the run’s page.',
+    );
+  if (!fields) throw refused('is not a single JSON object', 'Copy everything from { to } on the run’s page.');
   if (fields['kind'] === undefined)
-    throw refused('needs no signature: "kind" is missing', 'Paste it into the Web UI as it is.');
+    throw refused('has no "kind", so it does not need a signature', 'Paste it into the Web UI unchanged.');
   if (fields['kind'] !== kind)
     throw refused(`is of kind ${quote(fields['kind'])}, not "${kind}"`, 'Use the command for that kind.');
   const wanted = [...ownFields[kind], 'by', 'reason', ...signedFieldNames];
   const unknown = Object.keys(fields).find((name) => ![...wanted, 'signature'].includes(name));
   if (unknown !== undefined)
-    throw refused(`has a field ${quote(unknown)} that this cpr does not know`, copyAgain);
+    throw refused(`has the field ${quote(unknown)}, which this version of cpr does not support`, copyAgain);
   const missing = wanted.find((name) => typeof fields[name] !== 'string');
-  if (missing !== undefined) throw refused(`has no ${missing}, or one that is not a text`, copyAgain);
+  if (missing !== undefined) throw refused(`has a missing or non-string ${missing} field`, copyAgain);
   const hidden = wanted.find((name) => new RegExp(invisible, 'u').test(String(fields[name])));
   if (hidden !== undefined) throw refused(`has invisible characters in ${hidden}`, copyAgain);
   return fields as Statement;
 }
 
 const copyAgain =
-  'Copy it again from the run’s page, all of it. If the worker is newer than this cpr, update cpr.';
+  'Copy the complete JSON from the run’s page again. If the worker is newer than this cpr, upgrade cpr.';
 
 function parseJson(text: string): unknown {
   for (const each of [text, plainSpaces(text)]) {
     try {
       return JSON.parse(each);
     } catch {
-      // Browsers may put spaces between the fields that JSON does not know.
+      // Browsers may insert whitespace characters that are invalid in JSON.
     }
   }
   return undefined;
@@ -84,22 +87,22 @@ function parseJson(text: string): unknown {
 
 function requireRecoveryOf(cluster: string, copied: Statement): void {
   if (copied['cluster'] !== cluster) {
-    const next = 'Check which cluster you mean.';
-    throw refused(`is for the cluster ${quote(copied['cluster'])}, not for ${cluster}`, next);
+    const next = 'Check the cluster name.';
+    throw refused(`is for cluster ${quote(copied['cluster'])}, not ${cluster}`, next);
   }
   if (copied['workflow'] !== recoveryWorkflowId(cluster))
-    throw refused(`is for ${quote(copied['workflow'])}, which is no recovery of ${cluster}`, copyAgain);
+    throw refused(`is for ${quote(copied['workflow'])}, which is not a recovery of ${cluster}`, copyAgain);
   if (!/^([0-9a-f]{64})?$/.test(copied['plan'] ?? ''))
-    throw refused("does not have the plan's digest in its field plan", copyAgain);
+    throw refused('does not have a valid digest in its plan field', copyAgain);
 }
 
 async function readCopied({ io }: Context, from: string): Promise<string> {
   if (from !== '-') {
     return readFile(from).then(decoded, (error: Error) => {
-      throw failure('BadUsage', { what: `--from: ${from} cannot be read: ${error.message}` });
+      throw failure('BadUsage', { what: `--from: cannot read ${from}: ${error.message}` });
     });
   }
-  if (io.interactive) return (await io.ask('The JSON from the Web UI: ', io.signal)) ?? '';
+  if (io.interactive) return (await io.ask('Paste the JSON from the Web UI: ', io.signal)) ?? '';
   const { buffer } = await import('node:stream/consumers');
   return decoded(await buffer(process.stdin));
 }

@@ -5,14 +5,14 @@ import { failure } from '../failure.ts';
 import { runOpenSsh } from './run-openssh.ts';
 import { withSigningKey } from './signing-key.ts';
 
-/** Signs a statement with the person's own ssh-keygen, so cpr never reads a private key or passphrase. */
+/** Signs with the user's own ssh-keygen, so that cpr never reads a private key or passphrase. */
 export function sign(context: Context, statement: Statement, key: string | undefined): Promise<string> {
   return withSigningKey(context, key, async (file) => {
     const argv = ['-Y', 'sign', '-n', signatureNamespace, '-f', file];
     const { code, out, err } = await runOpenSsh(context, 'ssh-keygen', argv, canonicalize(statement) ?? '');
     if (code === 0 && out.startsWith('-----BEGIN SSH SIGNATURE-----')) return out;
     throw failure('NotSigned', {
-      what: `ssh-keygen made no signature with ${file}${lastMessage(err)}.`,
+      what: `ssh-keygen failed to sign with ${file}${lastMessage(err)}.`,
       next: remedy(err),
     });
   });
@@ -25,12 +25,12 @@ function lastMessage(err: string): string {
 
 function remedy(err: string): string {
   if (/unknown option -- Y|^usage: ssh-keygen/m.test(err))
-    return 'This ssh-keygen is too old: signing needs OpenSSH 8.1 or newer. Sign on another machine with --print --from, and paste the result into the Web UI.';
-  // At a terminal ssh-keygen has printed its message itself.
+    return 'This ssh-keygen is too old: signing requires OpenSSH 8.1 or later. Sign on another machine with --print --from, and paste the result into the Web UI.';
+  // In a terminal, ssh-keygen has already printed its error.
   if (err === '')
-    return 'Its message is above. It must be of OpenSSH 8.1 or newer. A hardware key must be plugged in and touched; --key chooses another key.';
+    return 'See the ssh-keygen error above. Signing requires OpenSSH 8.1 or later. A hardware key must be plugged in and touched. Use --key to select a different key.';
   if (/passphrase|private key|agent|No such file/i.test(err)) {
-    return 'Run this at a terminal to type the passphrase, add the key to ssh-agent (`ssh-add`), or choose another key with --key.';
+    return 'Run the command in a terminal to enter the passphrase, add the key to ssh-agent (`ssh-add`), or select a different key with --key.';
   }
-  return 'Try `ssh-keygen -Y sign -n test -f <key> <file>` by hand: a hardware key must be plugged in and touched.';
+  return 'Try `ssh-keygen -Y sign -n test -f <key> <file>` manually. A hardware key must be plugged in and touched.';
 }

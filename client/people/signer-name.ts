@@ -12,8 +12,8 @@ interface Who {
 }
 
 /**
- * The name to sign with: exactly the one that the allowed-signers file gives to the key. It is taken from `--by`, `CPR_USER`,
- * or that file, if the inventory at hand names it; otherwise the person is asked.
+ * The signer's name, which must match the key's entry in the allowed-signers file. Uses `--by`, then `CPR_USER`, then
+ * that file if the local inventory references it, and otherwise prompts.
  */
 export async function signerName(context: Context, { cluster, by, key }: Who): Promise<string> {
   const { io } = context;
@@ -23,20 +23,20 @@ export async function signerName(context: Context, { cluster, by, key }: Who): P
   const names = file === undefined ? [] : await namesOf(file, await publicKeyOf(context, key));
   const [only] = names;
   if (only !== undefined && names.length === 1) return only;
-  const question = 'Your name, as written in the allowed-signers file: ';
+  const question = 'Your name, as listed in the allowed-signers file: ';
   const typed = io.interactive ? (await io.ask(question, io.signal))?.trim() : undefined;
   if (typed) return typed;
   throw failure('BadUsage', {
     what:
       names.length > 1
         ? `The allowed-signers file of ${cluster} lists this key for ${names.join(' and ')}.`
-        : `Approvals of ${cluster} are signed, and the name of the signer is not known.`,
+        : `${cluster} requires signed approvals, but the signer's name is unknown.`,
     where: file,
-    next: 'Set the name with --by or CPR_USER, as written in the allowed-signers file.',
+    next: 'Set the name with --by or CPR_USER, as listed in the allowed-signers file.',
   });
 }
 
-/** The names that the file lists for this key, without patterns. */
+/** The principals that the file lists for this key, excluding patterns. */
 async function namesOf(file: string, publicKey: string | undefined): Promise<string[]> {
   const blob = publicKey?.split(' ')[1]?.trim();
   const signers = await readFile(file).then(writtenText, () => '');

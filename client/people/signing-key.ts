@@ -6,8 +6,8 @@ import { failure } from '../failure.ts';
 import { runOpenSsh } from './run-openssh.ts';
 
 /**
- * Passes on the file of the key to sign with: `--key`, `CPR_SIGNING_KEY`, or else the only key in ssh-agent. It may be the
- * public half of a key in the agent. If the agent has several keys, one must be named.
+ * Calls `work` with the signing key file: `--key`, `CPR_SIGNING_KEY`, or the only key in ssh-agent. The file may be the
+ * public key of a key in the agent. If the agent has several keys, one must be specified.
  */
 export async function withSigningKey<T>(
   context: Context,
@@ -35,7 +35,7 @@ export async function publicKeyOf(context: Context, named: string | undefined): 
 }
 
 const howToChoose =
-  'Choose one with --key or CPR_SIGNING_KEY: a private key, or the .pub file of a key in ssh-agent.';
+  'Select a key with --key or CPR_SIGNING_KEY: a private key, or the .pub file of a key in ssh-agent.';
 
 function namedKey({ io }: Context, named: string | undefined): string | undefined {
   const written = named ?? io.env['CPR_SIGNING_KEY'];
@@ -63,8 +63,8 @@ async function onlyKeyOfAgent(context: Context): Promise<string> {
   throw failure('NoSigningKey', {
     what:
       keys.length === 0
-        ? 'Approvals are signed here, but no key was named and ssh-agent has none.'
-        : `Approvals are signed here, and ssh-agent has ${keys.length} keys: ${keys.map(commentOf).join(', ')}.`,
+        ? 'A signature is required, but no key was specified and ssh-agent has no keys.'
+        : `A signature is required, and ssh-agent has ${keys.length} keys: ${keys.map(commentOf).join(', ')}.`,
     next: howToChoose,
   });
 }

@@ -11,18 +11,18 @@ import { claimedName } from '../user-name.ts';
 import type { StatementOptions } from './options.ts';
 import { signerName } from './signer-name.ts';
 
-/** For a statement that is sent at once, so that nobody can use a copy later. */
+/** For statements that are sent immediately; limits the time in which a copy could be replayed. */
 export const SHORT_EXPIRY_MS = 5 * 60_000;
 
-/** Who makes a statement, why, and from when to when it is valid. */
+/** The author, reason and validity period of a statement. */
 export function issuedNow({ io }: Context, by: string, reason: string, expires: number): Said {
   const now = io.now();
   return { by, reason, issued: new Date(now).toISOString(), expires: new Date(now + expires).toISOString() };
 }
 
 /**
- * The statement that tells this to that run, signed if the cluster requires it. The person must have confirmed the plan
- * before they approve it: the statement names the cluster.
+ * Builds the statement for this intent and run, signed if the cluster requires it. For an approval, the user must
+ * already have confirmed the plan: the statement includes the cluster name.
  */
 export async function statementTo(
   context: Context,
@@ -37,15 +37,15 @@ export async function statementTo(
   const statement = statementFor(state, intent, issuedNow(context, name, reason, expires));
   if (statement) return signed ? showAndSign(context, statement, key) : statement;
   throw failure('NothingBlocked', {
-    what: `The recovery of ${cluster} is not waiting for this; it is ${phase}.`,
-    next: `\`cpr status ${cluster}\` shows its state.`,
+    what: `The recovery of ${cluster} is not waiting for this request (phase: ${phase}).`,
+    next: `Run \`cpr status ${cluster}\` to see its status.`,
   });
 }
 
 function keyNotNeeded(cluster: string): Error {
   return failure('BadUsage', {
-    what: `Approvals of ${cluster} are not signed, so --key has no effect.`,
-    next: 'Leave --key out. `approvals: signed` in clusters.yaml requires signatures (`cpr explain configuration`).',
+    what: `${cluster} does not use signed approvals, so --key has no effect.`,
+    next: 'Remove --key. To require signatures, set `approvals: signed` in clusters.yaml (see `cpr explain configuration`).',
   });
 }
 
@@ -59,22 +59,25 @@ export async function showAndSign(
   return { ...statement, signature: await sign(context, statement, key) };
 }
 
-/** Shows every field: nobody signs what they have not seen. */
+/** Shows every field, so that users never sign anything they have not seen. */
 export function showStatement(context: Context, statement: Statement): void {
   const { decision, action, kind, cluster, by } = statement;
   const rows = Object.entries(statement).map(([name, value]) => `  ${name.padEnd(9)} ${visible(value)}`);
   const what = decision ?? action ?? kind;
-  printNote(context, `You sign: ${what}, for ${cluster}, as ${by}\n${rows.join('\n')}`);
+  printNote(context, `Signing "${what}" for ${cluster} as ${by}\n${rows.join('\n')}`);
 }
 
-/** Writes invisible characters out: one that reverses the direction of the text could hide a field. */
+/** Escapes invisible characters: a bidirectional override could hide a field. */
 function visible(value: string): string {
   return value.replaceAll(invisible, (each) => `\\u{${each.codePointAt(0)?.toString(16)}}`);
 }
 
-/** Prints exactly the JSON to paste on stdout, whatever the output format. */
+/** Prints only the JSON to stdout, regardless of the output format. */
 export function printForPasting(context: Context, statement: Statement): void {
   const { kind = '' } = statement;
-  printNote(context, `Nothing was sent. In the Web UI: Send an Update, name "${kind}", and as input:`);
+  printNote(
+    context,
+    `Nothing was sent. In the Web UI, choose Send an Update, with the name\n"${kind}" and this input:`,
+  );
   context.io.out(`${pasteable(statement)}\n`);
 }

@@ -4,7 +4,7 @@ import { oneLine, wrap } from './text.ts';
 import { formatTime } from './time.ts';
 import type { View } from './view.ts';
 
-/** Empty while the brake is off. */
+/** Empty unless recoveries are paused. */
 export function renderBrake(cluster: string, reading: BrakeReading, view: View): string {
   switch (reading.state) {
     case 'off':
@@ -12,19 +12,19 @@ export function renderBrake(cluster: string, reading: BrakeReading, view: View):
     case 'on':
       return renderPaused(cluster, reading.brake, view);
     case 'pending':
-      return 'Paused: somebody is putting the brake on, and no worker has confirmed it yet.';
+      return 'Paused: a pause was requested, but no worker has confirmed it yet.';
     case 'unknown':
-      return wrap(`The brake could not be read: ${reading.because}`, '  ', undefined, '');
+      return wrap(`Could not read the pause state: ${reading.because}`, '  ', undefined, '');
   }
 }
 
-/** Who paused the cluster, since when and why, and how to release it. */
+/** Who paused recoveries, when and why, and how to resume them. */
 export function renderPaused(cluster: string, brake: Brake, { now, style }: View): string {
   const paused = style.red(
-    wrap(`${pausedLine(brake, now)}. Nothing is changed until it is released.`, '  ', undefined, ''),
+    wrap(`${pausedLine(brake, now)}. No changes are made until recoveries are resumed.`, '  ', undefined, ''),
   );
-  // A brake that could not be read is taken to be on; there may be nothing to release.
-  return brake.assumed ? paused : `${paused}\nTo release it:\n  cpr resume ${cluster} --reason '…'`;
+  // An unreadable pause state counts as paused, so there may be nothing to resume.
+  return brake.assumed ? paused : `${paused}\nTo resume:\n  cpr resume ${cluster} --reason '…'`;
 }
 
 export function pausedLine({ by, reason, since, proof }: Brake, now: number): string {

@@ -21,7 +21,7 @@ export function renderGate(state: RunState, view: View): string {
     ...gate.votes.map((vote) => wrap(voteLine(vote), '    ', undefined, '  ')),
     `  cpr approve ${cluster}`,
     `  cpr reject ${cluster} --reason '…'`,
-    ...(places.length === 0 ? [] : [`Every detail of plan ${digest.slice(0, SHORT_DIGEST)}:`, ...places]),
+    ...(places.length === 0 ? [] : [`Full details of plan ${digest.slice(0, SHORT_DIGEST)}:`, ...places]),
   ].join('\n');
 }
 
@@ -32,7 +32,7 @@ function missingVotes(gate: Gate): string {
   return `Waiting for ${missing} ${more}${signed}${missing === 1 ? 'approval' : 'approvals'}`;
 }
 
-/** Without seconds, unless there are less than two minutes left. */
+/** Omits seconds unless less than two minutes remain. */
 export function timeLeft({ deadline }: Gate, now: number): string {
   const left = Date.parse(deadline) - now;
   return formatDuration(left < 120_000 ? left : left - (left % 60_000));
@@ -43,7 +43,7 @@ function voteLine({ decision, by, proof, reason, withdrawnAt }: CastVote): strin
   return `${withdrawnAt === undefined ? decision : `${decision}, withdrawn`}: ${who}: ${reason}`;
 }
 
-/** How this plan differs from the one before it. */
+/** How this plan differs from the previous one. */
 function renderDrift({ drifts }: RunState, { wide }: View): string[] {
   const last = drifts?.at(-1);
   if (!last) return [];

@@ -7,7 +7,7 @@ export function knownNames(what: string, written: string, known: readonly string
   return `Known ${what}: ${known.join(', ') || 'none'}.${suggestion ? ` Did you mean ${suggestion}?` : ''}`;
 }
 
-/** The names that contain what was written, or else the one that differs by a typo. */
+/** The names that contain the input, or else the closest match for a typo. */
 export function nearNames(written: string, known: readonly string[]): string[] {
   const matches = known.filter((name) => name.toLowerCase().includes(written.toLowerCase()));
   if (matches.length > 0) return matches.slice(0, 5);

@@ -1,27 +1,28 @@
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { type Severity, severityOf } from '../../../domain/diagnosis/since.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
+import { outcomeLabel } from '../../runs/run-exit-code.ts';
 import type { ClusterStatus } from './fleet.ts';
 
-/** How a cluster is, as far as its newest look tells. */
+/** A cluster's health according to its latest health check. */
 export interface Health {
   health: Severity | 'unknown';
   since?: string;
-  /** The cause, in a few words; or why its health is not known. Empty for a healthy cluster. */
+  /** A short cause, or why the health is unknown. Empty for a healthy cluster. */
   headline: string;
 }
 
 export type StatusRow = ClusterStatus & Health;
 
-/** An older look says nothing about now, unless looks are rarer by schedule. */
+/** Older results are stale, unless the schedule has a longer interval. */
 const CURRENT_MS = 15 * 60_000;
 const MISSED_LOOKS = 3;
 
 export function healthOf(status: ClusterStatus, now: number): Health {
   const { look, schedule } = status;
-  if (!look) return unknown(schedule ? 'no check has given a result' : 'nobody has looked at it');
-  // There was no worker, or it does not know the cluster.
-  if (look.cost?.milliseconds === 0) return unknown('could not be looked at');
+  if (!look) return unknown(schedule ? 'no check results yet' : 'no health check found');
+  // No worker was available, or the cluster is not in the worker's inventory.
+  if (look.cost?.milliseconds === 0) return unknown('could not be inspected');
   const found = foundBy(look);
   const mended = mendedAfter(look, status);
   if (mended) return unknown(mended);
@@ -35,24 +36,24 @@ function unknown(headline: string): Health {
   return { health: 'unknown', headline };
 }
 
-/** The cause, not what follows from it. A note is no fault. */
+/** The root cause rather than its effects. Notes are not faults. */
 function foundBy({ findings }: HealthCheckResult): string {
   const faults = findings.filter(({ severity }) => severity !== 'info');
   const first = faults.find(({ cause }) => cause === undefined) ?? faults[0];
   return first ? headlineOf(first) : '';
 }
 
-/** How a recovery ended that has changed the cluster since the look. */
+/** Describes a recovery that has changed the cluster since the health check, if any. */
 function mendedAfter({ at }: HealthCheckResult, { run, state }: ClusterStatus): string | undefined {
   const { status, endedAt } = state?.outcome ?? {};
   const isMended = status === 'healed' || status === 'owed' || status === 'resolved';
   if (!run || !isMended || Date.parse(endedAt ?? '') < Date.parse(at)) return undefined;
-  return `${run.runbook} has ended as ${status}; not looked at since`;
+  return `${run.runbook} finished (${outcomeLabel(status)}); not checked since`;
 }
 
 export const worstFirst = ['critical', 'warning', 'unknown', 'healthy'] as const;
 
-/** The worst first; among equals those that wait for a person, then by name. An open recovery counts as critical. */
+/** Sorts by severity, then by whether a person must act, then by name. An open recovery counts as critical. */
 export function byUrgency(one: StatusRow, other: StatusRow): number {
   return (
     rankOf(one) - rankOf(other) ||
@@ -70,7 +71,7 @@ function wasBad({ look }: ClusterStatus): boolean {
   return look !== undefined && severityOf(look) !== 'healthy';
 }
 
-/** For an approval, or for a decision about a failed step. */
+/** Whether the run is waiting for approval or for a decision about a failed step. */
 export function needsPerson({ state }: ClusterStatus): boolean {
   return state?.phase === 'waiting-for-approval' || state?.blocked !== undefined;
 }

@@ -1,10 +1,10 @@
 import { failure } from '../../failure.ts';
 
-/** Reads many things side by side. What cannot be read is missing in the answer, and is named. */
+/** Runs concurrent reads that may fail individually, and collects the reasons for the failures. */
 export interface PartialAnswer {
-  /** Undefined if it failed, or if there is no time left. */
+  /** Returns undefined if the read fails or the deadline has passed. */
   attempt<T>(read: () => Promise<T>): Promise<T | undefined>;
-  /** Why something is missing, each reason once. Throws if nothing at all could be read. */
+  /** The distinct failure reasons. Throws if every read failed. */
   missing(): string[];
 }
 
@@ -17,7 +17,7 @@ export function createPartialAnswer(withinMs: number): PartialAnswer {
       try {
         if (performance.now() > until)
           throw failure('TimedOut', {
-            what: `Temporal did not answer everything within ${withinMs / 1000} s.`,
+            what: `Temporal did not respond to all requests within ${withinMs / 1000} s.`,
           });
         const answer = await read();
         answers += 1;
@@ -35,7 +35,7 @@ export function createPartialAnswer(withinMs: number): PartialAnswer {
   };
 }
 
-/** Does `work` on each item, `width` at a time: a thousand calls at once would reach Temporal's rate limit. */
+/** Runs `work` on `width` items at a time: unbounded concurrency would hit Temporal's rate limit. */
 export async function sideBySide<T, R>(
   items: readonly T[],
   width: number,

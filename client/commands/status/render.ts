@@ -5,15 +5,15 @@ import { currentActivity } from '../../render/new-events.ts';
 import { PAGE_WIDTH, plural, type Style, WIDE, wrapKeepingCode } from '../../render/text.ts';
 import { formatDuration, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
+import { outcomeLabel } from '../../runs/run-exit-code.ts';
 import { needsPerson, type StatusRow, worstFirst } from './health.ts';
 
-const NOTHING =
-  'No recovery is open, no health check is scheduled, and there is no inventory that lists clusters.';
+const NOTHING = 'No clusters found: no open recoveries, scheduled checks or inventory entries.';
 
-/** The name comes last, so that a long one does not move the other columns. */
-const head = columns('STATE', 'SINCE', 'LAST LOOK');
+/** The cluster name comes last, so that a long name does not shift the other columns. */
+const head = columns('STATE', 'SINCE', 'LAST CHECK');
 
-/** One cluster after the other, with its cause and whom it waits for; at the end the sum, which stays on the screen. */
+/** Lists each cluster with its cause and pending action. The summary comes last so that it stays on screen. */
 export function renderFleet(rows: readonly StatusRow[], view: View): string {
   if (rows.length === 0) return NOTHING;
   return [`${head}CLUSTER`, ...rows.map((row) => renderRow(row, view)), '', summary(rows)].join('\n');
@@ -54,10 +54,10 @@ function paint(health: StatusRow['health'], style: Style): string {
 
 function detailsOf({ cluster, run, state, brake, schedule, look }: StatusRow, view: View): string[] {
   const details = [run ? aboutRun(cluster, run, state, view) : '', pausedBy(brake)];
-  if (schedule?.paused) details.push(`Its checks are paused: ${schedule.note}`);
+  if (schedule?.paused) details.push(`Health checks paused: ${schedule.note}`);
   if (view.wide && look?.notProposed)
-    details.push(`No recovery is proposed: ${withLocalTimes(look.notProposed, view.now)}`);
-  if (view.wide && !schedule) details.push(`No check is scheduled: \`cpr schedule set ${cluster}\``);
+    details.push(`No recovery proposed: ${withLocalTimes(look.notProposed, view.now)}`);
+  if (view.wide && !schedule) details.push(`No scheduled check: \`cpr schedule set ${cluster}\``);
   return details.filter((detail) => detail !== '');
 }
 
@@ -68,23 +68,23 @@ function pausedBy(brake: BrakeReading): string {
     case 'on':
       return `Paused by ${brake.brake.by}: ${brake.brake.reason}`;
     case 'pending':
-      return 'Paused, not confirmed yet';
+      return 'Paused (not yet confirmed)';
     case 'unknown':
-      return `Counts as paused: ${brake.because}`;
+      return `Treated as paused: ${brake.because}`;
   }
 }
 
 function aboutRun(cluster: string, run: RunSummary, state: RunState | undefined, view: View): string {
   const isOpen = run.status === 'RUNNING';
   if (!view.wide) return isOpen ? doing(cluster, state, view) : '';
-  const from = state ? ` for ${state.node ?? cluster}, asked for by ${state.requester}` : '';
+  const from = state ? ` for ${state.node ?? cluster}, requested by ${state.requester}` : '';
   const now = isOpen ? doing(cluster, state, view) : ended(run, state);
   return `${now} (${run.runbook}${from}, ${formatRelative(run.startedAt, view.now)})`;
 }
 
 function doing(cluster: string, state: RunState | undefined, view: View): string {
-  if (!state) return 'A recovery is open; no worker answers';
-  if (state.blocked) return `A step has failed: \`cpr status ${cluster}\``;
+  if (!state) return 'Recovery open; no worker is responding';
+  if (state.blocked) return `Step failed: \`cpr status ${cluster}\``;
   if (state.gate && state.phase === 'waiting-for-approval') {
     const until = view.wide ? ` until ${formatTime(state.gate.deadline, view.now)}` : '';
     return `Needs approval${until}: \`cpr approve ${cluster}\``;
@@ -93,18 +93,18 @@ function doing(cluster: string, state: RunState | undefined, view: View): string
 }
 
 function ended({ status }: RunSummary, state: RunState | undefined): string {
-  return `Last recovery: ${state?.outcome?.status ?? status.toLowerCase()}`;
+  return `Last recovery: ${outcomeLabel(state?.outcome?.status ?? status.toLowerCase())}`;
 }
 
-/** "50 clusters: 2 critical, 1 unknown, 47 healthy. 1 waits for a person." */
+/** "50 clusters: 2 critical, 1 unknown, 47 healthy. 1 needs your action." */
 function summary(rows: readonly StatusRow[]): string {
   const counts = worstFirst.flatMap((health) => {
     const { length } = rows.filter((row) => row.health === health);
     return length === 0 ? [] : `${length} ${health}`;
   });
   const waiting = rows.filter(needsPerson).length;
-  const forPerson = waiting === 0 ? '' : ` ${waiting} ${waiting === 1 ? 'waits' : 'wait'} for a person.`;
+  const forPerson = waiting === 0 ? '' : ` ${waiting} ${waiting === 1 ? 'needs' : 'need'} your action.`;
   const isUnseen = rows.some(({ look, schedule }) => !look && !schedule);
-  const hint = isUnseen ? '\nTo have a cluster looked at regularly: `cpr schedule set <cluster>`' : '';
+  const hint = isUnseen ? '\nTo schedule health checks: `cpr schedule set <cluster>`' : '';
   return `${plural(rows.length, 'cluster')}: ${counts.join(', ')}.${forPerson}${hint}`;
 }

@@ -19,7 +19,7 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
   const brake = await gateway.brake.read(cluster);
   const paused = renderBrake(cluster, brake, viewOf(context));
   const { run, state } = await newestState(gateway, cluster).catch((error: unknown) => {
-    // A cluster can be paused without a recovery, or while no worker can describe its recovery.
+    // A cluster can be paused even if it has no recovery, or no worker can return the recovery's state.
     if (paused !== '' && isText(context)) context.io.out(`${paused}\n`);
     throw error;
   });
@@ -28,7 +28,7 @@ export async function statusOfOne(context: Context, cluster: string): Promise<Ex
     data: { workflowId: run.workflowId, runId: run.runId, page: view.page, brake, state },
     text: () => [renderRun(state, view), state.paused ? '' : paused].filter(Boolean).join('\n\n'),
   });
-  // How an earlier recovery ended is not an error now.
+  // The outcome of a finished recovery does not affect the exit code.
   return state.outcome ? exitCodes.done : runExitCode(state);
 }
 
@@ -40,14 +40,17 @@ async function newestState(gateway: Gateway, cluster: string) {
 export async function statusOfAll(context: Context): Promise<ExitCode> {
   const inventory = await context.inventory();
   const gateway = await context.connect();
-  const { clusters, missing } = await showWaiting(context, 'Asking Temporal about all clusters', () =>
+  const { clusters, missing } = await showWaiting(context, 'Reading cluster status from Temporal', () =>
     readFleet(gateway, [...(inventory?.masters.keys() ?? [])]),
   );
   const view = viewOf(context);
   const rows = clusters.map((one) => Object.assign(one, healthOf(one, view.now))).sort(byUrgency);
   await printResult(context, { data: { clusters: rows, missing }, text: () => renderFleet(rows, view) });
   if (rows.every(({ run, look, schedule }) => !run && !look && !schedule))
-    printNote(context, `Nothing was found in ${whereOf(gateway.place)}; another server: --profile.`);
-  for (const why of missing) printNote(context, `Not everything could be read: ${why}`);
+    printNote(
+      context,
+      `Nothing found in ${whereOf(gateway.place)}.\nUse --profile to select a different server.`,
+    );
+  for (const why of missing) printNote(context, `Results are incomplete: ${why}`);
   return exitCodes.done;
 }

@@ -3,16 +3,16 @@ import { type Declare, examples } from '../../declare-command.ts';
 export const declareStatus: Declare = (parent, withContext) => {
   parent
     .command('status')
-    .summary('show how all clusters are, or the recovery of one')
+    .summary('Show cluster or recovery status')
     .description(
-      'Without a cluster it lists all clusters, worst first: what the newest health check found, and what waits for you. With one it shows its newest recovery: plan, steps, and what it waits for.',
+      "Without an argument, list all clusters, most severe first, with their latest health check result and any action needed from you.\n\nWith a cluster name, show that cluster's latest recovery: the plan, the steps and what it is waiting for.",
     )
-    .argument('[cluster]', 'cluster of the inventory')
+    .argument('[cluster]', 'Cluster name from the inventory')
     .addHelpText(
       'after',
       examples(
-        ['cpr status', 'which cluster is broken, and which waits for me?'],
-        ['cpr status prod-eu-1', 'the plan, the steps, the gate; exit code 6 if it waits for a person'],
+        ['cpr status', 'List all clusters and see which need attention'],
+        ['cpr status prod-eu-1', 'Show the latest recovery (exits with 6 if it is waiting for a person)'],
       ),
     )
     .action(

@@ -15,7 +15,7 @@ export async function watchRecovery(context: Context, cluster: string): Promise<
   const state = await stateOf(gateway, run);
   const view = () => viewOf(context, gateway, run);
   const atGate = state.phase === 'waiting-for-approval';
-  // While steps are carried out, a terminal shows them live.
+  // A terminal shows running steps live instead.
   if (state.outcome || (isText(context) && (atGate || !context.io.live)))
     await printItem(context, { data: state, text: () => renderRun(state, view()) });
   if (state.outcome) return runExitCode(state);

@@ -3,16 +3,16 @@ import { type Declare, examples } from '../../declare-command.ts';
 export const declareWatch: Declare = (parent, withContext) => {
   parent
     .command('watch')
-    .summary('follow a recovery live')
+    .summary('Follow a recovery live')
     .description(
-      'Follows the recovery of a cluster to its end: its steps, its events, and what it waits for. Ctrl-C only stops watching; the recovery continues.',
+      "Follow a cluster's recovery until it finishes, showing its steps, its events and what it is waiting for. Ctrl-C stops watching; the recovery continues.",
     )
-    .argument('<cluster>', 'cluster of the inventory')
+    .argument('<cluster>', 'Cluster name from the inventory')
     .addHelpText(
       'after',
       examples(
-        ['cpr watch prod-eu-1', 'until it has ended'],
-        ['cpr watch prod-eu-1 -o json', 'one line of JSON for each change'],
+        ['cpr watch prod-eu-1', 'Follow the recovery until it finishes'],
+        ['cpr watch prod-eu-1 -o json', 'Print one line of JSON for each change'],
       ),
     )
     .action(

@@ -10,7 +10,7 @@ interface ServeOptions {
   metrics?: string;
 }
 
-/** The same as `npm run worker`, with the options of the command line. */
+/** Equivalent to `npm run worker`, with command-line options. */
 export async function serveInventory(
   { io, options }: Context,
   { cluster, metrics }: ServeOptions,

@@ -4,17 +4,20 @@ import { exitCodes } from '../../exit-codes.ts';
 export const declareWorker: Declare = (parent, withContext) => {
   parent
     .command('worker')
-    .summary('run the worker, which looks at clusters and repairs them')
+    .summary('Run a cpr worker')
     .description(
-      'Runs the worker in the foreground, with JSON logs on stdout. It runs the workflows and connects to the clusters of its inventory. Run it outside the control planes that it repairs. Ctrl-C and SIGTERM stop it cleanly; recoveries continue where they were when a worker runs again.',
+      'Run a worker in the foreground, with JSON logs on stdout. The worker executes the workflows and connects to the clusters in its inventory. Run it outside the control planes that it recovers.\n\nCtrl-C or SIGTERM shuts it down gracefully. Recoveries continue where they left off when a worker is running again.',
     )
-    .option('--cluster <name...>', 'serve only these clusters of the inventory')
-    .option('--metrics <host:port>', 'where /metrics and /healthz answer')
+    .option('--cluster <name...>', 'Serve only these clusters from the inventory')
+    .option('--metrics <host:port>', 'Listen address for /metrics and /healthz')
     .addHelpText(
       'after',
       examples(
-        ['cpr worker', 'all clusters of the inventory'],
-        ['cpr --profile prod worker --cluster prod-eu-1', 'one cluster'],
+        ['cpr worker', 'Serve all clusters in the inventory'],
+        [
+          'cpr --profile prod worker --cluster prod-eu-1',
+          'Serve one cluster, using the prod Temporal profile',
+        ],
       ),
     )
     .action(
