@@ -2,8 +2,8 @@ import { cut, PAGE_WIDTH, type Style, wrap, wrapKeepingCode } from './text.ts';
 
 const INDENT = ' '.repeat(11);
 /**
- * Text beside a label, then commands, which are never broken. A long label takes several lines: "Because", then "of that".
- * Empty without text and commands.
+ * Renders text beside a label, followed by commands, which are never wrapped. Labels longer than nine characters wrap,
+ * so keep them short. Empty if there is no text and no command.
  */
 export function labelled(
   label: string,

@@ -6,9 +6,9 @@ import { cut, oneLine, PAGE_WIDTH, printable } from './text.ts';
 import { formatDuration } from './time.ts';
 import type { View } from './view.ts';
 
-/** What the timeline has gained since `before`; without `before`, all of it. */
+/** The timeline events added since `before`, or all events if `before` is undefined. */
 export function newEvents(before: RunState | undefined, after: RunState, view: View): string[] {
-  // Compared from the end: a very long timeline loses lines from its middle.
+  // Compare from the end: a very long timeline is truncated in the middle.
   const seen = before?.timeline.at(-1);
   const { timeline } = after;
   const last = seen ? timeline.findLastIndex(({ at, text }) => at === seen.at && text === seen.text) : -1;
@@ -27,7 +27,7 @@ function withoutNumbers(line: string): string {
   return line.replaceAll(/(?<![a-z]-)\d+/g, '');
 }
 
-/** The difference to the earlier plan, line by line. */
+/** The line-by-line diff against the previous plan. */
 function planChanges(before: RunState | undefined, after: RunState): string[] {
   const fresh = (after.drifts ?? []).slice(before?.drifts?.length ?? 0);
   return fresh.flatMap(({ lines }) => lines.map((line) => cut(`    ${printable(line)}`, PAGE_WIDTH)));
@@ -46,7 +46,7 @@ export function currentActivity(state: RunState, now: number): string {
 }
 
 const activities: Partial<Record<RunState['phase'], string>> = {
-  observing: 'looking at the cluster',
+  observing: 'inspecting the cluster',
   closed: 'checking for other faults',
-  deciding: 'deciding what to do',
+  deciding: 'planning',
 };

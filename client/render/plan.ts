@@ -7,7 +7,7 @@ import { INDENT, renderSteps, stepStart } from './steps.ts';
 import { oneLine, wrap } from './text.ts';
 import { SHORT_DIGEST, type View } from './view.ts';
 
-/** Everything needed to decide on the plan, on one screen; with `wide` every detail. Empty if there is no plan. */
+/** A one-screen summary for the approver; with `wide`, the full plan. Empty if there is no plan. */
 export function renderPlanOf(state: RunState, view: View): string {
   const { plan } = state;
   if (!plan) return '';
@@ -27,7 +27,7 @@ export function renderPlanOf(state: RunState, view: View): string {
   ].join('\n');
 }
 
-/** What the mark `!` means, and until when an abort undoes everything. */
+/** Explains the `!` mark, and up to which step an abort rolls everything back. */
 function legend(plan: Plan): string[] {
   const parts = [plan.steps.some(isDangerous) ? `! ${lowerFirst(graveText(plan))}` : '', abortText(plan)];
   const text = parts.filter((part) => part !== '').join('. ');
@@ -35,7 +35,7 @@ function legend(plan: Plan): string[] {
 }
 
 function graveText({ steps }: Plan): string {
-  return steps.some(lendsAdmin) ? 'Cannot be undone, or lends cluster-admin' : 'Cannot be undone';
+  return steps.some(lendsAdmin) ? 'Irreversible, or temporarily grants cluster-admin' : 'Irreversible';
 }
 
 function lowerFirst(text: string): string {
@@ -46,10 +46,10 @@ function abortText({ steps }: Plan): string {
   const noReturn = steps.findIndex(({ pointOfNoReturn }) => pointOfNoReturn);
   if (noReturn < 1) return '';
   const isWhole = steps.slice(0, noReturn).every(({ undo }) => undo !== undefined);
-  return `Until step ${noReturn + 1} begins, an abort puts everything ${isWhole ? '' : 'else '}back.`;
+  return `Until step ${noReturn + 1} starts, an abort rolls back all ${isWhole ? '' : 'other '}changes.`;
 }
 
-/** Every detail of the steps that cannot be undone, to be read before the plan is approved. */
+/** The full details of the irreversible steps, shown before approval. */
 export function renderGrave(state: RunState, { style }: Pick<View, 'style'>): string {
   const { plan, digest = '' } = state;
   if (!plan) return '';
@@ -68,9 +68,11 @@ export function renderGrave(state: RunState, { style }: Pick<View, 'style'>): st
 function inFull({ sentence, changes, proof, risk, undo }: PlanStep, number: number): string {
   const lines = [
     ...changes.flatMap(({ what, from, to }) => [what, `  ${from} → ${to}`]),
-    // Even if its change is taken back later, an irreversible step has had its effect on the cluster.
-    ...(undo === undefined ? [] : [`${risk === 'irreversible' ? 'put back afterwards' : 'undo'}: ${undo}`]),
-    `proof: ${proof}`,
+    // An irreversible step has affected the cluster even if its change is reverted later.
+    ...(undo === undefined
+      ? []
+      : [`${risk === 'irreversible' ? 'reverted afterward' : 'rollback'}: ${undo}`]),
+    `verification: ${proof}`,
   ];
   return [
     wrap(sentence, INDENT, undefined, stepStart('!', number)),
@@ -86,7 +88,7 @@ function renderWidePlan({ plan, digest = '', verdict }: RunState): string {
   const facts = (verdict?.evidence ?? []).map(({ fact, source }) =>
     wrap(`${fact} (${source})`, '    ', WIDE_PAGE, '  - '),
   );
-  const found = facts.length === 0 ? [] : ['What was found:', ...facts, ''];
+  const found = facts.length === 0 ? [] : ['Evidence:', ...facts, ''];
   return [...found, renderPlan(plan, digest).trimEnd()].join('\n');
 }
 

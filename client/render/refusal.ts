@@ -4,25 +4,25 @@ import { labelled } from './labelled.ts';
 import { PAGE_WIDTH, wrap } from './text.ts';
 import type { View } from './view.ts';
 
-/** Why a recovery did not start or did not continue, and what to do instead; with `wide` also the evidence. */
+/** Why a recovery was refused or stopped, and what to do instead; with `wide`, also the evidence. */
 export function renderRefusal(state: RunState, { wide, style }: Pick<View, 'wide' | 'style'>): string {
   const { cluster, outcome } = state;
   if (!outcome) return '';
   const { reason, sentence, handOver = '', evidence } = outcome;
   const explained = reason === undefined ? [] : [`cpr explain ${reason}`];
-  const why = wrap(`${mayHaveActed(state) ? 'Stopped' : 'Not started'}: ${afterColon(sentence)}`);
+  const why = wrap(`${mayHaveActed(state) ? 'Stopped' : 'Refused'}: ${afterColon(sentence)}`);
   const found = wide
     ? ['', ...evidence.map(({ fact, source }) => wrap(`${fact} [${source}]`, '    ', PAGE_WIDTH, '  - '))]
     : [labelled('Evidence', '', style, [`cpr status ${cluster} -o wide`])];
   return [why, '', labelled('Next', withoutReference(handOver), style, explained), ...found].join('\n');
 }
 
-/** Lowers the first letter, unless the first word is a name. */
+/** Lowercases the first letter, unless the first word is a name. */
 function afterColon(sentence: string): string {
   return sentence.replace(/^[A-Z][a-z]*(?![\w-])/, (word) => word.toLowerCase());
 }
 
-/** Removes the reference to the manual, which is shown below. Runs of earlier versions name a file. */
+/** Strips the documentation reference, which is shown separately. Runs from older versions reference a file. */
 function withoutReference(advice: string): string {
   return advice.replace(/ See (`cpr explain \w+`|docs\/refusals\.md#\w+)\.$/, '');
 }

@@ -1,19 +1,20 @@
 import { commandOf } from '../../domain/pages/what-now.ts';
 import type { OutcomeStatus, RunState } from '../../domain/run/run.ts';
+import { outcomeLabel } from '../runs/run-exit-code.ts';
 import { renderPlanOf } from './plan.ts';
 import { renderRun, renderWait } from './run.ts';
 import type { View } from './view.ts';
 
-/** The last state that a command shows: at the gate with the plan, blocked, or ended. */
+/** The final state that a command shows: waiting for approval (with the plan), blocked, or finished. */
 export function renderEnd(state: RunState, view: View): string {
   const { outcome, phase } = state;
   if (phase === 'waiting-for-approval') return `${renderPlanOf(state, view)}\n\n${renderWait(state, view)}`;
   if (!outcome) return renderRun(state, view);
   const { status, reason } = outcome;
   if (status === 'dry-run') {
-    return `${renderPlanOf(state, view)}\n\nDry run: nothing was changed, and nobody was asked. To start it:\n  ${commandOf(state)}`;
+    return `${renderPlanOf(state, view)}\n\nDry run: nothing was changed and no approval was requested. To start:\n  ${commandOf(state)}`;
   }
-  // If nobody can approve the plan, a person can still carry it out by hand.
+  // Without configured approvals, show the plan so that it can be carried out manually.
   if (reason === 'ApprovalsNotConfigured')
     return `${renderPlanOf(state, view)}\n\n${renderWait(state, view)}`;
   if (status === 'refused') return renderWait(state, view);
@@ -22,5 +23,5 @@ export function renderEnd(state: RunState, view: View): string {
 
 function headOf({ cluster }: RunState, status: OutcomeStatus, { style }: View): string {
   const paint = status === 'healed' || status === 'resolved' ? style.green : style.yellow;
-  return `${style.bold(cluster)}: ${paint(status)}`;
+  return `${style.bold(cluster)}: ${paint(outcomeLabel(status))}`;
 }

@@ -1,6 +1,7 @@
 import { doneOf, endOf } from '../../domain/pages/run-summary.ts';
 import { headingOf } from '../../domain/pages/summaries.ts';
 import type { Outcome, RunState, StepState } from '../../domain/run/run.ts';
+import { outcomeLabel } from '../runs/run-exit-code.ts';
 import { renderPaused } from './brake.ts';
 import { renderGate } from './gate.ts';
 import { labelled } from './labelled.ts';
@@ -11,7 +12,7 @@ import { oneLine, table, WIDE, wrap } from './text.ts';
 import { formatDuration, formatTime, timeOfDay, withLocalTimes } from './time.ts';
 import type { View } from './view.ts';
 
-/** The state of a run: the plan while it waits at its gate, otherwise its steps; and what it waits for. */
+/** Shows the plan while the run is waiting for approval, otherwise its steps; then what it is waiting for. */
 export function renderRun(state: RunState, view: View): string {
   const isWaiting = state.phase === 'waiting-for-approval';
   const parts = view.wide
@@ -39,14 +40,14 @@ function renderHead(state: RunState, view: View): string {
   return [...lines, ...(page === undefined ? [] : [style.dim(page)])].join('\n');
 }
 
-/** In a few words, and since when. Time counts from the first step, not from the hours before the approval. */
+/** A short status with a duration. Time counts from the first step, excluding the wait for approval. */
 function statusOf({ outcome, paused, blocked, phase, steps }: RunState, now: number): string {
   if (paused && !outcome) return 'paused';
   if (blocked && !outcome) return `blocked for ${formatDuration(now - Date.parse(blocked.since))}`;
   if (phase === 'waiting-for-approval') return 'waiting for approval';
   const began = steps.flatMap(({ startedAt }) => startedAt ?? []).sort()[0];
   const spent = formatDuration((outcome ? Date.parse(outcome.endedAt) : now) - Date.parse(began ?? ''));
-  if (outcome) return outcome.status === 'healed' ? `healed in ${spent}` : outcome.status;
+  if (outcome) return outcome.status === 'healed' ? `recovered in ${spent}` : outcomeLabel(outcome.status);
   return began === undefined ? phase : `running ${spent}`;
 }
 
@@ -56,7 +57,7 @@ function everyStep({ steps }: RunState): string {
     const what = step.note ? `${step.sentence}: ${step.note}` : step.sentence;
     return [step.id, step.state, took(step), [what, ...waitingLines(step)].join('. ')];
   });
-  return table(['STEP', 'STATE', 'TOOK', 'WHAT'], rows, WIDE);
+  return table(['STEP', 'STATE', 'DURATION', 'DESCRIPTION'], rows, WIDE);
 }
 
 function took({ startedAt, endedAt }: StepState): string {
@@ -74,7 +75,7 @@ export function eventLine(at: string, text: string, view: View): string {
   return wrap(withLocalTimes(text, view.now), '            ', undefined, `  ${timeOfDay(at, view.now)}  `);
 }
 
-/** What the run waits for and how to answer, or its outcome. Empty while it is working. */
+/** What the run is waiting for and how to respond, or its outcome. Empty while the run is making progress. */
 export function renderWait(state: RunState, view: View): string {
   if (state.outcome) return renderOutcome(state, state.outcome, view);
   return joined([
@@ -91,7 +92,7 @@ function renderOutcome(state: RunState, outcome: Outcome, { now, style, wide }: 
     wrap(withLocalTimes(endOf(state), now)),
     '',
     ...(status === 'healed' ? [] : [labelled('Done', doneOf(state) ?? '', style)]),
-    ...(owed ? [labelled('Owed', `${owed.what}. Kept by: ${owed.keptBy}.`, style)] : []),
+    ...(owed ? [labelled('Follow-up', `${owed.what}. Tracked by: ${owed.keptBy}.`, style)] : []),
     ...(handOver === undefined ? [] : [labelled('Next', handOver, style)]),
     labelled('Report', '', style, [`cpr report ${state.cluster}`]),
   ].join('\n');

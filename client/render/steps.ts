@@ -4,7 +4,7 @@ import { oneLine, PAGE_WIDTH, type Style, wrap } from './text.ts';
 import { formatDuration } from './time.ts';
 import type { View } from './view.ts';
 
-/** Aligns text with that of a step, after its mark and number. */
+/** Aligns text with a step's title, after the mark and number. */
 export const INDENT = ' '.repeat(7);
 
 /** " ! 4  ". */
@@ -12,7 +12,7 @@ export function stepStart(mark: string, number: number): string {
   return ` ${mark} ${String(number).padStart(2)}  `;
 }
 
-/** One line for each step: `!` cannot be undone, `✓` done, `▸` running, `✗` failed. */
+/** One line for each step: `!` irreversible, `✓` done, `▸` running, `✗` failed. */
 export function renderSteps(state: RunState, view: Pick<View, 'now' | 'style'>): string {
   const titles = state.steps.map(
     (step) => `${markOf(state, step)} ${titleOfStep(state, step).replace(runId, '')}`,
@@ -24,12 +24,12 @@ export function renderSteps(state: RunState, view: Pick<View, 'now' | 'style'>):
       const first = titles.indexOf(title);
       if (alike <= MAX_ALIKE || index === first) return [stepLines(state, step, index + 1, view)];
       const isSecond = titles.indexOf(title, first + 1) === index;
-      return isSecond ? [`${INDENT}and ${alike - 1} more steps like it, for other runs`] : [];
+      return isSecond ? [`${INDENT}and ${alike - 1} similar steps for other runs`] : [];
     })
     .join('\n');
 }
 
-/** If more steps differ only in their run id, one stands for all of them. */
+/** Beyond this count, steps that differ only in their run ID are collapsed into one. */
 const MAX_ALIKE = 4;
 const runId = /\b[0-9a-f]{12}\b/;
 
@@ -83,14 +83,15 @@ function paintOf(mark: string, style: Style): (text: string) => string {
 
 /** How long the step took or has been running, or why it did not run. */
 function duration({ state, startedAt, endedAt }: StepState, now: number): string {
-  if (state === 'skipped' || state === 'undone') return state;
-  if (state === 'already-so') return 'already so';
+  if (state === 'skipped') return state;
+  if (state === 'undone') return 'rolled back';
+  if (state === 'already-so') return 'no change';
   if (startedAt === undefined || state === 'pending') return '';
   const ms = (endedAt === undefined ? now : Date.parse(endedAt)) - Date.parse(startedAt);
   return ms < 1_000 ? '<1 s' : formatDuration(ms);
 }
 
-/** Adds text at the right edge of the page, or on a line of its own if there is no room. */
+/** Right-aligns text on the last line, or on a new line if there is no room. */
 export function withRight(text: string, right: string): string {
   if (right === '') return text;
   const last = text.slice(text.lastIndexOf('\n') + 1);
@@ -102,16 +103,16 @@ export function renderBlocked(state: RunState, blocked: BlockedStep, { style }: 
   const { cluster, steps, pastPointOfNoReturn } = state;
   const number = steps.findIndex(({ id }) => id === blocked.stepId) + 1;
   const means = {
-    retry: 'To try again:',
-    skip: `To continue without it: ${blocked.skipMeans ?? ''}`,
+    retry: 'To retry the step:',
+    skip: `To skip the step: ${blocked.skipMeans ?? ''}`,
     abort: pastPointOfNoReturn?.abortMeans
       ? `To stop here, which means that ${pastPointOfNoReturn.abortMeans}:`
-      : 'To undo what can be undone, and stop:',
+      : 'To roll back the reversible changes and stop:',
   };
   return [
     style.red(wrap(`Stopped at step ${number}: ${blocked.error} (${oneLine(blocked.errorType)})`)),
     '',
-    wrap(`Nothing happens until you decide. ${blocked.advice}`),
+    wrap(`The recovery is blocked until you choose an action. ${blocked.advice}`),
     ...blocked.choices.flatMap((choice) => [
       wrap(means[choice]),
       `  cpr resolve ${cluster} ${choice} --reason '…'`,

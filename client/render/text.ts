@@ -1,4 +1,4 @@
-/** The width of a new terminal, and of a ticket. */
+/** The default width of a terminal, and of a ticket. */
 export const PAGE_WIDTH = 80;
 /** For the tables of `-o wide`. */
 export const WIDE = 200;
@@ -19,7 +19,7 @@ export function styleFor(color: boolean): Style {
 
 export const plain: Style = styleFor(false);
 
-// oxlint-disable-next-line no-control-regex -- control characters are what is looked for
+// oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g;
 
 /** Replaces control characters: a log line from a node could otherwise overwrite the plan that is being approved. */
@@ -27,12 +27,12 @@ export function printable(text: string): string {
   return text.replace(/\r\n?/g, '\n').replace(unprintable, '\ufffd');
 }
 
-/** The same on one line. */
+/** Like `printable`, collapsed to one line. */
 export function oneLine(text: string): string {
   return printable(text).replace(/\s+/g, ' ').trim();
 }
 
-/** Breaks text into lines of up to `width`, each starting with `indent`. Longer words are not broken. */
+/** Wraps text to `width`, starting each line with `indent`. Longer words are not split. */
 export function wrap(text: string, indent = '', width = PAGE_WIDTH, first = indent): string {
   const lines: string[] = [];
   let line = first;
@@ -49,9 +49,9 @@ export function wrap(text: string, indent = '', width = PAGE_WIDTH, first = inde
   return [...lines, line].join('\n');
 }
 
-/** Stands for a space at which no line is broken; it never occurs in text. */
+/** Placeholder for a non-breaking space; never occurs in text. */
 const GLUE = '\ue000';
-/** Longer code is broken, as it would not fit beside a label. */
+/** Longer code is wrapped, because it would not fit beside a label. */
 const LONGEST_CODE = PAGE_WIDTH - 12;
 
 /** Like `wrap`, but keeps code in backticks on one line, so that a command can be copied. */
@@ -68,7 +68,7 @@ export function wrapKeepingCode(
   return wrap(whole, indent, width, first).replaceAll(GLUE, ' ');
 }
 
-/** Only the last column may be long; it is cut so that the row fits `width`. */
+/** Only the last column may be long; it is truncated so that the row fits `width`. */
 export function table(
   head: readonly string[],
   rows: readonly (readonly string[])[],

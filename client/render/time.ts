@@ -6,7 +6,7 @@ export function formatTime(iso: string | Date, now: number): string {
   return Number.isNaN(at.getTime()) ? oneLine(String(iso)) : `${localTime(at, now, 'minute')} ${zoneOf(at)}`;
 }
 
-/** Replaces every ISO time in a sentence by that of `formatTime`. */
+/** Formats every ISO timestamp in a sentence with `formatTime`. */
 export function withLocalTimes(sentence: string, now: number): string {
   return sentence.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => formatTime(time, now));
 }
@@ -31,7 +31,7 @@ function twoDigits(count: number): string {
   return String(count).padStart(2, '0');
 }
 
-/** Each English locale has short names ("CET", "EST") only for its own part of the world. Elsewhere it is "GMT+9". */
+/** Each English locale has abbreviations ("CET", "EST") only for its own region, and uses "GMT+9" elsewhere. */
 function zoneOf(at: Date): string {
   const names = ['en-GB', 'en-US', 'en-AU', 'en-IN'].map((locale) => zoneIn(locale, at));
   return names.find((name) => !/^GMT[+-]/.test(name)) ?? names[0]!;

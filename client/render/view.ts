@@ -1,6 +1,6 @@
 import type { Style } from './text.ts';
 
-/** How many characters of a digest people and scripts quote. */
+/** Length of the digest prefix that users and scripts pass. */
 export const SHORT_DIGEST = 12;
 
 export interface View {
@@ -9,6 +9,6 @@ export interface View {
   /** `-o wide`. */
   wide: boolean;
   style: Style;
-  /** The run's page in the Web UI, if its address is known. */
+  /** The run's page in the Web UI, if its URL is known. */
   page?: string | undefined;
 }

@@ -4,12 +4,12 @@ import { recoveries } from '../../domain/runbooks.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 import { CommandFailure, failure } from '../failure.ts';
 
-/** A health check has a minute for each of its three observations, and makes them all where etcd has lost its quorum. */
+/** A health check allows a minute for each of its three observations, and needs all three if etcd has lost quorum. */
 export const DIAGNOSIS_MINUTES = 3;
 
 /**
- * The recovery to start. If none repairs what was found, it is the one that can best explain why, by refusing. Throws if the
- * diagnosis failed: a guess would hold the cluster's lock, and give advice for another fault.
+ * Chooses the runbook to start. If none fixes the findings, chooses the one whose refusal best explains why. Throws if
+ * the diagnosis failed: a guess would hold the cluster lock and give advice for the wrong fault.
  */
 export async function chooseRecovery(diagnosis: Promise<HealthCheckResult>, node?: string): Promise<string> {
   const result = await diagnosis.catch((error: unknown) => {
@@ -18,13 +18,13 @@ export async function chooseRecovery(diagnosis: Promise<HealthCheckResult>, node
       : error;
   });
   const [first] = result.findings;
-  // This is how every version of the worker reports an observation that failed.
+  // Every worker version reports a failed observation this way.
   if (first?.code === 'ApiUnreachable' && result.cost.milliseconds === 0) throw notDiagnosed(first.sentence);
   const { runbook } = chooseRunbook(result.findings, node) ?? {};
   if (runbook?.command === 'recover') return runbook.name;
   const findings = findingsOn(result.findings, node);
   const blocked = recoveries.find(({ name }) => findings.some((finding) => isMendedBy(name, finding)));
-  // The last one has the widest scope: a lost quorum explains more than a failed member does.
+  // The last match has the widest scope: quorum loss explains more than a failed member does.
   const explaining = recoveries.findLast(({ explains }) => explains?.({ ...result, findings }));
   return (blocked ?? explaining ?? recoveries[0]!).name;
 }
@@ -32,6 +32,6 @@ export async function chooseRecovery(diagnosis: Promise<HealthCheckResult>, node
 function notDiagnosed(why: string): CommandFailure {
   return failure('DiagnosisFailed', {
     what: `The diagnosis failed, so no runbook was started. ${why}`,
-    next: 'Try again, or name a runbook with `--runbook`. If etcd has lost its quorum, that is EtcdQuorumRestore.',
+    next: 'Try again, or select a runbook with `--runbook`. If etcd has lost quorum, use EtcdQuorumRestore.',
   });
 }

@@ -9,13 +9,13 @@ export async function requireRun(gateway: Gateway, cluster: string): Promise<Run
   const run = await gateway.newestRun(cluster);
   if (run) return run;
   throw failure('NoRecovery', {
-    what: `Temporal knows of no recovery of ${cluster}.`,
+    what: `No recovery of ${cluster} found in Temporal.`,
     where: whereOf(gateway.place),
-    next: `If there was one, Temporal has deleted it at the end of the namespace's retention, or it is on another server (--profile). ${howToStart(cluster)}`,
+    next: `If there was one, it is past the namespace retention period or on a different server (--profile). ${howToStart(cluster)}`,
   });
 }
 
-/** By the beginning of its id; by the whole one also if there were many since. */
+/** Finds a recent run by ID prefix, or an older run by its full ID. */
 export async function requireRunNamed(gateway: Gateway, cluster: string, id: string): Promise<RunSummary> {
   const runs = await gateway.recentRuns(cluster);
   const [run, another] = runs.filter(({ runId }) => id !== '' && runId.startsWith(id));
@@ -24,25 +24,25 @@ export async function requireRunNamed(gateway: Gateway, cluster: string, id: str
   if (older) return older;
   const known = runs.map(({ runId, incident = 'ended' }) => `${shortRunId(runId)} (${incident})`).join(', ');
   throw failure('NoRecovery', {
-    what: `${run ? 'More than one run' : 'No run'} of recovery/${cluster} begins with ${id}.`,
+    what: `${run ? 'More than one run' : 'No run'} of recovery/${cluster} has an ID that starts with ${id}.`,
     where: whereOf(gateway.place),
-    next: known === '' ? howToStart(cluster) : `Temporal has ${known}.`,
+    next: known === '' ? howToStart(cluster) : `Available runs: ${known}.`,
   });
 }
 
-/** The same for a command that needs an open recovery; returns its state too. */
+/** Finds the open recovery and returns it with its state. */
 export async function requireOpenRun(
   gateway: Gateway,
   cluster: string,
 ): Promise<{ run: RunSummary; state: RunState }> {
   const run = await gateway.newestRun(cluster);
   if (run?.status === 'RUNNING') return { run, state: await gateway.state(run) };
-  const last = run?.closedAt ? `; the last one ended ${formatTime(run.closedAt, Date.now())}` : '';
+  const last = run?.closedAt ? `; the last one finished at ${formatTime(run.closedAt, Date.now())}` : '';
   throw failure('NoRecovery', {
     what: `No recovery of ${cluster} is open${last}.`,
     where: whereOf(gateway.place),
     next: run
-      ? `\`cpr report ${cluster}\` shows how it ended; \`cpr diagnose ${cluster}\` shows what is wrong now.`
+      ? `Run \`cpr report ${cluster}\` to see its outcome, or \`cpr diagnose ${cluster}\` to check the cluster.`
       : howToStart(cluster),
   });
 }
@@ -53,5 +53,5 @@ export async function stateOf(gateway: Gateway, run: RunSummary): Promise<RunSta
 }
 
 function howToStart(cluster: string): string {
-  return `\`cpr diagnose ${cluster}\` shows what is wrong; \`cpr recover ${cluster}\` starts a recovery.`;
+  return `Run \`cpr diagnose ${cluster}\` to check the cluster, or \`cpr recover ${cluster}\` to start a recovery.`;
 }

@@ -3,7 +3,7 @@ import { CommandFailure } from '../failure.ts';
 import type { Gateway, RunRef } from '../gateway.ts';
 import { sleep, untilAborted } from '../terminal/interruptible.ts';
 
-/** The state of a run, or why it cannot be read at the moment. The run continues either way. */
+/** The state of a run, or why it is currently unavailable. The run continues either way. */
 type Look = { state: RunState } | { trouble: string };
 
 interface FollowOptions {
@@ -12,8 +12,8 @@ interface FollowOptions {
 }
 
 /**
- * Reads the state of a run again and again until the run has ended or `signal` is aborted. A worker or server that does not
- * answer is reported, not thrown: it will be back, and the run continues where it was.
+ * Polls a run until it finishes or `signal` is aborted. An unresponsive worker or server is reported, not thrown: the
+ * run continues where it left off when they return.
  */
 export async function* follow(
   gateway: Gateway,
@@ -38,11 +38,11 @@ async function lookAt(gateway: Gateway, run: RunRef): Promise<Look> {
   }
 }
 
-/** The run did not answer: it has ended, or no worker is running, or something is wrong with it. */
+/** The query failed: the run has closed, no worker is running, or the run is broken. */
 async function lookWithoutAnswer(gateway: Gateway, run: RunRef, error: unknown): Promise<Look> {
   try {
     const newest = await gateway.newestRun(run.cluster);
-    // Temporal keeps the result of a closed run, so no worker is needed to read it.
+    // Temporal stores the result of a closed run, so reading it needs no worker.
     if (newest?.runId === run.runId && newest.status !== 'RUNNING')
       return { state: (await gateway.result(run)).state };
   } catch (later) {
@@ -58,6 +58,6 @@ function isFailure(error: unknown, code: CommandFailure['code']): error is Comma
 }
 
 function troubleOf({ code, text }: CommandFailure): Look {
-  const next = code === 'TemporalUnreachable' ? 'Nothing is lost, and it is asked again.' : text.next;
+  const next = code === 'TemporalUnreachable' ? 'No progress is lost. Retrying.' : text.next;
   return { trouble: `${text.what} ${next ?? ''}`.trim() };
 }

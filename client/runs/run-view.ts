@@ -9,7 +9,7 @@ export function viewOf(context: Context, gateway?: Gateway, run?: RunRef): View 
   return { now: context.io.now(), wide: context.options.output === 'wide', style: styleOf(context), page };
 }
 
-/** Where the Web UI shows the plan, what the run waits for, and the vote to paste; undefined if its address is not known. */
+/** The run's Web UI page, with its plan, status and approval JSON; undefined if the Web UI URL is unknown. */
 export function runPage({ webUi, namespace }: TemporalPlace, run: RunRef): string | undefined {
   return webUi === undefined ? undefined : runLink({ webUi, namespace }, run);
 }

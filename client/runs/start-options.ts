@@ -14,10 +14,8 @@ export interface StartOptions {
 export function addStartOptions(command: Command, node: string): Command {
   return command
     .option('--node <name>', node)
-    .option('--by <name>', 'who asks (default: CPR_USER, or you@this-host)')
-    .option('--dry-run', 'stop after the plan; ask nobody, change nothing')
-    .option('--wait', 'follow the run to its end, not only to its gate')
-    .addOption(
-      durationOption('--timeout <duration>', 'stop following after this time; the run itself continues'),
-    );
+    .option('--by <name>', 'Name of the requester (default: CPR_USER, or you@this-host)')
+    .option('--dry-run', 'Show the plan without requesting approval or changing anything')
+    .option('--wait', 'Follow the run until it finishes, not only until it needs approval')
+    .addOption(durationOption('--timeout <duration>', 'Stop following after this time; the run continues'));
 }

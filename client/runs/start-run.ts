@@ -10,7 +10,7 @@ import { viewOf } from './run-view.ts';
 import type { StartOptions } from './start-options.ts';
 import { watchRun } from './watch-run.ts';
 
-/** Starts the runbook, or joins the run that is open, and follows it to its gate or, with `--wait`, to its end. */
+/** Starts the runbook or joins the open run, and follows it until it needs approval or, with `--wait`, finishes. */
 export async function startRun(
   context: Context,
   runbook: string,
@@ -30,7 +30,7 @@ export async function startRun(
   const gateway = await context.connect();
   const follow = () => startAndFollow(context, gateway, runbook, request, options);
   let { run, last } = await follow();
-  // It joined somebody else's dry run, which held the cluster's lock and has ended now.
+  // We joined another user's dry run, which held the cluster lock and has now finished.
   if (last.outcome?.status === 'dry-run' && !dryRun) ({ run, last } = await follow());
   const view = viewOf(context, gateway, run);
   const { workflowId, runId, started } = run;
@@ -47,8 +47,8 @@ async function startAndFollow(
   { wait, timeout, dryRun }: StartOptions,
 ): Promise<{ run: StartedRun; last: RunState }> {
   const run = await gateway.startRecovery(request, runbook);
-  const joined = `A recovery of ${request.cluster} was already open; joined it.`;
-  printNote(context, run.started ? `Started ${run.workflowId}.` : joined);
+  const joined = `Joined the open recovery of ${request.cluster}.`;
+  printNote(context, run.started ? `Planning ${runbook} (workflow ${run.workflowId}).` : joined);
   const last = await watchRun(context, gateway, run, {
     // A dry run that joined an open recovery only shows the plan.
     until: (state) => !wait && (waitsForPerson(state) || (!run.started && !!dryRun && !!state.plan)),

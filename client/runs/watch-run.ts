@@ -14,18 +14,18 @@ import { follow } from './follow.ts';
 import { viewOf } from './run-view.ts';
 
 interface WatchOptions {
-  /** The state that was shown last. */
+  /** The last state shown. */
   from?: RunState | undefined;
-  /** Stops watching although the run has not ended. */
+  /** Condition for stopping before the run finishes. */
   until?: (state: RunState) => boolean;
   timeoutMs?: number | undefined;
-  /** With `-o json|yaml`: prints each new state as an object of its own. */
+  /** With `-o json|yaml`, prints each new state as a separate object. */
   stream?: boolean;
 }
 
 /**
- * Shows the progress of a run until it has ended or `until` is true, and returns its last state. At a terminal it redraws
- * the list of steps; elsewhere it prints a line for each event. Ctrl-C and the timeout only stop watching.
+ * Shows a run's progress until it finishes or `until` is true, and returns the last state. Redraws the steps in a
+ * terminal, and otherwise prints one line per event. Ctrl-C and the timeout stop only the watching.
  */
 export async function watchRun(
   context: Context,
@@ -51,14 +51,14 @@ export async function watchRun(
   } finally {
     screen.close();
   }
-  const next = `The recovery continues; \`cpr watch ${run.cluster}\` follows it.`;
+  const next = `The recovery continues. Run \`cpr watch ${run.cluster}\` to follow it.`;
   if (io.signal.aborted) throw cancelled('Stopped watching.', next);
-  throw failure('TimedOut', { what: 'Stopped watching: the time set with --timeout is over.', next });
+  throw failure('TimedOut', { what: 'Stopped watching: --timeout expired.', next });
 }
 
 interface Screen {
   show(state: RunState, isLast: boolean): Promise<void>;
-  /** Says why the state cannot be read, once for each reason. */
+  /** Reports why the state is unavailable, once per reason. */
   trouble(sentence: string): void;
   close(): void;
 }
@@ -81,7 +81,7 @@ function screenFor({ io }: Context, view: () => View, from: RunState | undefined
   let last = from;
   let trouble: string | undefined;
   const close = line.redraw(() =>
-    [last ? liveText(last, view()) : '… asking', trouble && wrap(trouble)].filter(Boolean).join('\n'),
+    [last ? liveText(last, view()) : '… loading', trouble && wrap(trouble)].filter(Boolean).join('\n'),
   );
   return {
     close,
@@ -98,13 +98,13 @@ function screenFor({ io }: Context, view: () => View, from: RunState | undefined
   };
 }
 
-/** What is redrawn: the steps once they are being carried out, before that one line. */
+/** The redrawn text: a single line until execution starts, then the steps. */
 function liveText(state: RunState, view: View): string {
   const isActing = state.steps.length > 0 && state.phase !== 'waiting-for-approval';
   return isActing ? renderRun(state, { ...view, wide: false }) : `… ${currentActivity(state, view.now)}`;
 }
 
-/** What stays on the screen: a plan to be read, and the steps of a run that has ended. The caller prints the rest. */
+/** Text that stays on screen: a plan to review, or the steps of a finished run. The caller prints the rest. */
 function lastingText(before: RunState | undefined, state: RunState, isLast: boolean, view: View): string[] {
   if (state.outcome) return mayHaveActed(state) ? [`${renderProgress(state, view)}\n`] : [];
   const isNewGate = state.phase === 'waiting-for-approval' && state.gate?.id !== before?.gate?.id;

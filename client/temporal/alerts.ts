@@ -10,16 +10,16 @@ import type { Session } from './connect.ts';
 import { withinDeadline } from './delivered.ts';
 import { translated } from './errors.ts';
 
-/** The check that runs may end while it is told. Then another one is started. */
+/** The running check may finish before the signal arrives; then a new one is started. */
 const triesAtMost = 5;
 
-/** Once this returns, Temporal has it: the check no longer depends on whoever called. */
+/** Once this returns, the request is durable in Temporal and no longer depends on the caller. */
 export async function callForCheck(
   session: Session,
   cluster: string,
   calledBy: string,
 ): Promise<{ started: boolean }> {
-  const attempt = { place: session.place, cluster, doing: `have ${cluster} checked` };
+  const attempt = { place: session.place, cluster, doing: `start a health check of ${cluster}` };
   return translated(attempt, async () => {
     for (let tries = 1; ; tries++) {
       if (await startCheck(session, cluster, calledBy)) return { started: true };
@@ -34,7 +34,7 @@ export async function callForCheck(
   });
 }
 
-/** False if one is running already. */
+/** Returns false if a check is already running. */
 async function startCheck(session: Session, cluster: string, calledBy: string): Promise<boolean> {
   const input: HealthCheckInput = { cluster, propose: true, calledBy };
   try {
@@ -45,7 +45,7 @@ async function startCheck(session: Session, cluster: string, calledBy: string): 
         args: [input],
         workflowIdConflictPolicy: 'FAIL',
         workflowIdReusePolicy: 'ALLOW_DUPLICATE',
-        staticSummary: `Check ${cluster}, called by ${calledBy}`.slice(0, 190),
+        staticSummary: `Check ${cluster}, requested by ${calledBy}`.slice(0, 190),
       }),
     );
     return true;
@@ -56,10 +56,10 @@ async function startCheck(session: Session, cluster: string, calledBy: string): 
 }
 
 export async function tellResolved(session: Session, run: RunRef, alerts: string[]): Promise<void> {
-  const attempt = { place: session.place, cluster: run.cluster, doing: `tell ${run.workflowId}` };
+  const attempt = { place: session.place, cluster: run.cluster, doing: `signal ${run.workflowId}` };
   const handle = session.client.workflow.getHandle(run.workflowId, run.runId);
   await translated(attempt, () =>
-    // If the run has just ended, nobody needs to know.
+    // A run that has just finished does not need the signal.
     withinDeadline(session, () => handle.signal(alertsResolvedSignal, alerts)).catch((error: unknown) => {
       if (!isGone(error)) throw error;
     }),

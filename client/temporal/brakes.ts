@@ -14,7 +14,7 @@ export function brakeGateway(session: Session): BrakeGateway {
   const { client, place } = session;
   const handle = (cluster: string) => client.workflow.getHandle(brakeWorkflowId(cluster));
   const on = <T>(cluster: string, doing: string, call: () => Promise<T>) =>
-    translated({ place, cluster, doing: `${doing} the brake of ${cluster}` }, call);
+    translated({ place, cluster, doing: `${doing} the pause state of ${cluster}` }, call);
   return {
     read: (cluster) =>
       on(cluster, 'read', () =>
@@ -22,13 +22,13 @@ export function brakeGateway(session: Session): BrakeGateway {
       ),
     state: (cluster) =>
       on(cluster, 'read', () => sendQuery(session, () => handle(cluster).query(brakeStateQuery))),
-    putOn: (request) => on(request.cluster, 'put on', () => putOn(session, request)),
+    putOn: (request) => on(request.cluster, 'set', () => putOn(session, request)),
     release: (cluster, release) =>
-      on(cluster, 'release', () => sendMessage(session, handle(cluster), releaseUpdate, release)),
+      on(cluster, 'clear', () => sendMessage(session, handle(cluster), releaseUpdate, release)),
   };
 }
 
-/** Somebody else's brake may be in the way, then turn out to be invalid and make room for this one. */
+/** Another pause request may block this one, then fail validation and clear the way. */
 const MAX_TRIES = 3;
 
 async function putOn(session: Session, request: BrakeRequest): Promise<'on' | 'on already' | 'unconfirmed'> {
@@ -40,11 +40,11 @@ async function putOn(session: Session, request: BrakeRequest): Promise<'on' | 'o
     if (state === 'on') return isOurs ? 'on' : 'on already';
     if (isOurs) throw await refusal(session, cluster);
   }
-  const what = `The brake of ${cluster} is not on: another pause was in the way ${MAX_TRIES} times, and ended each time.`;
-  throw failure('RefusedByRun', { what, next: 'Pause again.' });
+  const what = `Could not pause ${cluster}: a conflicting pause was active ${MAX_TRIES} times, and ended each time.`;
+  throw failure('RefusedByRun', { what, next: 'Run the command again.' });
 }
 
-/** Returns false if there is a brake already. No worker needs to be running: the next one that starts finds the brake. */
+/** Returns false if a pause workflow is already running. Needs no worker: the next one to start picks it up. */
 async function start({ client }: Session, request: BrakeRequest): Promise<boolean> {
   const { cluster, by } = request;
   try {
@@ -54,8 +54,8 @@ async function start({ client }: Session, request: BrakeRequest): Promise<boolea
       args: [request],
       workflowIdConflictPolicy: 'FAIL',
       workflowIdReusePolicy: 'ALLOW_DUPLICATE',
-      staticSummary: `Brake of ${cluster}: runs change nothing more`.slice(0, 190),
-      staticDetails: `Put on by \`${by.replaceAll('`', "'")}\` with \`cpr\`. The current details say why, and how to release it.`,
+      staticSummary: `Pause recoveries of ${cluster}`.slice(0, 190),
+      staticDetails: `Paused by \`${by.replaceAll('`', "'")}\` with \`cpr\`. See the current details for the reason and how to resume.`,
     });
     return true;
   } catch (error) {
@@ -64,7 +64,7 @@ async function start({ client }: Session, request: BrakeRequest): Promise<boolea
   }
 }
 
-/** Returns `on`, `unconfirmed`, or how the newest pause ended. An older brake that is still on does not matter here. */
+/** Returns `on`, `unconfirmed`, or the final status of the latest pause. Ignores older pauses still in effect. */
 async function confirmedState(session: Session, cluster: string): Promise<string> {
   for (const until = Date.now() + ANSWER_MS; Date.now() < until;) {
     const described = await withinDeadline(session, () =>
@@ -84,6 +84,6 @@ async function refusal({ client }: Session, cluster: string): Promise<Error> {
     .result()
     .catch((thrown: unknown) => thrown);
   const cause = (error as Error | undefined)?.cause as { message?: string; type?: string } | undefined;
-  const why = cause?.message ?? 'its workflow ended and gave no reason';
-  return failure('RefusedByRun', { what: `The brake of ${cluster} is not on: ${why}`, reason: cause?.type });
+  const why = cause?.message ?? 'the pause workflow closed without a reason';
+  return failure('RefusedByRun', { what: `Could not pause ${cluster}: ${why}`, reason: cause?.type });
 }

@@ -8,7 +8,7 @@ import { howToRegister } from './search-attributes.ts';
 
 const DAY_MS = 86_400_000;
 const KEPT_DAYS = 30;
-/** Updates are on from here by default. */
+/** The first version with Updates enabled by default. */
 const GOOD_VERSION = [1, 25] as const;
 
 export async function checkTemporal(session: Session): Promise<Check[]> {
@@ -34,8 +34,8 @@ export async function checkTemporal(session: Session): Promise<Check[]> {
     tls,
     checkRetention(session, keptMs),
     isWithoutUpdates
-      ? warning('updates', 'Updates are off: `cpr approve` works, but gets no answer', howToSwitchOn)
-      : good('updates', 'Updates: on, so votes are answered'),
+      ? warning('updates', 'Updates: disabled, so `cpr approve` works but gets no response', howToSwitchOn)
+      : good('updates', 'Updates: enabled, so approvals get a response'),
     checkAttributes(session, hasAttributes),
   ];
 }
@@ -47,7 +47,7 @@ function checkPlace({ place }: Session): Check {
   return warning(
     'server',
     `${sentence}; ${assumed}`,
-    'Name yours: `temporal.profile` in clusters.yaml, --profile, or TEMPORAL_ADDRESS.',
+    'Select your server with `temporal.profile` in clusters.yaml, --profile, or TEMPORAL_ADDRESS.',
   );
 }
 
@@ -55,10 +55,10 @@ function checkVersion(version: string): Check {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   const [goodMajor, goodMinor] = GOOD_VERSION;
   const isOld = major < goodMajor || (major === goodMajor && minor < goodMinor);
-  // Temporal Cloud may say something else.
-  if (!/^\d+\.\d+/.test(version) || !isOld) return good('version', `Version: ${version || 'not told'}`);
-  const remedy = `Upgrade it to ${GOOD_VERSION.join('.')} or newer, one minor version after the other.`;
-  return warning('version', `Version: ${version} is old`, remedy);
+  // Temporal Cloud may report a different format.
+  if (!/^\d+\.\d+/.test(version) || !isOld) return good('version', `Version: ${version || 'not reported'}`);
+  const remedy = `Upgrade Temporal to ${GOOD_VERSION.join('.')} or later, one minor version at a time.`;
+  return warning('version', `Version: ${version} is outdated`, remedy);
 }
 
 function checkRetention({ place }: Session, keptMs: number): Check {
@@ -69,7 +69,7 @@ function checkRetention({ place }: Session, keptMs: number): Check {
   return warning(
     'retention',
     sentence,
-    `After that their reports are gone, and which plans were turned down. \`${cli} operator namespace update -n ${namespace} --retention 90d\` keeps them longer.`,
+    `After that, their reports and the record of rejected plans are deleted. To keep them longer, run \`${cli} operator namespace update -n ${namespace} --retention 90d\`.`,
   );
 }
 
@@ -77,10 +77,10 @@ function checkAttributes({ place }: Session, areThere: boolean | undefined): Che
   const name = 'searchAttributes';
   if (areThere) return good(name, 'Search attributes: registered');
   if (areThere === undefined)
-    return warning(name, 'Search attributes: could not be checked', 'Ask for the right to list runs.');
+    return warning(name, 'Search attributes: could not be checked', 'Request permission to list workflows.');
   return wrong(
     name,
-    'Search attributes: missing, so every run stands still',
-    `The worker registers them when it starts, if it may. Otherwise: \`${howToRegister(place)}\`.`,
+    'Search attributes: missing, so all runs stall',
+    `The worker registers them at startup if it has permission. Otherwise, run \`${howToRegister(place)}\`.`,
   );
 }

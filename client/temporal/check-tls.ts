@@ -4,10 +4,10 @@ import { dayOf, namesOf, oneLine } from '../../worker/temporal-fault.ts';
 import { clientCertificate, placeIn, shakeHands, type TlsSettings } from '../../worker/temporal-tls.ts';
 import type { Session } from './connect.ts';
 
-/** Certificates are renewed by people, or by something that may have stopped. */
+/** Warn early: certificates are renewed manually, or by automation that may have stopped. */
 const SOON_MS = 14 * 86_400_000;
 
-/** Of a connection that works. */
+/** Checks the TLS settings of a working connection. */
 export async function checkTls({ place: { address }, tls }: Session): Promise<Check> {
   if (!tls) return withoutTls(address);
   const { server } = await shakeHands(address, tls);
@@ -16,20 +16,22 @@ export async function checkTls({ place: { address }, tls }: Session): Promise<Ch
     ...(server ? [{ whose: "the server's", until: server.validToDate }] : []),
     ...(own ? [{ whose: "the profile's client", until: own.validToDate }] : []),
   ].toSorted((one, other) => one.until.getTime() - other.until.getTime());
-  if (!first) return good('tls', 'TLS: on');
+  if (!first) return good('tls', 'TLS: enabled');
   const { whose, until } = first;
   if (until.getTime() - Date.now() < SOON_MS) {
-    const remedy = 'Renew it before: without it nobody can start or approve anything.';
-    return warning('tls', `TLS: ${whose} certificate ends on ${dayOf(until)}`, remedy);
+    const remedy =
+      'Renew the certificate before then. Once it expires, recoveries cannot be started or approved.';
+    return warning('tls', `TLS: ${whose} certificate expires on ${dayOf(until)}`, remedy);
   }
   const about = server ? `${describe(server, address, tls)}, ` : '';
   return good('tls', `TLS: ${about}valid until ${dayOf(until)}`);
 }
 
 function withoutTls(address: string): Check {
-  if (/^(localhost|127\.|\[::1\])/.test(address)) return good('tls', 'TLS: none, on this machine');
-  const remedy = 'Give the server certificates, and the profile `tls` (`cpr explain temporal`).';
-  return warning('tls', 'TLS: none, so others on the way can read and send votes', remedy);
+  if (/^(localhost|127\.|\[::1\])/.test(address)) return good('tls', 'TLS: disabled (local connection)');
+  const remedy =
+    'Configure certificates on the server and `tls` in the profile (see `cpr explain temporal`).';
+  return warning('tls', 'TLS: disabled, so anyone on the network path can read and send approvals', remedy);
 }
 
 /** "temporal.prod, signed by site-ca" */

@@ -14,9 +14,9 @@ import { grpcCodes, isGrpcCode } from './errors.ts';
 export interface ConnectOptions {
   profile?: string | undefined;
   address?: string | undefined;
-  /** What the inventory says of Temporal. */
+  /** Temporal settings from the inventory. */
   site?: Site['temporal'];
-  /** Whether `cpr dev` serves this address: then it is asked by plan, though nobody has named it. */
+  /** Whether `cpr dev` serves this address, in which case using it by default is intended. */
   isDevServer?: (address: string) => Promise<boolean>;
   env: NodeJS.ProcessEnv;
 }
@@ -24,7 +24,7 @@ export interface ConnectOptions {
 export interface Session {
   client: Client;
   place: TemporalPlace;
-  /** How the connection is secured. Absent: not at all. */
+  /** Absent if the connection does not use TLS. */
   tls?: TlsSettings;
 }
 
@@ -51,8 +51,8 @@ export async function connect(options: ConnectOptions): Promise<Session> {
     ...connectionOptions,
     address,
     connectTimeout: CONNECT_TIMEOUT_MS,
-    // No retries by the SDK: they hide an outage for 20 s, and a retry after the connection was closed ends the process before
-    // it has cleaned up. `follow` tries again by itself.
+    // Disable SDK retries: they hide an outage for 20 s, and a retry on a closed connection exits the process before
+    // cleanup. `follow` has its own retries.
     interceptors: [],
   }).catch(async (error: unknown) => {
     throw await connectFailure(error, place, profile);
@@ -61,7 +61,7 @@ export async function connect(options: ConnectOptions): Promise<Session> {
   return { client, place, ...(connectionOptions.tls ? { tls: connectionOptions.tls } : {}) };
 }
 
-/** The inventory's is that of its own server, and not of one that somebody has named instead. */
+/** The inventory's Web UI URL applies only to the inventory's server, not to an explicitly specified address. */
 function webUiOf({ address: named, site, env }: ConnectOptions, address: string): string | undefined {
   const isOther = Boolean(named || env['TEMPORAL_ADDRESS']);
   const written = isOther ? undefined : site?.webUi;
@@ -77,8 +77,8 @@ function readProfile(options: ConnectOptions): TemporalProfile {
     return readTemporalProfile(searchOf(options));
   } catch (error) {
     throw failure('BadConfiguration', {
-      what: `The Temporal profile ${profileName(searchOf(options))} cannot be used: ${(error as Error).message}.`,
-      next: 'Correct it, choose another one with --profile, or name the server with --address.',
+      what: `Cannot use the Temporal profile ${profileName(searchOf(options))}: ${(error as Error).message}.`,
+      next: 'Fix the profile, select a different one with --profile, or specify the server with --address.',
       cause: error,
     });
   }
@@ -96,27 +96,27 @@ async function connectFailure(error: unknown, { address }: TemporalPlace, profil
   ].join('; ');
   if (isGrpcCode(error, grpcCodes.unauthenticated, grpcCodes.permissionDenied)) {
     return failure('NotAuthenticated', {
-      what: 'Temporal rejects the credentials.',
+      what: 'Temporal rejected the credentials.',
       where,
-      next: 'Check the API key or client certificate in the profile (`temporal config list`), and the namespace they are for.',
+      next: 'Check the API key or client certificate in the profile (`temporal config list`), and the namespace it is valid for.',
       cause: error,
     });
   }
-  // Only needed when something is wrong.
+  // Imported lazily: only needed after a failure.
   const { findFault } = await import('../../worker/temporal-fault.ts');
   const fault = await findFault(address, profile.connectionOptions.tls);
   if (fault) {
     return failure(fault.isRefusal ? 'NotAuthenticated' : 'TemporalUnreachable', {
-      what: `Temporal cannot be asked at ${address}: ${fault.reason}.`,
+      what: `Cannot connect to Temporal at ${address}: ${fault.reason}.`,
       where,
       next: fault.next,
       cause: error,
     });
   }
   return failure('TemporalUnreachable', {
-    what: `Temporal does not answer at ${address}.`,
+    what: `Temporal is not responding at ${address}.`,
     where,
-    next: 'Check the address (--address, --profile or TEMPORAL_ADDRESS), and whether the server runs. On one machine, `cpr dev` starts a server and a worker.',
+    next: 'Check the address (--address, --profile or TEMPORAL_ADDRESS), and that the server is running. For local use, `cpr dev` starts a server and a worker.',
     cause: error,
   });
 }

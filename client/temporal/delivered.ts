@@ -4,12 +4,12 @@ import type { UpdateDefinition } from '@temporalio/common';
 import type { Session } from './connect.ts';
 import { grpcCodes, isGrpcCode } from './errors.ts';
 
-/** A worker answers queries and updates in milliseconds. If there is no answer after this time, none is running. */
+/** A worker responds to queries and updates in milliseconds, so no response by this time means none is running. */
 export const ANSWER_MS = 8000;
 
 const RETRY_MS = 250;
 
-/** A signature is checked before its message is answered, which takes a busy worker up to half a minute. */
+/** A signature is verified before the response, which can take a busy worker up to 30 seconds. */
 const RESULT_MS = 40_000;
 
 export function withinDeadline<T>({ client }: Session, call: () => Promise<T>): Promise<T> {
@@ -17,8 +17,8 @@ export function withinDeadline<T>({ client }: Session, call: () => Promise<T>): 
 }
 
 /**
- * Temporal lets one query wait for each run and rejects the next ("consistent query buffer is full"). Two people who watch the
- * same run of a busy worker are enough for that, so a rejected query is sent again until the deadline.
+ * Temporal buffers one query per run and rejects the next ("consistent query buffer is full"). Two users watching the
+ * same run on a busy worker can trigger that, so rejected queries are retried until the deadline.
  */
 export async function sendQuery<T>(session: Session, query: () => Promise<T>): Promise<T> {
   const until = Date.now() + ANSWER_MS;
@@ -33,8 +33,8 @@ export async function sendQuery<T>(session: Session, query: () => Promise<T>): P
 }
 
 /**
- * Returns the answer of the workflow. A missing worker is noticed in seconds, although the answer may take longer. Where Temporal
- * takes no update, the message goes as the signal of the same name, and a sentence says that it has no answer.
+ * Sends an update and returns its result. A missing worker is detected in seconds, though the result may take longer.
+ * If Temporal does not accept updates, sends the signal of the same name and returns a note that there is no response.
  */
 export async function sendMessage<Answer, Sent>(
   session: Session,
@@ -49,20 +49,20 @@ export async function sendMessage<Answer, Sent>(
     const why = whyNoUpdate(error);
     if (why === undefined) throw error;
     await withinDeadline(session, () => handle.signal(update.name, message));
-    return `Sent, but without an answer, because ${why}: \`cpr status\` and \`cpr report\` show whether it counted.`;
+    return `Sent without confirmation, because ${why}. Run \`cpr status\` or \`cpr report\` to check whether it was accepted.`;
   }
 }
 
 /**
- * Temporal counts all updates that a run accepts together: 2,000, and 10 at a time. Signals have limits of their own, so a flood
- * of votes does not keep an abort away.
+ * Temporal limits a run to 2,000 accepted updates in total and 10 in flight. Signals have separate limits, so a flood
+ * of approvals cannot block an abort.
  */
 function whyNoUpdate(error: unknown): string | undefined {
   const cause = error instanceof Error ? error.cause : undefined;
   const said = isGrpcServiceError(cause) ? cause.details : '';
-  if (/limit on .*updates/.test(said)) return 'this run has had too many messages';
+  if (/limit on .*updates/.test(said)) return 'this run has reached its update limit';
   // The default before version 1.25.
-  if (/^UpdateWorkflowExecution .*disabled/.test(said)) return 'Temporal has updates switched off';
+  if (/^UpdateWorkflowExecution .*disabled/.test(said)) return 'Updates are disabled in Temporal';
   return undefined;
 }
 
@@ -82,8 +82,8 @@ function sendUpdate<Answer, Sent>(
 }
 
 /**
- * If another event arrives just as a message makes a run end, the server discards that workflow task with the message and
- * answers FAILED_PRECONDITION. Then the message must be sent again.
+ * If another event arrives just as a message completes a run, the server discards the workflow task along with the
+ * message and returns FAILED_PRECONDITION. The message must then be resent.
  */
 export async function sentAgain<T>(send: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries++) {

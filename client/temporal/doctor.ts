@@ -20,23 +20,23 @@ export function doctorGateway(session: Session): DoctorGateway {
 
 function checkAccess(session: Session, cluster: string, options: WaitOptions): Promise<Check[]> {
   const input: AccessCheckInput = { cluster };
-  const attempt = { place: session.place, cluster, doing: `check the access to ${cluster}` };
+  const attempt = { place: session.place, cluster, doing: `check access to ${cluster}` };
   return translated(attempt, async () => {
     const handle = await session.client.workflow.start('AccessCheck', {
       workflowId: `doctor/${cluster}/${crypto.randomUUID().slice(0, 8)}`,
       taskQueue: runbookQueue,
       args: [input],
-      // Nobody waits for the result after that.
+      // The client stops waiting by then.
       workflowExecutionTimeout: options.timeoutMs + 5000,
-      staticSummary: `Check the worker's access to ${cluster}; changes nothing`,
+      staticSummary: `Check the worker's access to ${cluster} (read-only)`,
     });
     return within(
       options,
       () => handle.result() as Promise<Check[]>,
       () =>
         failure('TimedOut', {
-          what: `No worker has answered within ${formatDuration(options.timeoutMs)}.`,
-          next: 'It may have stopped a moment ago, or be an older one that does not know this question. Start it again.',
+          what: `No worker responded within ${formatDuration(options.timeoutMs)}.`,
+          next: 'The worker may have just stopped, or may be an older version that does not support this check. Restart the worker.',
         }),
     );
   });

@@ -14,17 +14,17 @@ export const grpcCodes = {
   unauthenticated: 16,
 } as const;
 
-/** What was attempted, for the error message. */
+/** The attempted operation, for error messages. */
 interface Attempt {
   place: TemporalPlace;
   cluster: string;
-  /** Completes "could not …": `ask for the state of recovery/lab`. */
+  /** Completes "could not …": `query the state of recovery/lab`. */
   doing: string;
 }
 
 /**
- * Turns an error of Temporal into one of ours. Goes by name and code, not `instanceof`: importing the classes costs a quarter
- * of a second, and `instanceof` fails if a package is installed twice.
+ * Converts a Temporal error into a command failure. Matches by name and code: importing the error classes takes a
+ * quarter of a second, and `instanceof` fails if a package is installed twice.
  */
 export function translate(error: unknown, attempt: Attempt): Error {
   if (error instanceof CommandFailure) return error;
@@ -52,14 +52,14 @@ function translateCode(error: unknown, attempt: Attempt): Error {
   const where = whereOf(place);
   if (isGrpcCode(error, grpcCodes.unavailable)) {
     return failure('TemporalUnreachable', {
-      what: `Temporal stopped answering at ${place.address}: could not ${doing}.`,
+      what: `Temporal stopped responding at ${place.address}: could not ${doing}.`,
       where,
-      next: 'Nothing is lost: runs continue when the server is back. Try again.',
+      next: 'No progress is lost: runs continue when the server is available. Try again.',
       cause: error,
     });
   }
   if (isGrpcCode(error, grpcCodes.unauthenticated)) {
-    const what = `Temporal rejects the credentials: could not ${doing}.`;
+    const what = `Temporal rejected the credentials: could not ${doing}.`;
     return failure('NotAuthenticated', {
       what,
       where,
@@ -68,8 +68,8 @@ function translateCode(error: unknown, attempt: Attempt): Error {
     });
   }
   if (isGrpcCode(error, grpcCodes.permissionDenied)) {
-    const what = `Temporal does not allow this: could not ${doing}.`;
-    return failure('NotAuthorized', { what, where, next: 'Ask for a role in this namespace.', cause: error });
+    const what = `Temporal denied the request: could not ${doing}.`;
+    return failure('NotAuthorized', { what, where, next: 'Request a role in this namespace.', cause: error });
   }
   if (isGrpcCode(error, grpcCodes.notFound) && /namespace/i.test(String(error)))
     return noNamespace(attempt, error);
@@ -89,7 +89,7 @@ export function isGrpcCode(error: unknown, ...codes: number[]): boolean {
   return false;
 }
 
-/** The innermost cause: Temporal wraps the message of an activity in two others. */
+/** The innermost cause: Temporal wraps an activity's error in two others. */
 function innermost(error: unknown): { message: string; type?: string } {
   const { message, type, cause } = (error ?? {}) as { message?: string; type?: string; cause?: unknown };
   if (cause) return innermost(cause);
@@ -105,13 +105,14 @@ function runFailed(cause: unknown, { cluster, place, doing }: Attempt, error: un
   const { message, type } = innermost(cause);
   const { name = '' } = (cause ?? {}) as { name?: string };
   if (name === 'TimeoutFailure') {
-    const what = `It took too long: could not ${doing}. ${message}`;
+    const what = `Timed out: could not ${doing}. ${message}`;
     const next = `Check that a worker for cluster/${cluster} is running and can reach the cluster.`;
     return failure('TimedOut', { what, next, cause: error });
   }
   if (name === 'CancelledFailure' || name === 'TerminatedFailure') {
-    const what = `It was ${name === 'TerminatedFailure' ? 'terminated' : 'cancelled'} from outside: could not ${doing}.`;
-    const next = 'Its history in the Web UI shows who did it. Start it again when it is safe.';
+    const what = `The workflow was ${name === 'TerminatedFailure' ? 'terminated' : 'canceled'} externally: could not ${doing}.`;
+    const next =
+      'The workflow history in the Web UI shows who did this. Start the workflow again when it is safe.';
     return failure('RunFailed', { what, next, cause: error });
   }
   const code = failureOfType[type ?? ''] ?? 'RunFailed';
@@ -119,7 +120,7 @@ function runFailed(cause: unknown, { cluster, place, doing }: Attempt, error: un
   return failure(code, { what: message, where, reason: type, next: adviceFor(code, cluster), cause: error });
 }
 
-/** Those of `activityErrorTypes` that have a code of their own here. */
+/** The `activityErrorTypes` that map to their own failure code. */
 const failureOfType: Record<string, 'UnknownCluster' | 'UnknownNode' | 'NotAuthorized'> = {
   UnknownCluster: 'UnknownCluster',
   UnknownNode: 'UnknownNode',
@@ -127,17 +128,16 @@ const failureOfType: Record<string, 'UnknownCluster' | 'UnknownNode' | 'NotAutho
 };
 
 function adviceFor(code: string, cluster: string): string {
-  if (code === 'UnknownCluster')
-    return `The inventory of the worker must list ${cluster}: start the worker with a clusters.yaml that does.`;
-  if (code === 'NotAuthorized') return 'Compare the roles of the kubeconfig with deploy/rbac/.';
-  return 'The history in the Web UI has the whole error.';
+  if (code === 'UnknownCluster') return `Start the worker with a clusters.yaml that lists ${cluster}.`;
+  if (code === 'NotAuthorized') return 'Compare the RBAC roles of the kubeconfig with deploy/rbac/.';
+  return 'See the workflow history in the Web UI for the full error.';
 }
 
 function noRecovery({ cluster, place }: Attempt, error: unknown): Error {
   return failure('NoRecovery', {
     what: `No recovery of ${cluster} is open.`,
     where: whereOf(place),
-    next: `\`cpr diagnose ${cluster}\` shows what is wrong now.`,
+    next: `Run \`cpr diagnose ${cluster}\` to check the cluster.`,
     cause: error,
   });
 }
@@ -145,7 +145,7 @@ function noRecovery({ cluster, place }: Attempt, error: unknown): Error {
 function noNamespace({ place }: Attempt, error: unknown): Error {
   return failure('NamespaceNotFound', {
     what: `Temporal at ${place.address} has no namespace ${place.namespace}.`,
-    next: `Choose the right profile with --profile, or set TEMPORAL_NAMESPACE. \`${place.cli ?? 'temporal'} operator namespace create -n ${place.namespace} --retention 90d\` creates it.`,
+    next: `Select the correct profile with --profile, or set TEMPORAL_NAMESPACE. To create the namespace, run \`${place.cli ?? 'temporal'} operator namespace create -n ${place.namespace} --retention 90d\`.`,
     cause: error,
   });
 }
@@ -154,7 +154,7 @@ function noSchedule({ cluster, place }: Attempt, error: unknown): Error {
   return failure('NoSchedule', {
     what: `${cluster} has no scheduled health check.`,
     where: whereOf(place),
-    next: `\`cpr schedule set ${cluster} --every 5m\` creates one.`,
+    next: `Run \`cpr schedule set ${cluster} --every 5m\` to create one.`,
     cause: error,
   });
 }
@@ -162,23 +162,23 @@ function noSchedule({ cluster, place }: Attempt, error: unknown): Error {
 function otherWorkflow({ cluster }: Attempt, error: unknown): Error {
   if (/nondeterminism/i.test((error as Error).message)) {
     return failure('RunFailed', {
-      what: `The worker that answers cannot continue recovery/${cluster}: a worker of another version has begun it.`,
-      next: 'Nothing is lost. Start a worker of that version, or a newer one, and stop the others; the run then goes on.',
+      what: `The current worker cannot continue recovery/${cluster}: the run was started by a different worker version.`,
+      next: 'No progress is lost. Start a worker of that version or later and stop the others. The run then continues.',
       cause: error,
     });
   }
   return failure('RunFailed', {
-    what: `The open run recovery/${cluster} does not understand this cpr: ${(error as Error).message}`,
-    next: 'The worker may have another version. The Web UI shows the state of the run too.',
+    what: `The open run recovery/${cluster} is not compatible with this version of cpr: ${(error as Error).message}`,
+    next: 'The worker may be a different version. You can also see the state of the run in the Web UI.',
     cause: error,
   });
 }
 
 function noAnswer({ cluster, place, doing }: Attempt, error: unknown): Error {
   return failure('NoWorker', {
-    what: `No worker answered in time: could not ${doing}.`,
-    where: `queues runbooks and cluster/${cluster}, namespace ${place.namespace} at ${place.address}`,
-    next: 'Start one with `cpr worker`. Nothing is lost: runs continue when a worker is running.',
+    what: `No worker responded in time: could not ${doing}.`,
+    where: `task queues runbooks and cluster/${cluster}, namespace ${place.namespace} at ${place.address}`,
+    next: 'Run `cpr worker` to start one. No progress is lost: runs continue when a worker is running.',
     cause: error,
   });
 }

@@ -8,9 +8,7 @@ import type { Session } from './connect.ts';
 import { grpcCodes, isGrpcCode, translated } from './errors.ts';
 import { diagnose } from './health-checks.ts';
 
-/**
- * All that a health check has seen: its history has it as what the diagnosis was made from. Without `check` a new look is taken.
- */
+/** Reads a health check's observation from its workflow history. Without `check`, runs a new health check first. */
 export async function gather(
   session: Session,
   cluster: string,
@@ -25,21 +23,21 @@ export async function gather(
   const look = events?.map((event) => lookIn(event)).find((one) => one?.observation.cluster === cluster);
   if (look) return look;
   throw failure('NoLook', {
-    what: `${workflowId} has seen nothing of ${cluster}.`,
+    what: `${workflowId} has no observation of ${cluster}.`,
     next:
       check === undefined
-        ? `\`cpr diagnose ${cluster}\` says why.`
-        : `\`cpr schedule show ${cluster}\` lists the newest checks.`,
+        ? `Run \`cpr diagnose ${cluster}\` to find out why.`
+        : `Run \`cpr schedule show ${cluster}\` to list recent checks.`,
   });
 }
 
-/** A workflow that Temporal does not have has seen nothing. */
+/** Treats an unknown workflow as an empty history. */
 function noneIfUnknown(error: unknown): { events: HistoryEvent[] } {
   if (isGrpcCode(error, grpcCodes.notFound) && /workflow/i.test(String(error))) return { events: [] };
   throw error;
 }
 
-/** What the activity that makes the diagnosis was given. */
+/** Extracts the input of the diagnosis activity. */
 function lookIn({ activityTaskScheduledEventAttributes: scheduled }: HistoryEvent): GatheredLook | undefined {
   const [payload] = scheduled?.input?.payloads ?? [];
   if (scheduled?.activityType?.name !== 'diagnoseObservation' || !payload) return undefined;

@@ -13,24 +13,24 @@ export async function diagnose(
   workflowId = `diagnose/${cluster}/${crypto.randomUUID().slice(0, 8)}`,
 ): Promise<HealthCheckResult> {
   const input: HealthCheckInput = { cluster, propose: false };
-  const attempt = { place: session.place, cluster, doing: `look at ${cluster}` };
+  const attempt = { place: session.place, cluster, doing: `inspect ${cluster}` };
   return translated(attempt, async () => {
     const handle = await session.client.workflow.start('HealthCheck', {
       workflowId,
       taskQueue: runbookQueue,
       args: [input],
-      // Nobody waits for the result after that, and the workflow must not stay open for ever.
+      // The client stops waiting by then, and the workflow must not stay open indefinitely.
       workflowExecutionTimeout: options.timeoutMs + 30_000,
-      staticSummary: `Diagnose ${cluster}; changes nothing`,
+      staticSummary: `Diagnose ${cluster} (read-only)`,
     });
     return within(
       options,
       () => handle.result() as Promise<HealthCheckResult>,
       () =>
         failure('TimedOut', {
-          what: `No diagnosis of ${cluster} within ${formatDuration(options.timeoutMs)}.`,
+          what: `The diagnosis of ${cluster} timed out after ${formatDuration(options.timeoutMs)}.`,
           where: workflowId,
-          next: `Its history in the Web UI shows what it waits for. Has the worker for cluster/${cluster} just stopped?`,
+          next: `Check the workflow history in the Web UI to see what is pending. The worker for cluster/${cluster} may have just stopped.`,
         }),
     );
   });

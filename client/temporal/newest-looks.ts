@@ -18,7 +18,7 @@ export async function listChecks(session: Session): Promise<Map<string, ClusterC
   return clusters;
 }
 
-/** The newest one of each cluster that a person or an alert has called for, among the newest thousand. */
+/** Each cluster's latest check that was requested by a user or an alert, among the latest thousand. */
 async function listDiagnoses({ client }: Session): Promise<Map<string, CheckRef>> {
   const query = `WorkflowType = 'HealthCheck' AND ExecutionStatus = 'Completed' AND (WorkflowId STARTS_WITH 'diagnose/' OR WorkflowId STARTS_WITH '${calledCheckId('')}')`;
   const newest = new Map<string, CheckRef>();
