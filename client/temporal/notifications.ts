@@ -9,7 +9,7 @@ import type { Session } from './connect.ts';
 import { withinDeadline } from './delivered.ts';
 import { translated } from './errors.ts';
 
-/** Sends a test message as a recovery sends a real one: the worker decides who is told, and tells them. */
+/** Sends a test notification in the same way as a real one: the worker selects the targets and delivers to them. */
 export function testNotifiers(
   { client, place }: Session,
   cluster: string,
@@ -17,22 +17,22 @@ export function testNotifiers(
 ): Promise<Delivery[]> {
   const notice = testNotice(cluster, by, new Date().toISOString(), crypto.randomUUID().slice(0, 8));
   const input: NotificationInput = { notice };
-  return translated({ place, cluster, doing: `send a test message about ${cluster}` }, async () => {
+  return translated({ place, cluster, doing: `send a test notification for ${cluster}` }, async () => {
     const handle = await client.workflow.start('Notification', {
       workflowId: notice.id,
       taskQueue: runbookQueue,
       args: [input],
       workflowExecutionTimeout: options.timeoutMs,
-      staticSummary: `Test message about ${cluster}`,
+      staticSummary: `Test notification for ${cluster}`,
     });
     return within(
       options,
       () => handle.result() as Promise<Delivery[]>,
       () =>
         failure('TimedOut', {
-          what: `It is not known within ${formatDuration(options.timeoutMs)} whether the test message has arrived.`,
+          what: `Could not confirm delivery of the test notification within ${formatDuration(options.timeoutMs)}.`,
           where: notice.id,
-          next: `Its history in the Web UI shows what it waits for. Is the worker of ${cluster} as new as this \`cpr\`?`,
+          next: `Check the workflow history in the Web UI to see what is pending. The worker for ${cluster} may be older than this \`cpr\`.`,
         }),
     );
   });
@@ -40,12 +40,12 @@ export function testNotifiers(
 
 const shownAtMost = 3;
 
-/** Messages about a cluster that did not reach everybody, newest first. Temporal forgets them with the rest. */
+/** A cluster's notifications with failed deliveries, newest first, within the retention period. */
 export function undelivered(session: Session, cluster: string): Promise<Undelivered[]> {
   const { client, place } = session;
   const prefix = notificationsOf(cluster).replaceAll("'", "''");
   const query = `WorkflowType = 'Notification' AND ExecutionStatus = 'Failed' AND WorkflowId STARTS_WITH '${prefix}'`;
-  return translated({ place, cluster, doing: `list the messages about ${cluster}` }, async () => {
+  return translated({ place, cluster, doing: `list the notifications for ${cluster}` }, async () => {
     const found: Undelivered[] = [];
     for await (const { workflowId, runId, closeTime, startTime } of client.workflow.list({
       query,

@@ -21,19 +21,19 @@ export function newestRun(session: Session, cluster: string): Promise<RunSummary
   return describe(session, cluster);
 }
 
-/** Not by a search: that finds a run only some time after it has started, and whoever has started it asks at once. */
+/** Avoids a visibility query: it is eventually consistent, and callers look a run up right after starting it. */
 export async function runWithId(
   session: Session,
   cluster: string,
   runId: string,
 ): Promise<RunSummary | undefined> {
-  // Temporal takes anything else for a mistake of ours.
+  // Temporal rejects any other format as an invalid request.
   return isRunId.test(runId) ? describe(session, cluster, runId) : undefined;
 }
 
 const isRunId = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
-/** Without a run id it is the newest one. */
+/** Without a run ID, describes the latest run. */
 async function describe(session: Session, cluster: string, runId?: string): Promise<RunSummary | undefined> {
   const workflowId = recoveryWorkflowId(cluster);
   try {
@@ -41,7 +41,7 @@ async function describe(session: Session, cluster: string, runId?: string): Prom
     return summarize(await withinDeadline(session, () => handle.describe()), cluster);
   } catch (error) {
     if ((error as Error).name === 'WorkflowNotFoundError') return undefined;
-    throw translate(error, { place: session.place, cluster, doing: `look for ${workflowId}` });
+    throw translate(error, { place: session.place, cluster, doing: `look up ${workflowId}` });
   }
 }
 
@@ -51,7 +51,7 @@ export async function isOpen(session: Session, workflowId: string): Promise<bool
     return (await withinDeadline(session, () => handle.describe())).status.name === 'RUNNING';
   } catch (error) {
     if ((error as Error).name === 'WorkflowNotFoundError') return false;
-    throw translate(error, { place: session.place, cluster: '', doing: `look for ${workflowId}` });
+    throw translate(error, { place: session.place, cluster: '', doing: `look up ${workflowId}` });
   }
 }
 
@@ -101,10 +101,10 @@ function summarize(info: WorkflowInfo, cluster: string): RunSummary {
 }
 
 export async function stateOf(session: Session, run: RunRef): Promise<RunState> {
-  const state = await ask(session, run, stateQuery, 'ask for the state of');
+  const state = await ask(session, run, stateQuery, 'query the state of');
   const running = state.steps.find((step) => step.state === 'running');
   if (!running) return state;
-  // The state is useful without this.
+  // Best effort: the state is useful without these details.
   const waitingFor = await withinDeadline(session, () => handleOf(session, run).describe())
     .then(waitingIn)
     .catch(() => []);
@@ -138,8 +138,8 @@ export function send<Answer, Sent>(
 }
 
 /**
- * The update id is a hash of the whole vote. So a vote that is sent or pasted twice counts once, and one that is signed again,
- * or given again after it was withdrawn, counts as a new one.
+ * The update ID is a hash of the entire approval response. A response that is sent or pasted twice counts once, while
+ * one that is signed again, or repeated after a withdrawal, counts as new.
  */
 export function vote(session: Session, run: RunRef, cast: Vote): Promise<VoteAnswer | string> {
   const hash = createHash('sha256').update(canonicalize(cast) ?? '');

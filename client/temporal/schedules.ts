@@ -25,15 +25,15 @@ export function scheduleGateway(session: Session): ScheduleGateway {
         await handle(cluster).unpause(note);
         await untilApplied(cluster, handle(cluster), ({ state }) => !state.paused);
       }),
-    // By default the SDK lets it overlap, and then it does not get what the check before has seen.
+    // The SDK allows overlap by default, but an overlapping check does not receive the previous check's result.
     trigger: (cluster) => on(cluster, 'trigger', () => handle(cluster).trigger('BUFFER_ONE')),
     remove: (cluster) => on(cluster, 'delete', () => handle(cluster).delete()),
   };
 }
 
 /**
- * The server applies a change to a schedule only after it has answered, seconds later if it is busy. Until then it still shows
- * the old state, and the next change could overtake this one.
+ * The server applies a schedule change asynchronously, seconds later when it is busy. Until then it returns the old
+ * state, and the next change could overtake this one.
  */
 async function untilApplied(
   cluster: string,
@@ -45,8 +45,8 @@ async function untilApplied(
     await sleep(100);
   }
   throw failure('TimedOut', {
-    what: `Temporal has accepted the change to the schedule of ${cluster}, but does not show it yet.`,
-    next: `\`cpr schedule show ${cluster}\` shows the schedule; it is safe to repeat the command.`,
+    what: `Temporal accepted the change to the schedule of ${cluster}, but does not show it yet.`,
+    next: `Check \`cpr schedule show ${cluster}\`. It is safe to repeat the command.`,
   });
 }
 
@@ -56,7 +56,7 @@ async function show(session: Session, cluster: string): Promise<ScheduleView> {
   return { ...viewOf(cluster, described), ...(said ? { said } : {}) };
 }
 
-/** Of the newest health check; undefined if it is still running, has failed, or is no longer kept. */
+/** The latest health check's result; undefined if the check is running, has failed, or is past retention. */
 async function lastResult(
   { client, place }: Session,
   { info }: ScheduleDescription,
@@ -91,13 +91,13 @@ async function setSchedule(
   const isApplied = (described: ScheduleDescription) =>
     intervalOf(described) === everyMs && described.spec.intervals?.[0]?.offset === offset;
   if (isApplied(await handle.describe())) return 'already so';
-  // Somebody may have paused it, so `state` stays as it is.
+  // Preserve `state`: the schedule may be paused.
   await handle.update(({ state }) => ({ ...wanted, state }));
   await untilApplied(cluster, handle, isApplied);
   return 'changed';
 }
 
-/** A health check that is late is of no use, so overlapping and missed ones are skipped. */
+/** A late health check is useless, so overlapping and missed checks are skipped. */
 function scheduleFor(cluster: string, everyMs: number) {
   const input: HealthCheckInput = { cluster, propose: true };
   return {
@@ -109,15 +109,15 @@ function scheduleFor(cluster: string, everyMs: number) {
       taskQueue: runbookQueue,
       args: [input],
       workflowExecutionTimeout: '10m' as const,
-      staticSummary: `Check ${cluster}; have a plan ready if something is wrong`,
+      staticSummary: `Check ${cluster} and propose a recovery if needed`,
     },
     policies: { overlap: 'SKIP' as const, catchupWindow: '1m' as const, pauseOnFailure: false },
   };
 }
 
 /**
- * Temporal counts intervals from 1970, so without it all clusters of a fleet would be looked at in the same second. In whole
- * seconds, as Temporal keeps it.
+ * Temporal aligns intervals to the epoch, so without an offset all clusters would be checked in the same second. The
+ * offset is in whole seconds, as Temporal stores it.
  */
 function offsetOf(cluster: string, everyMs: number): number {
   const hash = createHash('sha256').update(cluster).digest().readUInt32BE();

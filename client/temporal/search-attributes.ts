@@ -23,9 +23,9 @@ export function searchAttributeGateway(session: Session): SearchAttributeGateway
         if (isGrpcCode(error, grpcCodes.unavailable, grpcCodes.deadlineExceeded))
           throw translate(error, { place, cluster: '', doing: 'register the search attributes' });
         throw failure('NotAuthorized', {
-          what: `${place.namespace} lacks search attributes, and you may not register them: ${(error as Error).message}`,
-          where: `${place.address}. Without them every run stands still`,
-          next: `An administrator of the namespace does it: \`${howToRegister(place)}\``,
+          what: `Namespace ${place.namespace} is missing search attributes, and you are not authorized to register them: ${(error as Error).message}`,
+          where: `${place.address}. Without the attributes, all runs stall`,
+          next: `Ask a namespace administrator to run \`${howToRegister(place)}\``,
           cause: error,
         });
       }
@@ -33,7 +33,7 @@ export function searchAttributeGateway(session: Session): SearchAttributeGateway
   };
 }
 
-/** Temporal Cloud does not list them to clients; a query tells at least whether one is missing. */
+/** Temporal Cloud does not let clients list search attributes, but a query reveals whether any is missing. */
 async function missing({ place: { namespace } }: Session, connection: Connection): Promise<string[]> {
   try {
     const { customAttributes } = await connection.operatorService.listSearchAttributes({ namespace });
@@ -45,7 +45,7 @@ async function missing({ place: { namespace } }: Session, connection: Connection
   }
 }
 
-/** The command, which differs on Temporal Cloud. */
+/** The command that registers the search attributes, which differs on Temporal Cloud. */
 export function howToRegister({ address, namespace, cli = 'temporal' }: TemporalPlace): string {
   const isCloud = /\.(tmprl\.cloud|temporal\.io)(:\d+)?$/.test(address);
   if (!isCloud) {

@@ -31,16 +31,16 @@ export async function startRecovery(
       throw translate(error, { place: session.place, cluster, doing: `start ${workflowId}` });
     const open = await newestRun(session, cluster);
     if (open && !open.closedAt) return join(session, request, runbook, open);
-    // It has ended meanwhile: whoever joined it would wait for nothing.
+    // The run has closed in the meantime, so there is nothing to join.
     if (!isAgain) return startRecovery(session, request, runbook, true);
     throw failure('TimedOut', {
-      what: `Recoveries of ${cluster} end and begin at this moment, so none could be started.`,
+      what: `Could not start a recovery of ${cluster}: other recoveries were starting and finishing at the same time.`,
       next: 'Try again.',
     });
   }
 }
 
-/** Joins the open run, but only if it is the same runbook for the same node: each cluster has one recovery at a time. */
+/** Joins the open run only if its runbook and node match: a cluster has one recovery at a time. */
 async function join(
   session: Session,
   { cluster, node }: RecoveryRequest,
@@ -52,15 +52,15 @@ async function join(
   const openNode = isSameRunbook && node ? (await stateOf(session, open)).node : undefined;
   if (isSameRunbook && (openNode === undefined || openNode === node))
     return { cluster, workflowId, runId, started: false };
-  const other = openNode === undefined ? open.runbook : `${runbook} of ${openNode}`;
+  const other = openNode === undefined ? open.runbook : `${runbook} for ${openNode}`;
   throw failure('AnotherRecoveryOpen', {
-    what: `${other} is open on ${cluster}, and a cluster has only one recovery at a time.`,
+    what: `${other} is already open on ${cluster}. A cluster can have only one recovery at a time.`,
     where: `${workflowId}, since ${startedAt.toISOString()}`,
-    next: `\`cpr watch ${cluster}\` follows it; \`cpr abort ${cluster} --reason '…'\` ends it.`,
+    next: `Run \`cpr watch ${cluster}\` to follow it, or \`cpr abort ${cluster} --reason '…'\` to end it.`,
   });
 }
 
-/** Cut far below the server's limit of 400 bytes: the names in an inventory can have 63 and 253 characters. */
+/** Truncated well below the server's 400-byte limit: inventory names can have 63 and 253 characters. */
 function summaryOf({ cluster, node, dryRun }: RecoveryRequest, runbook: string): string {
   const what = `${dryRun ? 'Dry run: ' : ''}${titleOf(runbook)}`;
   return `${what}: ${node ? `${node} in ${cluster}` : cluster}`.slice(0, 190);
@@ -72,8 +72,8 @@ function detailsOf({ cluster, node, requester, dryRun }: RecoveryRequest, runboo
   return [
     `${titleOf(runbook)} on ${where}, requested by \`${requester.replaceAll('`', "'")}\` with \`cpr\`.`,
     dryRun
-      ? 'A dry run: it ends with the plan and changes nothing.'
-      : 'It changes nothing before its plan is approved.',
+      ? 'Dry run: the workflow makes a plan and changes nothing.'
+      : 'The recovery changes nothing before its plan is approved.',
   ].join('\n\n');
 }
 

@@ -10,7 +10,7 @@ import { grpcCodes, isGrpcCode, translate } from './errors.ts';
 
 type QueueType = (typeof queueTypes)[keyof typeof queueTypes];
 
-/** How long to wait for a worker that has just started: the server does not show it at once. */
+/** How long to wait for a newly started worker, which the server does not list immediately. */
 interface WorkerWait {
   forMs: number;
   everyMs: number;
@@ -18,7 +18,7 @@ interface WorkerWait {
 
 export const workerWait: WorkerWait = { forMs: 5000, everyMs: 250 };
 
-/** Throws `NoWorker` unless workers poll both queues that a cluster needs. Without them a run would start and then hang. */
+/** Throws `NoWorker` unless workers poll both of the cluster's task queues. Otherwise a run would start and hang. */
 export async function requireWorkers(
   session: Session,
   cluster: string,
@@ -45,7 +45,7 @@ async function unservedQueues(session: Session, cluster: string): Promise<string
   return [...(workflows ? [] : [runbookQueue]), ...(activities ? [] : [clusterQueue(cluster)])];
 }
 
-/** Those that run the workflows, or those that reach this cluster. */
+/** Lists the workers that run workflows or, given a cluster, the workers that serve it. */
 export async function listWorkers(session: Session, cluster?: string): Promise<RunningWorker[] | undefined> {
   const pollers = await (cluster === undefined
     ? pollersOf(session, runbookQueue, queueTypes.workflow)
@@ -60,11 +60,11 @@ function workerNamed(identity: string): RunningWorker {
 
 function noWorker({ place }: Session, cluster: string, missing: string[]): Error {
   return failure('NoWorker', {
-    what: `No worker answers on queue ${missing.join(' and ')}.`,
+    what: `No worker is polling task queue ${missing.join(' and ')}.`,
     where: whereOf(place),
     next: missing.includes(runbookQueue)
-      ? 'Start one with `cpr worker`; `cpr dev` starts one with a Temporal server of its own.'
-      : `A worker is running, but not for ${cluster}: start one with a clusters.yaml that lists ${cluster}.`,
+      ? 'Run `cpr worker` to start one, or `cpr dev` to start one with its own Temporal server.'
+      : `A worker is running, but not for ${cluster}. Start one with a clusters.yaml that lists ${cluster}.`,
   });
 }
 
@@ -73,7 +73,7 @@ async function isServed(session: Session, queue: string, taskQueueType: QueueTyp
   return pollers === undefined || pollers.length > 0;
 }
 
-/** Of workers that run; undefined if this person may not ask. */
+/** The identities of running workers; undefined if the user may not list them. */
 async function pollersOf(
   session: Session,
   queue: string,
@@ -88,8 +88,8 @@ async function pollersOf(
     const running = (pollers ?? []).filter((poller) => asksForWork(poller));
     return running.map(({ identity }) => identity ?? '');
   } catch (error) {
-    // Some people may start runs but not describe queues.
+    // Some users can start runs but not describe task queues.
     if (isGrpcCode(error, grpcCodes.permissionDenied)) return undefined;
-    throw translate(error, { place, cluster: queue, doing: `describe queue ${queue}` });
+    throw translate(error, { place, cluster: queue, doing: `describe task queue ${queue}` });
   }
 }

@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { failure } from '../failure.ts';
 import type { WaitOptions } from '../gateway.ts';
 
-/** Waits for `work`, but throws on Ctrl-C, and throws `timeout()` when the time is over. */
+/** Waits for `work`. Throws on Ctrl-C, and throws `timeout()` when the timeout expires. */
 export async function within<T>(
   { signal, timeoutMs }: WaitOptions,
   work: () => Promise<T>,
@@ -28,11 +28,11 @@ export async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Pr
   }
 }
 
-/** Sleeps, and wakes early when the signal is aborted; it does not throw. */
+/** Sleeps, and returns early without throwing if the signal is aborted. */
 export async function sleep(ms: number, signal: AbortSignal): Promise<void> {
   await wait(ms, undefined, { signal }).catch(() => undefined);
 }
 
-export function cancelled(what = 'Cancelled.', next?: string): Error {
+export function cancelled(what = 'Canceled.', next?: string): Error {
   return failure('Cancelled', { what, next });
 }

@@ -2,11 +2,11 @@ import { stripVTControlCharacters } from 'node:util';
 import type { Io } from '../context.ts';
 import { cut } from '../render/text.ts';
 
-/** The last lines on stderr, redrawn while something is running. They are only shown at a terminal. */
+/** The last lines on stderr, redrawn while work is in progress. Shown only in a terminal. */
 interface LiveLine {
-  /** Draws what `draw` returns several times a second, until the returned function is called and removes it. */
+  /** Redraws the output of `draw` several times a second. The returned function stops and clears it. */
   redraw(draw: () => string): () => void;
-  /** Prints text above them that stays. */
+  /** Prints permanent text above the live lines. */
   printAbove(text: string): void;
 }
 
@@ -47,8 +47,8 @@ export function liveLine(io: Io, wanted: boolean): LiveLine {
 }
 
 /**
- * Lines that the terminal has wrapped or scrolled away cannot be redrawn. If there are too many lines, the last ones are shown:
- * they say what to do.
+ * Fits text to the terminal, because wrapped or scrolled lines cannot be redrawn. If there are too many lines, keeps
+ * the last ones, which contain the next step.
  */
 function fitting(text: string, { columns, rows = 24 }: Io): string[] {
   const lines = text.split('\n').map((line) => {

@@ -22,7 +22,7 @@ export async function printItem({ io, options }: Printer, { text, data }: Result
   return printResult({ io, options }, { text, data });
 }
 
-/** Prints a remark to stderr, unless the output is for a program. */
+/** Prints a note to stderr, unless the output is JSON or YAML. */
 export function printNote(context: Printer, sentence: string): void {
   if (isText(context)) context.io.err(`${sentence}\n`);
 }

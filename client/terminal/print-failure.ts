@@ -13,7 +13,7 @@ export function printFailure(
 ): ExitCode {
   const { what, where, next, reason } = error.text;
   if (output === 'json' || output === 'yaml') {
-    // JSON is also YAML, so an error does not depend on the YAML library.
+    // JSON is valid YAML, so printing an error does not depend on the YAML library.
     const data = { error: { code: error.code, exitCode: error.exitCode, what, where, next, reason } };
     io.err(`${JSON.stringify(data, null, 2)}\n`);
     return error.exitCode;
@@ -23,7 +23,7 @@ export function printFailure(
   return error.exitCode;
 }
 
-/** In a log the message stays on one line, so that it can be searched for. */
+/** Outside a terminal the message is not wrapped, so that it can be searched for in logs. */
 function errorText({ code, text }: CommandFailure, style: Style, live: boolean): string {
   const { what, where = '', next = '', reason = '' } = text;
   const [first = '', ...rest] = printable(what).split('\n');

@@ -5,16 +5,16 @@ import { exitCodes } from '../exit-codes.ts';
 const DEFAULT_COLUMNS = 110;
 const CTRL_C = '\u0003';
 const CTRL_D = '\u0004';
-/** A terminal, npm and the entry script may each forward the same Ctrl-C. Only a later one counts as the second. */
+/** The terminal, npm and the entry script may each forward the same Ctrl-C. Only a later one counts as a second. */
 const SAME_INTERRUPT_MS = 1000;
 
-/** The real terminal. Ctrl-C aborts `signal`, so that a command can clean up; pressed again, it ends the process at once. */
+/** The real terminal. Ctrl-C aborts `signal` so that the command can clean up; a second Ctrl-C exits immediately. */
 export function processIo(): Io {
   const { stdin, stdout, stderr, env } = process;
   // `cpr report x | head` closes the pipe early, which is not an error.
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') return;
-    stderr.write(`Error: The output cannot be written: ${error.message}\n`);
+    stderr.write(`Error: Cannot write the output: ${error.message}\n`);
     process.exit(exitCodes.error);
   });
   return {
@@ -78,7 +78,7 @@ function interrupts(): AbortSignal {
     if (controller.signal.aborted && Date.now() - first < SAME_INTERRUPT_MS) return;
     if (controller.signal.aborted) process.exit(signal === 'SIGINT' ? 130 : 143);
     first = Date.now();
-    controller.abort(new DOMException('Cancelled.', 'AbortError'));
+    controller.abort(new DOMException('Canceled.', 'AbortError'));
   };
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, onSignal);
   return controller.signal;

@@ -3,7 +3,7 @@ import { formatDuration } from '../render/time.ts';
 import { liveLine } from './live-line.ts';
 import { isText } from './output.ts';
 
-/** While `work` runs, shows at a terminal what it does and for how long. */
+/** In a terminal, shows a label and the elapsed time while `work` runs. */
 export async function showWaiting<T>(
   context: Context,
   what: string | (() => string),

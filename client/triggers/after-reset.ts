@@ -1,7 +1,7 @@
 import type { Gateway, RunSummary } from '../gateway.ts';
 import { stateOf } from '../runs/find-run.ts';
 
-/** To reset a run terminates it, and it goes on with another id: for whoever asked it is the same recovery. */
+/** A reset terminates a run and continues it under a new run ID. To the caller, it is still the same recovery. */
 export async function afterReset(gateway: Gateway, run: RunSummary): Promise<RunSummary> {
   if (run.status !== 'TERMINATED') return run;
   const newest = await gateway.newestRun(run.cluster);

@@ -7,10 +7,10 @@ import { addressOf, proveCaller } from './prove-caller.ts';
 import { discardBody, readBody, readTarget, type Refusal, type Target } from './read-request.ts';
 import { refusalFrom, refusePlainly } from './refuse.ts';
 
-/** What every request needs. */
+/** The dependencies of the request handler. */
 export interface Service extends Desk {
   triggers: Triggers;
-  /** In the order in which they are asked. */
+  /** In routing order: the first match handles the request. */
   apis: readonly Api[];
   log: Logger;
   limits: Limits;
@@ -18,13 +18,13 @@ export interface Service extends Desk {
   takeOfCaller: Take;
 }
 
-/** What the log says about a request, besides its answer. */
+/** Log fields for a request, in addition to the response. */
 interface Heard {
   caller?: string;
   refused?: string;
-  /** What only the log says: it may name hosts. */
+  /** Logged but never sent to the client: it may contain host names. */
   because?: string;
-  /** The same was said a moment ago, and may be said thousands of times. */
+  /** Suppresses the log line: the same refusal was just logged and may repeat thousands of times. */
   isRepeated?: boolean;
 }
 
@@ -83,10 +83,10 @@ async function answerOf(
   const ofCaller = service.takeOfCaller(proved.name);
   if (ofCaller !== 'taken') {
     heard.isRepeated = ofCaller === 'still empty';
-    return refuse(tooMany(`of ${proved.name}`));
+    return refuse(tooMany(`from ${proved.name}`));
   }
   if (target.refusal) return refuse(target.refusal);
-  if (!api) return refuse({ problem: 'NotFound', sentence: `There is nothing at ${target.path}.` });
+  if (!api) return refuse({ problem: 'NotFound', sentence: `Path not found: ${target.path}.` });
   const read = await readBody(request, service.limits);
   if ('problem' in read) {
     heard.refused = read.sentence;
@@ -108,14 +108,14 @@ function tooMany(whose: string): Refusal {
 
 function within<T>(ms: number, work: () => Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('The answer took too long.')), ms);
+    const timer = setTimeout(() => reject(new Error('The request timed out.')), ms);
     work()
       .then(resolve, reject)
       .finally(() => clearTimeout(timer));
   });
 }
 
-/** Each connection serves one request: then nobody holds one open, and a certificate is proved anew each time. */
+/** One request per connection, so that clients cannot hold one open and certificates are verified every time. */
 function send(response: ServerResponse, { status, headers, body = '' }: Answer): void {
   const isText = typeof body === 'string';
   const bytes = Buffer.from(isText ? body : `${JSON.stringify(body, null, 2)}\n`);
@@ -131,10 +131,10 @@ function send(response: ServerResponse, { status, headers, body = '' }: Answer):
   response.end(bytes);
 }
 
-/** The sentence of an answer, for the log. */
+/** Extracts the response's message for the log. */
 function saidIn({ status, body }: Answer): string {
-  if (typeof body === 'string') return body.split('\n', 1)[0]!.slice(0, 400) || `answered ${status}`;
+  if (typeof body === 'string') return body.split('\n', 1)[0]!.slice(0, 400) || `responded with ${status}`;
   const { sentence, error } = (body ?? {}) as { sentence?: unknown; error?: { message?: unknown } };
   const said = sentence ?? error?.message;
-  return typeof said === 'string' ? said : `answered ${status}`;
+  return typeof said === 'string' ? said : `responded with ${status}`;
 }

@@ -1,15 +1,15 @@
 import type { ClusterConfig } from '../../worker/config/inventory.ts';
 import type { Gateway } from '../gateway.ts';
 
-/** A family of requests with its own form of answers and errors: the admin API, Alertmanager's webhook, the API for everybody else. */
+/** An API with its own response and error format: the admin API, the Alertmanager webhook, or the recoveries API. */
 export interface Api {
   owns(path: string): boolean;
   answer(call: Call, desk: Desk): Promise<Answer>;
-  /** In the form that clients of this API read, also for what is refused before `answer` is asked. */
+  /** Formats an error for this API's clients, including errors raised before the request is routed to it. */
   refuse(problem: Problem, sentence: string): Answer;
 }
 
-/** One request, read whole, from a caller who is proved. */
+/** A fully read request from an authenticated caller. */
 export interface Call {
   method: string;
   /** Decoded, without the query. */
@@ -17,7 +17,7 @@ export interface Call {
   query: URLSearchParams;
   /** Parsed JSON; undefined without a body. */
   body: unknown;
-  /** `https://host:port` as the caller wrote it, for full addresses in an answer. */
+  /** `https://host:port` as sent by the caller, for absolute URLs in responses. */
   base: string;
   /** For the run's report: `portal (10.0.0.5)`. */
   caller: string;
@@ -26,14 +26,14 @@ export interface Call {
 export interface Answer {
   status: number;
   headers?: Record<string, string>;
-  /** A text is sent as plain text, anything else as JSON. */
+  /** A string is sent as plain text, anything else as JSON. */
   body?: string | object;
 }
 
-/** What an API may use. It holds no credential of any cluster. */
+/** The dependencies of an API. They include no cluster credentials. */
 export interface Desk {
   clusters: Record<string, ClusterConfig>;
-  /** Fails while Temporal does not answer. So it is called only for a request that is valid: a wrong one is refused at once. */
+  /** Fails while Temporal is unreachable, so validate first: an invalid request should be rejected immediately. */
   connect: () => Promise<Gateway>;
 }
 

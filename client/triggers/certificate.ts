@@ -8,7 +8,7 @@ import { failure } from '../failure.ts';
 
 type Files = Pick<Triggers, 'certificate' | 'key' | 'clientAuthorities'>;
 
-/** Throws `BadConfiguration` if the files cannot be read, or do not belong together. */
+/** Throws `BadConfiguration` if the files are unreadable or do not match. */
 export async function readCertificate(files: Files): Promise<SecureContextOptions> {
   const { certificate, key, clientAuthorities } = files;
   const pem = {
@@ -22,9 +22,9 @@ export async function readCertificate(files: Files): Promise<SecureContextOption
     createSecureContext(context);
   } catch (error) {
     throw failure('BadConfiguration', {
-      what: `The server's certificate cannot be used: ${(error as Error).message}.`,
+      what: `Cannot use the server certificate: ${(error as Error).message}.`,
       where: [certificate, key, clientAuthorities].filter((file) => file !== undefined).join(', '),
-      next: 'All must be PEM files, and the key must be that of the first certificate.',
+      next: 'All files must be in PEM format, and the key must match the first certificate.',
       cause: error,
     });
   }
@@ -32,28 +32,28 @@ export async function readCertificate(files: Files): Promise<SecureContextOption
 }
 
 /**
- * Node takes an empty file for one that was not given: then the server has no key, or trusts every public authority. A file is empty
- * for a moment while it is written.
+ * Node treats an empty file as absent, so the server would have no key or would trust every public CA. A file is
+ * briefly empty while it is being written.
  */
 function requireUsable({ cert, key, ca }: { cert: string; key: string; ca?: string }): void {
   const isPair = new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
-  if (!isPair) throw new Error('the key is that of another certificate');
+  if (!isPair) throw new Error('the key does not match the certificate');
   if (ca !== undefined) void new X509Certificate(ca);
 }
 
 async function read(name: string, file: string): Promise<string> {
   return readFile(file, 'utf8').catch((error: unknown) => {
     throw failure('BadConfiguration', {
-      what: `The file of \`triggers.${name}\` cannot be read: ${(error as Error).message}`,
-      next: 'Correct the path in the inventory, or make the file readable for this user.',
+      what: `Cannot read the \`triggers.${name}\` file: ${(error as Error).message}`,
+      next: 'Fix the path in the inventory, or make the file readable for this user.',
       cause: error,
     });
   });
 }
 
 /**
- * Looks at the files again now and then, since certificates are renewed while the server runs. While they cannot be used, as when
- * only one of two was replaced yet, the server goes on with those that it has. Returns what ends it.
+ * Reloads the files periodically, because certificates are renewed while the server runs. If they are unusable, such as
+ * when only one has been replaced so far, the server keeps its current certificate. Returns a function that stops this.
  */
 export function renewCertificate(
   server: Server,
@@ -73,7 +73,7 @@ export function renewCertificate(
       log.info({ certificate: files.certificate }, 'certificate renewed');
     } catch (error) {
       const { message } = error as Error;
-      if (message !== told) log.error(`${message} The server goes on with the certificate that it has.`);
+      if (message !== told) log.error(`${message} The server continues to use its current certificate.`);
       told = message;
     }
   };

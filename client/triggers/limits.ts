@@ -1,14 +1,14 @@
 import { isIPv6 } from 'node:net';
 
-/** What the server allows. A test may set other figures. */
+/** Server limits. Tests can override them. */
 export interface Limits {
   bodyBytes: number;
-  /** For the headers; the body then has as long again. */
+  /** Timeout for the headers, and again for the body. */
   withinMs: number;
   answerMs: number;
   connections: number;
   connectionsFromOneAddress: number;
-  /** Requests that an address, or a caller, may make at once, and how many it may make again each second. */
+  /** Rate limits per address and per caller. */
   address: Allowance;
   caller: Allowance;
 }
@@ -28,12 +28,12 @@ export const usualLimits: Limits = {
   caller: { atOnce: 50, eachSecond: 5 },
 };
 
-/** How many addresses or callers are remembered. The one that was quiet longest is forgotten first. */
+/** How many addresses or callers are tracked. The least recently seen is evicted first. */
 const rememberedAtMost = 10_000;
 
 export type Take = (name: string) => 'taken' | 'empty' | 'still empty';
 
-/** A bucket of tokens for each name: every request takes one. `still empty`: it was refused before, and need not be told again. */
+/** One token bucket per name. `still empty` means that the previous request was also refused and already logged. */
 export function tokenBuckets({ atOnce, eachSecond }: Allowance, now = () => performance.now()): Take {
   const buckets = new Map<string, { left: number; at: number; refused: boolean }>();
   return (name) => {
@@ -41,7 +41,7 @@ export function tokenBuckets({ atOnce, eachSecond }: Allowance, now = () => perf
     const before = buckets.get(name) ?? { left: atOnce, at, refused: false };
     const left = Math.min(atOnce, before.left + ((at - before.at) / 1000) * eachSecond);
     const isTaken = left >= 1;
-    // Put in again, so that the first one of the map is the one that was quiet longest.
+    // Reinsert, so that the first map entry is always the least recently seen.
     buckets.delete(name);
     buckets.set(name, { left: isTaken ? left - 1 : left, at, refused: !isTaken });
     if (buckets.size > rememberedAtMost) buckets.delete(buckets.keys().next().value!);
@@ -50,7 +50,7 @@ export function tokenBuckets({ atOnce, eachSecond }: Allowance, now = () => perf
   };
 }
 
-/** Whoever has one address of IPv6 usually has a whole network of them, so that counts as one. */
+/** An IPv6 client usually controls an entire /64, so the network counts as one address. */
 export function networkOf(address: string): string {
   if (!isIPv6(address)) return address;
   const [head = '', tail] = address.split('::');

@@ -6,17 +6,17 @@ import type { TLSSocket } from 'node:tls';
 import { writtenText } from '../../domain/written-text.ts';
 import type { Triggers } from '../../worker/config/site.ts';
 
-/** A shorter one could be guessed. */
+/** A shorter token could be guessed. */
 const TOKEN_LENGTH = 20;
 
 const thisHost = new BlockList();
 thisHost.addSubnet('127.0.0.0', 8);
 thisHost.addAddress('::1', 'ipv6');
 
-/** What a proxy adds, and what a browser adds where a page of some other site makes it send a request. */
+/** Headers added by proxies, or by browsers on cross-site requests. */
 const sentOn = ['forwarded', 'x-forwarded-for', 'x-real-ip', 'via', 'origin', 'sec-fetch-site'];
 
-/** The name of the caller, or why none is proved. */
+/** Returns the caller's name, or the reason why authentication failed. */
 export async function proveCaller(
   request: IncomingMessage,
   triggers: Triggers,
@@ -24,16 +24,16 @@ export async function proveCaller(
   const { authorization } = request.headers;
   if (authorization !== undefined) return proveToken(authorization, triggers);
   const name = callerOfCertificate(request.socket as TLSSocket, triggers);
-  // A browser shows its certificate for whatever page makes it send a request, and adds the page's origin.
+  // A browser presents its certificate for any page that triggers a request, and adds that page's origin.
   if (name !== undefined && request.headers.origin === undefined) return { name };
   if (!isFromThisHost(request)) return { refused: howToProve };
   return triggers.fromThisHost
     ? { name: 'this host' }
-    : { refused: `${howToProve} The inventory does not allow requests from this host without one.` };
+    : { refused: `${howToProve} The inventory does not allow unauthenticated requests from this host.` };
 }
 
 const howToProve =
-  'The request proves no caller: send the header `Authorization: Bearer TOKEN`, or a client certificate.';
+  'Authentication required: send an `Authorization: Bearer TOKEN` header or a client certificate.';
 
 async function proveToken(
   authorization: string,
@@ -42,13 +42,14 @@ async function proveToken(
   const [, sent] = /^bearer +(\S+)$/i.exec(authorization.trim()) ?? [];
   if (sent === undefined) return { refused: 'The header must be `Authorization: Bearer TOKEN`.' };
   const tokens = await readTokens(callers);
-  // Every token is compared, so that the time does not say which one was nearly right.
+  // Compare every token, so that timing does not reveal which one nearly matched.
   const names = tokens.filter(({ token }) => isSame(token, sent)).map(({ name }) => name);
-  if (names.length > 1) return { refused: `${names.join(' and ')} have the same token: give each its own.` };
-  return names[0] === undefined ? { refused: 'The token is that of no caller.' } : { name: names[0] };
+  if (names.length > 1)
+    return { refused: `${names.join(' and ')} share a token. Give each caller its own token.` };
+  return names[0] === undefined ? { refused: 'The token does not match any caller.' } : { name: names[0] };
 }
 
-/** Read again for each request, so that a token counts, or counts no longer, as soon as its file was changed. */
+/** Reads the files on every request, so that adding or revoking a token takes effect immediately. */
 async function readTokens(callers: Triggers['callers']): Promise<{ name: string; token: string }[]> {
   const read = Object.entries(callers).map(async ([name, caller]) => {
     const bytes = 'token' in caller ? await readFile(caller.token).catch(() => undefined) : undefined;
@@ -58,27 +59,29 @@ async function readTokens(callers: Triggers['callers']): Promise<{ name: string;
   return (await Promise.all(read)).flat();
 }
 
-/** A sentence for each caller whose token cannot count. */
+/** Returns a warning for each caller whose token is unusable. */
 export async function unusableTokens({ callers }: Triggers): Promise<string[]> {
   const usable = await readTokens(callers);
   return Object.entries(callers).flatMap(([name, caller]) =>
     'token' in caller && usable.every((one) => one.name !== name)
-      ? [`${name} cannot call: ${caller.token} must hold a token of at least ${TOKEN_LENGTH} characters`]
+      ? [
+          `${name} cannot authenticate: ${caller.token} must contain a token of at least ${TOKEN_LENGTH} characters`,
+        ]
       : [],
   );
 }
 
-/** Hashes have one length, which the comparison needs, and which says nothing about the token's. */
+/** Compares hashes: `timingSafeEqual` needs equal lengths, and a hash does not leak the token length. */
 function isSame(token: string, sent: string): boolean {
   const [one, other] = [token, sent].map((text) => createHash('sha256').update(text).digest());
   return timingSafeEqual(one!, other!);
 }
 
-/** `authorized`: one of our authorities has signed it, and it is valid now. */
+/** `authorized` means that a configured CA signed the certificate and that it is currently valid. */
 function callerOfCertificate(socket: TLSSocket, { callers }: Triggers): string | undefined {
   if (!socket.authorized) return undefined;
   const { subject } = socket.getPeerCertificate();
-  // Typed as a text, but a list if the subject has several names.
+  // Typed as a string, but an array if the subject has several common names.
   const commonName: unknown = subject?.CN;
   const named = Object.entries(callers).filter(
     ([, caller]) => 'certificate' in caller && caller.certificate === commonName,
@@ -92,7 +95,7 @@ function isFromThisHost({ socket, headers }: IncomingMessage): boolean {
   return isLoopback && sentOn.every((name) => headers[name] === undefined);
 }
 
-/** An IPv4 address that arrives at a socket of IPv6 is written as it is usual. */
+/** Converts an IPv4-mapped IPv6 address to plain IPv4 notation. */
 export function addressOf({ remoteAddress = '' }: { remoteAddress?: string | undefined }): string {
   return remoteAddress.replace(/^::ffff:(?=\d+\.)/i, '');
 }

@@ -9,7 +9,7 @@ export interface Refusal {
 
 export type Target = Pick<Call, 'path' | 'query' | 'base'>;
 
-/** Never throws: a path that cannot be read is refused, in the form of the API that seems to own it. */
+/** Never throws: an invalid path yields a refusal, formatted by the API that appears to own the path. */
 export function readTarget({ url = '', headers }: IncomingMessage): Target & { refusal?: Refusal } {
   const [written = '', ...rest] = url.split('?');
   const query = new URLSearchParams(rest.join('?'));
@@ -17,17 +17,17 @@ export function readTarget({ url = '', headers }: IncomingMessage): Target & { r
   const isHost = /^[\w.-]+(:\d+)?$|^\[[0-9a-f:.]+\](:\d+)?$/i.test(host);
   const target = { path: written.replaceAll(/\/{2,}/g, '/'), query, base: `https://${host}` };
   const refuse = (sentence: string) => ({ ...target, refusal: { problem: 'BadRequest' as const, sentence } });
-  if (!isHost) return refuse('The header `Host` must name this server.');
-  if (!written.startsWith('/')) return refuse('The request must have a path that begins with `/`.');
-  // Decoded, these would be separators.
-  if (/%2f|%5c/i.test(written)) return refuse('The path must not have an encoded slash.');
+  if (!isHost) return refuse('The `Host` header must identify this server.');
+  if (!written.startsWith('/')) return refuse('The request path must start with `/`.');
+  // These would become separators when decoded.
+  if (/%2f|%5c/i.test(written)) return refuse('The path must not contain an encoded slash.');
   try {
     const path = decodeURIComponent(target.path);
-    // oxlint-disable-next-line no-control-regex -- they are what is refused
-    if (/[\u0000-\u001F\u007F]/.test(path)) return refuse('The path must not have control characters.');
+    // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
+    if (/[\u0000-\u001F\u007F]/.test(path)) return refuse('The path must not contain control characters.');
     return { ...target, path };
   } catch {
-    return refuse('The path has a % that is not followed by the code of a character in UTF-8.');
+    return refuse('The path contains invalid UTF-8 percent-encoding.');
   }
 }
 
@@ -43,24 +43,24 @@ export async function readBody(
   const { 'content-encoding': encoding = 'identity', 'content-type': type = '' } = request.headers;
   const [, charset = 'utf-8'] = /charset="?([^\s";]+)/i.exec(type) ?? [];
   if (encoding.toLowerCase() !== 'identity')
-    return badBody(`It is encoded with ${encoding.slice(0, 40)}: send it as it is.`);
+    return badBody(`Content encoding ${encoding.slice(0, 40)} is not supported; send the body unencoded.`);
   if (!/^(utf-?8|us-ascii)$/i.test(charset))
-    return badBody(`Its charset is ${charset.slice(0, 40)}: send UTF-8.`);
+    return badBody(`Charset ${charset.slice(0, 40)} is not supported; send UTF-8.`);
   try {
     return { body: JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)) as unknown };
   } catch (error) {
     const isText = error instanceof SyntaxError;
-    return badBody(isText ? 'It is not valid JSON.' : 'It is not in UTF-8.');
+    return badBody(isText ? 'The body is not valid JSON.' : 'The body is not valid UTF-8.');
   }
 }
 
 function badBody(why: string): Refusal {
-  return { problem: 'BadRequest', sentence: `The body cannot be read. ${why}` };
+  return { problem: 'BadRequest', sentence: `Cannot read the request. ${why}` };
 }
 
 /**
- * Reads to the end of the request and keeps nothing. A refusal that is sent earlier may never arrive: the connection is closed while
- * the client still sends, and many clients then see only that.
+ * Drains the request. A refusal sent earlier might never arrive: the connection would close while the client is still
+ * sending, and many clients then report only the closed connection.
  */
 export async function discardBody(request: IncomingMessage, limits: Limits): Promise<void> {
   await receive(request, limits, false);
@@ -76,11 +76,11 @@ function receive(
     let size = 0;
     const tooLarge: Refusal = {
       problem: 'TooLarge',
-      sentence: `The body is too large: at most ${bodyBytes / 1_000_000} MB are read.`,
+      sentence: `The request body exceeds the limit of ${bodyBytes / 1_000_000} MB.`,
     };
     const tooSlow: Refusal = {
       problem: 'TooSlow',
-      sentence: `The request did not arrive whole within ${(2 * withinMs) / 1000} s.`,
+      sentence: `The complete request was not received within ${(2 * withinMs) / 1000} s.`,
     };
     const end = (result: { bytes: Buffer } | Refusal) => {
       clearTimeout(timer);
@@ -95,7 +95,7 @@ function receive(
       if (size > 20 * bodyBytes) end(tooLarge);
     });
     request.once('end', () => end(size > bodyBytes ? tooLarge : { bytes: Buffer.concat(chunks) }));
-    // The client has gone, so nobody reads this.
+    // The client has disconnected and will not see this response.
     request.once('close', () => end(tooSlow));
     request.once('error', () => end(tooSlow));
   });

@@ -5,7 +5,7 @@ import type { Answer, Api, Call, Desk, Problem } from '../api.ts';
 import { faultIn, refusePlainly } from '../refuse.ts';
 import { belongingOf } from './belonging.ts';
 
-/** What is used of the body that Alertmanager sends to a webhook, version 4. It may have more fields. */
+/** The fields used from an Alertmanager webhook payload, version 4. Other fields are allowed. */
 const notification = z.object({
   version: z.literal('4'),
   alerts: z.array(
@@ -13,12 +13,12 @@ const notification = z.object({
   ),
 });
 
-/** Alertmanager repeats a notification only after an answer of 5xx. */
+/** Alertmanager retries a notification only after a 5xx response. */
 const repeatable: readonly Problem[] = ['TooSlow', 'TooMany', 'Unavailable'];
 
 /**
- * Alertmanager's webhook. An alert does not say what is wrong, so it only calls for a health check, which proposes the recovery that fits.
- * It is answered once Temporal has that check, and from then on nothing depends on this server.
+ * The Alertmanager webhook. An alert does not identify the fault, so it only requests a health check, which proposes the
+ * recovery. The response is sent once Temporal has the check; after that, nothing depends on this server.
  */
 export const alertsApi: Api = {
   owns: (path) => /^\/v1\/alerts\/?$/.test(path),
@@ -33,28 +33,28 @@ function refuse(problem: Problem, sentence: string): Answer {
 
 async function receive({ method, body, caller }: Call, { clusters, connect }: Desk): Promise<Answer> {
   if (method !== 'POST')
-    return { ...refuse('WrongMethod', 'Alertmanager sends alerts with POST.'), headers: { allow: 'POST' } };
+    return { ...refuse('WrongMethod', 'Alerts must be sent with POST.'), headers: { allow: 'POST' } };
   const read = notification.safeParse(body);
   if (!read.success)
     return refuse(
       'BadRequest',
-      `This is no notification of Alertmanager in version 4: ${faultIn(read.error)}.`,
+      `Not a valid Alertmanager webhook payload (version 4): ${faultIn(read.error)}.`,
     );
   const { clusters: called, ignored } = belongingOf(read.data.alerts, clusters);
   const told = await Promise.all(
     [...called].map(async ([cluster, { firing, resolved }]) => {
       const gateway = await connect();
       if (resolved.length > 0) await tellResolved(gateway, cluster, resolved);
-      if (firing.length === 0) return `${shortListOf(resolved)} of ${cluster}: resolved`;
+      if (firing.length === 0) return `${shortListOf(resolved)} on ${cluster}: resolved`;
       const { started } = await gateway.callForCheck(cluster, caller);
-      return `${shortListOf(firing)} of ${cluster}: ${started ? 'a health check has begun' : 'the health check that runs looks again'}`;
+      return `${shortListOf(firing)} on ${cluster}: ${started ? 'health check started' : 'the running health check will recheck the cluster'}`;
     }),
   );
   const sentences = [
     ...told,
-    ...new Set(ignored.map(({ alert, because }) => `${alert} starts nothing: ${because}`)),
+    ...new Set(ignored.map(({ alert, because }) => `${alert} was ignored: ${because}`)),
   ];
-  const sentence = `${sentences.slice(0, 20).join('. ') || 'There was no alert'}.`;
+  const sentence = `${sentences.slice(0, 20).join('. ') || 'The request contained no alerts'}.`;
   return { status: 200, body: { sentence, clusters: [...called.keys()], ignored: ignored.length } };
 }
 

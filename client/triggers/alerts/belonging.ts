@@ -6,13 +6,13 @@ export interface Alert {
 }
 
 interface Belonging {
-  /** The names of its alerts, by cluster. */
+  /** Alert names by cluster. */
   clusters: Map<string, Record<Alert['status'], string[]>>;
-  /** Alerts that belong to no cluster, or to more than one, with the reason. */
+  /** Alerts that match no cluster or several clusters, with the reason. */
   ignored: { alert: string; because: string }[];
 }
 
-/** An alert is about the cluster whose `alerts` labels it all has. Where two would fit it says nothing about either. */
+/** An alert matches a cluster if it has all of the cluster's `alerts` labels. Ambiguous alerts are ignored. */
 export function belongingOf(
   alerts: readonly Alert[],
   configured: Record<string, Pick<ClusterConfig, 'alerts'>>,
@@ -20,14 +20,14 @@ export function belongingOf(
   const clusters: Belonging['clusters'] = new Map();
   const ignored: Belonging['ignored'] = [];
   for (const { status, labels } of alerts) {
-    const alert = (labels['alertname'] ?? 'an alert without a name').slice(0, 200);
+    const alert = (labels['alertname'] ?? 'an unnamed alert').slice(0, 200);
     const fitting = Object.keys(configured).filter((name) => fits(labels, configured[name]?.alerts));
     const [cluster] = fitting;
     if (cluster === undefined || fitting.length > 1) {
       const because =
         cluster === undefined
-          ? 'no cluster has labels under `alerts` that this alert has'
-          : `its labels fit ${fitting.join(' and ')}`;
+          ? 'it does not match the `alerts` labels of any cluster'
+          : `its labels match ${fitting.join(' and ')}`;
       ignored.push({ alert, because });
       continue;
     }

@@ -8,10 +8,10 @@ import { openRecovery, operationOf } from './operation.ts';
 import { isOurs, type Place, placeOf, regionOf, subscriptionOf } from './paths.ts';
 import { type Azure, operationAddress, resourceAnswer } from './resource.ts';
 
-/** The admin API with which operators of Azure Red Hat OpenShift ask for a recovery of etcd (docs/admin-api.md). */
+/** The admin API that Azure Red Hat OpenShift operators use to request an etcd recovery (docs/admin-api.md). */
 export const azureApi: Api = { owns: isOurs, answer, refuse };
 
-/** A cluster that has a resource id. */
+/** A cluster that has an Azure resource ID. */
 interface Known {
   name: string;
   azure: Azure;
@@ -20,19 +20,20 @@ interface Known {
 async function answer(call: Call, desk: Desk): Promise<Answer> {
   const place = placeOf(call.path);
   if (!place) {
-    const message = 'There is nothing at this path. `cpr explain admin-api` lists the requests.';
+    const message = 'Path not found. See `cpr explain admin-api` for the supported requests.';
     return errorAnswer(404, 'ResourceNotFound', message, call.path.slice(0, 400));
   }
-  // As in the original, the path under /admin needs no version.
+  // As in the original API, the path under /admin needs no version.
   if (place.kind !== 'recovery' && call.query.get('api-version') !== 'admin') {
-    const message = 'Add ?api-version=admin to the address: there is no other version here.';
+    const message = 'Add ?api-version=admin to the URL. No other version is supported.';
     return errorAnswer(400, 'InvalidResourceType', message, 'api-version');
   }
   if (place.kind === 'operation')
     return call.method === 'GET' ? showOperation(place, desk) : wrongMethod(call, 'GET');
   const cluster = clustersOf(desk).find(({ azure }) => isSame(azure.resourceId, place.resourceId));
   if (!cluster) {
-    const message = 'No cluster has this resource id. The inventory gives it one with `azure.resourceId`.';
+    const message =
+      'No cluster has this resource ID. Set `azure.resourceId` for the cluster in the inventory.';
     return errorAnswer(404, 'ResourceNotFound', message, place.resourceId.slice(0, 400));
   }
   if (place.kind === 'recovery') return recover(cluster, call, desk);
@@ -63,24 +64,24 @@ async function showCluster({ name, azure }: Known, call: Call, gateway: Gateway)
   return resourceAnswer(azure, call, properties, run.runId);
 }
 
-/** In the original this does the work and answers with its log, so people read it, not programs. */
+/** In the original API this endpoint does the work and returns its log, so the response is meant for people. */
 async function recover(cluster: Known, call: Call, { connect }: Desk): Promise<Answer> {
-  // Its documentation has PATCH, its code POST.
+  // The original API documents PATCH but implements POST.
   if (call.method !== 'POST' && call.method !== 'PATCH') return wrongMethod(call, 'POST, PATCH');
   const gateway = await connect();
   const run = await start(gateway, cluster, call);
   const { waitsFor = '', next = '', page } = await openRecovery(gateway, run);
   const begun = run.started
-    ? `has begun: ${run.workflowId}. It changes nothing before a person has approved its plan.`
-    : `was open already, and this request has joined it: ${run.workflowId}.`;
+    ? `started: ${run.workflowId}. Nothing is changed until a person approves the plan.`
+    : `was already open, and this request joined it: ${run.workflowId}.`;
   const lines = [
-    wrap(`${etcdRecovery.name} of ${cluster.name} ${begun}`),
-    wrap(`It waits for ${waitsFor}.`),
+    wrap(`${etcdRecovery.name} on ${cluster.name} ${begun}`),
+    wrap(`Waiting for: ${waitsFor}.`),
     '',
     `  ${next}`,
     ...(page === undefined ? [] : [`  ${page}`]),
     '',
-    'How it ends:',
+    'Status and outcome:',
     `  ${operationAddress(cluster.azure, call, run.runId)}`,
   ];
   return { status: 200, body: `${lines.join('\n')}\n` };
@@ -106,8 +107,7 @@ async function showOperation(
     if (run?.runbook === etcdRecovery.name)
       return { status: 200, body: await operationOf(gateway, azure, run) };
   }
-  const message =
-    'There is no such operation in this subscription and location, or Temporal no longer keeps it.';
+  const message = 'Operation not found in this subscription and location, or no longer retained by Temporal.';
   return errorAnswer(404, 'ResourceNotFound', message, id.slice(0, 400));
 }
 
@@ -120,7 +120,7 @@ function isSame(one: string, other: string): boolean {
 }
 
 function wrongMethod({ method, path }: Call, allowed: string): Answer {
-  const message = `This path takes ${allowed}, not ${method}.`;
+  const message = `This path accepts ${allowed}, not ${method}.`;
   return {
     ...errorAnswer(405, 'RequestNotAllowed', message, path.slice(0, 400)),
     headers: { Allow: allowed },

@@ -1,6 +1,6 @@
 import type { Answer, Problem } from '../api.ts';
 
-/** The codes of this API that fit here. Programs decide by them. */
+/** The admin API error codes used here. Clients branch on them. */
 type Code =
   | 'Forbidden'
   | 'InternalServerError'
@@ -17,7 +17,7 @@ export function errorAnswer(status: number, code: Code, message: string, target 
   return { status, body: { error: { code, message, target } } };
 }
 
-/** `NotProved` is 403 and not 401, as this API answers whoever it does not know. */
+/** `NotProved` maps to 403 instead of 401, as the original API does for unknown callers. */
 const problems: Record<Problem, [status: number, code: Code]> = {
   BadRequest: [400, 'InvalidRequestContent'],
   NotProved: [403, 'Forbidden'],

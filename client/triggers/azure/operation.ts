@@ -6,7 +6,7 @@ import { afterReset } from '../after-reset.ts';
 import { type Wait, waitOf } from '../wait.ts';
 import { operationPath } from './paths.ts';
 
-/** The document that clients read again and again until its status is `Succeeded` or `Failed`. */
+/** The document that clients poll until its status is `Succeeded` or `Failed`. */
 export interface Operation {
   id: string;
   name: string;
@@ -18,20 +18,20 @@ export interface Operation {
 }
 
 interface OperationError {
-  /** The name of the refusal, or what a person did. */
+  /** The refusal name, or the action that a person took. */
   code: string;
   message: string;
   target: string;
 }
 
-/** What this API knows beyond the original's: who must do what. Clients ignore properties that they do not know. */
+/** An extension of the original API: who must do what next. Clients ignore unknown properties. */
 export interface Recovery extends Partial<Wait> {
   cluster: string;
   run: string;
   page?: string;
 }
 
-/** The fault is gone, whoever mended it. */
+/** The fault is gone, whether or not cpr fixed it. */
 const succeeded: OutcomeStatus[] = ['healed', 'resolved'];
 
 export async function operationOf(
@@ -42,7 +42,7 @@ export async function operationOf(
   const { runId, startedAt } = asked;
   const common = { id: operationPath(azure, runId), name: runId, startTime: startedAt.toISOString() };
   const run = await afterReset(gateway, asked);
-  // Also while it says how it ended: until it is closed, another request would join it.
+  // In progress even if it has an outcome: until the run closes, another request would join it.
   if (run.status === 'RUNNING')
     return { ...common, status: 'InProgress', properties: await openRecovery(gateway, run) };
   const error = await errorOf(gateway, run, azure.resourceId);
@@ -68,14 +68,14 @@ function recoveryOf({ place }: Gateway, run: Pick<RunSummary, 'cluster' | 'workf
   return { cluster: run.cluster, run: run.workflowId, ...(page !== undefined && { page }) };
 }
 
-/** For an end that is nobody's decision about this request. */
+/** Advice for an outcome that was not a decision about this request. */
 function adviceOf(status: OutcomeStatus): string | undefined {
   return status === 'dry-run'
-    ? 'It was open, and this request had joined it. Send the request again.'
+    ? 'This request joined a dry run that was already open. Send the request again.'
     : undefined;
 }
 
-/** Undefined if the closed run has achieved what was asked. */
+/** Returns undefined if the closed run succeeded. */
 async function errorOf(
   gateway: Gateway,
   run: RunSummary,
@@ -87,12 +87,12 @@ async function errorOf(
     const { reason = outcome.status, sentence, handOver = adviceOf(outcome.status) } = outcome;
     return { code: reason, message: handOver === undefined ? sentence : `${sentence} ${handOver}`, target };
   } catch (error) {
-    // It is Temporal that does not answer, which says nothing about the run.
+    // Temporal is not responding, which implies nothing about the run.
     if (run.status === 'COMPLETED') throw error;
     const { what } = failureFrom(error).text;
     return {
       code: 'InternalServerError',
-      message: `${what} Look at the cluster with \`cpr diagnose ${run.cluster}\` before anything else.`,
+      message: `${what} Check the cluster with \`cpr diagnose ${run.cluster}\` before you do anything else.`,
       target,
     };
   }

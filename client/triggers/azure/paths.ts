@@ -1,4 +1,4 @@
-/** What a path of the admin API names. */
+/** A parsed admin API path. */
 export type Place =
   | { kind: 'cluster' | 'recovery'; resourceId: string }
   | { kind: 'operation'; subscription: string; location: string; id: string };
@@ -16,10 +16,10 @@ export function isOurs(path: string): boolean {
   return ours.test(path);
 }
 
-/** Undefined for a path that this API does not have. */
+/** Returns undefined for an unknown path. */
 export function placeOf(path: string): Place | undefined {
   const [, admin, resourceId, recovery] = cluster.exec(path) ?? [];
-  // What stands under /admin is the recovery alone, and it stands nowhere else.
+  // The recovery endpoint exists only under /admin, and is the only endpoint there.
   if (resourceId !== undefined && (admin === undefined) === (recovery === undefined))
     return { kind: recovery === undefined ? 'cluster' : 'recovery', resourceId };
   const [, subscription, location, id] = operation.exec(path) ?? [];
@@ -31,7 +31,7 @@ export function subscriptionOf(resourceId: string): string {
   return resourceId.split('/')[2] ?? '';
 }
 
-/** Azure writes `West Europe` for people and `westeurope` in addresses. */
+/** Azure uses `West Europe` for display and `westeurope` in URLs. */
 export function regionOf(location: string): string {
   return location.replaceAll(' ', '').toLowerCase();
 }

@@ -4,17 +4,17 @@ import type { Answer, Call } from '../api.ts';
 import type { Recovery } from './operation.ts';
 import { operationPath, resourceType } from './paths.ts';
 
-/** How the inventory says that this API names a cluster. */
+/** A cluster's Azure identity in the inventory. */
 export type Azure = NonNullable<ClusterConfig['azure']>;
 
 interface Properties {
-  /** `Failed`: the last recovery did not mend the cluster. */
+  /** `Failed`: the last recovery did not fix the cluster. */
   provisioningState: 'AdminUpdating' | 'Succeeded' | 'Failed';
   lastAdminUpdateError?: string;
   recovery?: Recovery;
 }
 
-/** `operation`: the id of the run of `EtcdRecovery` that the properties are about. */
+/** `operation` is the ID of the `EtcdRecovery` run that the properties describe. */
 export function resourceAnswer(azure: Azure, call: Call, properties: Properties, operation?: string): Answer {
   const { resourceId: id, location } = azure;
   const document = { id, name: id.split('/').at(-1), type: resourceType, location };

@@ -1,18 +1,18 @@
 import { z } from 'zod';
 import { recoveries } from '../../../domain/runbooks.ts';
 
-/** What the API for everybody reads and says. Its description in OpenAPI is made from these. */
+/** Request and response schemas of the recoveries API. The OpenAPI document is generated from them. */
 
 export const recoveryWanted = z
   .strictObject({
     runbook: z
       .enum(recoveries.map(({ name }) => name))
       .optional()
-      .describe('Absent: a health check decides which one fits.'),
-    node: z.string().min(1).max(253).optional().describe('Absent: the one that is affected.'),
-    reason: z.string().max(500).optional().describe('Goes into the report.'),
+      .describe('Runbook to start. If omitted, a health check selects the runbook.'),
+    node: z.string().min(1).max(253).optional().describe('Node to recover. Defaults to the affected node.'),
+    reason: z.string().max(500).optional().describe('Reason, recorded in the report.'),
   })
-  .describe('What to recover. Without a body: whatever is wrong.');
+  .describe('What to recover. Without a body, the diagnosis determines this.');
 
 export const recoveryTold = z
   .strictObject({
@@ -22,24 +22,24 @@ export const recoveryTold = z
     status: z
       .string()
       .describe(
-        '`open`, or how it ended: `healed`, `owed`, `refused`, `rejected`, `expired`, `resolved`, `aborted`, `superseded`, `dry-run`, or `failed` if it was terminated.',
+        '`open`, or the outcome: `healed`, `owed`, `refused`, `rejected`, `expired`, `resolved`, `aborted`, `superseded`, `dry-run`, or `failed` if the run was terminated.',
       ),
-    sentence: z.string().describe('What happens, or how it ended.'),
-    waitsFor: z.string().optional().describe('What an open one waits for.'),
-    next: z.string().optional().describe('The command with which a person goes on.'),
+    sentence: z.string().describe('Description of the current state or the outcome.'),
+    waitsFor: z.string().optional().describe('What an open recovery is waiting for.'),
+    next: z.string().optional().describe('The command for a person to run next.'),
     startedAt: z.iso.datetime(),
     endedAt: z.iso.datetime().optional(),
-    address: z.url().describe('Where to ask again.'),
-    page: z.url().optional().describe("The run's page in Temporal's Web UI."),
+    address: z.url().describe('URL to poll for this recovery.'),
+    page: z.url().optional().describe("The run's page in the Temporal Web UI."),
   })
-  .describe('One recovery.');
+  .describe('A recovery.');
 
 export const recoveriesTold = z.strictObject({
-  recoveries: z.array(recoveryTold).describe('The newest first, at most twenty.'),
+  recoveries: z.array(recoveryTold).describe('Up to 20 recoveries, newest first.'),
 });
 
 export const refusalTold = z
   .strictObject({ error: z.strictObject({ code: z.string(), message: z.string() }) })
-  .describe('Why it was refused.');
+  .describe('Why the request failed.');
 
 export type RecoveryTold = z.output<typeof recoveryTold>;
