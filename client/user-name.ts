@@ -1,7 +1,7 @@
 import { hostname, userInfo } from 'node:os';
 import type { Context } from './context.ts';
 
-/** The name under which somebody asks or votes where names are not proved: `--by`, or `jane@bastion`. */
+/** The unverified name recorded for a request or an approval: `--by`, or `jane@bastion`. */
 export function claimedName({ io }: Pick<Context, 'io'>, by?: string): string {
   return by ?? hostUser(io.env);
 }
@@ -14,7 +14,7 @@ function osUser(): string {
   try {
     return userInfo().username;
   } catch {
-    // A user id that passwd does not list, as in many containers.
+    // The UID is not in passwd, as in many containers.
     return `uid-${process.getuid?.() ?? 'unknown'}`;
   }
 }

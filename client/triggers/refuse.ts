@@ -15,37 +15,37 @@ export const statusOf = {
   Unavailable: 503,
 } as const satisfies Record<Problem, number>;
 
-/** The form of the API for everybody, and of paths that no API owns. */
+/** The error format of the recoveries API, also used for paths that no API owns. */
 export function refusePlainly(problem: Problem, sentence: string): Answer {
   return { status: statusOf[problem], body: { error: { code: problem, message: sentence } } };
 }
 
-/** What is wrong with a body. The first mistake is enough to find it. */
+/** Describes the first validation error, which is enough to locate the problem. */
 export function faultIn({ issues }: z.ZodError): string {
   const [first] = issues;
   const path = first?.path.join('.') ?? '';
-  return `${path === '' ? '' : `\`${path.slice(0, 100)}\`: `}${first?.message ?? 'not as expected'}`;
+  return `${path === '' ? '' : `\`${path.slice(0, 100)}\`: `}${first?.message ?? 'invalid value'}`;
 }
 
-/** What a failed call to Temporal, or a name that does not exist, means to whoever called. The log has the rest. */
+/** Maps a failed Temporal call or an unknown name to an error for the caller. The details go to the log. */
 export function refusalFrom(error: unknown): Refusal & { because: string } {
   const failed = failureFrom(error);
   const { code, message, text } = failed;
-  // Nobody expected this error, so its place in the code helps.
+  // For an unexpected error, log the stack trace.
   const stack = code === 'Unexpected' && error instanceof Error ? error.stack : undefined;
   const because = stack ?? [`${code}: ${message}`, text.where, text.next].filter(Boolean).join(' ');
   if (code === 'DiagnosisFailed')
     return {
       problem: 'Unavailable',
-      sentence: 'The diagnosis failed, so no runbook was started. Try again, or name one as `runbook`.',
+      sentence: 'The diagnosis failed, so no runbook was started. Try again, or specify one in `runbook`.',
       because,
     };
   const problem = problemOf[code];
   if (problem !== undefined) return { problem, sentence: message, because };
   const sentence =
     code === 'NoWorker' || code === 'TimedOut'
-      ? 'No worker of control-plane-recovery answers. Nothing is lost; try again.'
-      : 'Temporal cannot be asked at the moment. Nothing is lost; try again.';
+      ? 'No control-plane-recovery worker is responding. No progress is lost; try again.'
+      : 'Temporal is currently unavailable. No progress is lost; try again.';
   return { problem: 'Unavailable', sentence, because };
 }
 

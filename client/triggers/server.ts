@@ -12,13 +12,13 @@ import { refusePlainly } from './refuse.ts';
 
 export interface ServerOptions extends Omit<Service, 'limits' | 'takeOfAddress' | 'takeOfCaller'> {
   limits?: Partial<Limits>;
-  /** How often the files of the certificate are read again. */
+  /** How often the certificate files are reloaded. */
   rereadMs?: number;
 }
 
 export interface TriggerServer {
   port: number;
-  /** Accepts nothing more, and resolves when what is being answered is answered. */
+  /** Stops accepting connections, and resolves when in-flight requests have completed. */
   stop(): Promise<void>;
 }
 
@@ -35,7 +35,7 @@ export async function startServer(options: ServerOptions): Promise<TriggerServer
   const certificate = await readCertificate(triggers);
   const server = createServer({
     ...certificate,
-    // A certificate that is not one of ours proves nothing, but may be sent beside a token.
+    // An untrusted certificate does not authenticate, but a client may send one along with a token.
     requestCert: triggers.clientAuthorities !== undefined,
     rejectUnauthorized: false,
     handshakeTimeout: limits.withinMs,
@@ -43,7 +43,7 @@ export async function startServer(options: ServerOptions): Promise<TriggerServer
     requestTimeout: 2 * limits.withinMs,
     connectionsCheckingInterval: 500,
     maxHeaderSize: 16_384,
-    // Refused with a sentence instead.
+    // Checked later, to return a descriptive error.
     requireHostHeader: false,
   });
   server.maxConnections = limits.connections;
@@ -65,7 +65,7 @@ export async function startServer(options: ServerOptions): Promise<TriggerServer
       const closed = once(server, 'close');
       server.close();
       await Promise.all([...answering].map((response) => once(response, 'close')));
-      // Whoever has connected and not finished a request would otherwise keep the server alive.
+      // Connections with incomplete requests would otherwise keep the server alive.
       for (const socket of connections) socket.destroy();
       await closed;
     },
@@ -80,18 +80,18 @@ async function listen(server: Server, address: string): Promise<void> {
     await once(server, 'listening');
   } catch (error) {
     const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-    // The one may mend itself, as when an older server still ends, and the other does not.
+    // An address in use may become free, such as when an old server exits. A configuration error is permanent.
     throw failure(isTaken ? 'AddressTaken' : 'BadConfiguration', {
       what: isTaken
-        ? `${address} is taken by another program.`
+        ? `${address} is already in use by another program.`
         : `Cannot listen on ${address}: ${(error as Error).message}.`,
-      next: 'Choose another address with `triggers.listen` or --listen: IP:PORT of this machine.',
+      next: 'Choose a different IP:PORT on this machine with `triggers.listen` or --listen.',
       cause: error,
     });
   }
 }
 
-/** One address must not use up the connections of all others. Returns every open connection, also before it has sent anything. */
+/** Limits connections per address. Returns all open connections, including those that have sent nothing yet. */
 function trackConnections(server: Server, atMostOfOne: number): Set<Socket> {
   const open = new Set<Socket>();
   const counts = new Map<string, number>();
@@ -111,15 +111,15 @@ function trackConnections(server: Server, atMostOfOne: number): Set<Socket> {
   return open;
 }
 
-/** What Node could not read as a request, or did not get in time. Nobody knows yet which API it was for. */
+/** Handles requests that Node could not parse or that timed out. The target API is not known at this point. */
 function answerUnreadable(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (!socket.writable || error.code === 'ECONNRESET') return void socket.destroy();
   const { status, body } =
     error.code === 'ERR_HTTP_REQUEST_TIMEOUT'
-      ? refusePlainly('TooSlow', 'The request did not arrive whole in time.')
+      ? refusePlainly('TooSlow', 'The complete request was not received in time.')
       : error.code === 'HPE_HEADER_OVERFLOW'
-        ? refusePlainly('TooLarge', 'The headers are too large: at most 16 kB are read.')
-        : refusePlainly('BadRequest', 'This is no request of HTTP/1.1.');
+        ? refusePlainly('TooLarge', 'The request headers exceed the limit of 16 kB.')
+        : refusePlainly('BadRequest', 'Not a valid HTTP/1.1 request.');
   const text = JSON.stringify(body);
   const head = `HTTP/1.1 ${status} Refused\r\ncontent-type: application/json\r\ncontent-length: ${text.length}\r\nconnection: close`;
   socket.end(`${head}\r\n\r\n${text}`);

@@ -3,15 +3,15 @@ import { votesMissing } from '../../domain/people/gate.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { plural } from '../render/text.ts';
 
-/** What an open run waits for, and the command with which a person answers it. */
+/** What an open run is waiting for, and the command to run next. */
 export interface Wait {
   waitsFor: string;
   next: string;
 }
 
-/** `state` is undefined if no worker could tell it. */
+/** `state` is undefined if no worker responded. */
 export function waitOf(cluster: string, state: RunState | undefined): Wait {
-  if (!state) return { waitsFor: 'not known: no worker answers', next: `cpr status ${cluster}` };
+  if (!state) return { waitsFor: 'unknown (no worker is responding)', next: `cpr status ${cluster}` };
   const { blocked, gate, paused, phase } = state;
   if (blocked)
     return {
@@ -24,10 +24,16 @@ export function waitOf(cluster: string, state: RunState | undefined): Wait {
   }
   if (paused)
     return {
-      waitsFor: `the brake, which ${paused.by} has put on: ${paused.reason}`,
+      waitsFor: `recoveries to be resumed (paused by ${paused.by}: ${paused.reason})`,
       next: `cpr status ${cluster}`,
     };
+  if (phase === 'closed')
+    return {
+      waitsFor: 'nothing (the recovery is finishing; the next command shows its outcome)',
+      next: `cpr watch ${cluster}`,
+    };
   const isPlanned = phase !== 'observing' && phase !== 'deciding';
-  if (isPlanned) return { waitsFor: `nobody: it is ${phases[phase]}`, next: `cpr watch ${cluster}` };
-  return { waitsFor: 'its plan and an approval of it', next: `cpr approve ${cluster}` };
+  if (isPlanned)
+    return { waitsFor: `nothing (the recovery is ${phases[phase]})`, next: `cpr watch ${cluster}` };
+  return { waitsFor: 'the plan, then its approval', next: `cpr approve ${cluster}` };
 }

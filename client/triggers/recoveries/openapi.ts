@@ -2,16 +2,17 @@ import { z } from 'zod';
 import { version } from '../../installation.ts';
 import { recoveriesTold, recoveryTold, recoveryWanted, refusalTold } from './forms.ts';
 
-/** The API for everybody, in OpenAPI 3.1, whose schemas are those of JSON Schema. */
+/** Describes the recoveries API in OpenAPI 3.1, which uses JSON Schema. */
 export function describeApi(server: string): object {
-  const cluster = parameter('cluster', 'As the inventory calls it.');
-  const refused = { default: answer('It was refused.', refusalTold) };
+  const cluster = parameter('cluster', 'Cluster name from the inventory.');
+  const refused = { default: answer('The request failed.', refusalTold) };
   return {
     openapi: '3.1.0',
     info: {
       title: 'control-plane-recovery',
       version: version(),
-      description: 'Asks for the recovery of a control plane. It opens a gate; only people approve.',
+      description:
+        'Request the recovery of a control plane. A request only proposes a plan; a person must approve it.',
     },
     servers: [{ url: server }],
     security: [{ token: [] }, { certificate: [] }, {}],
@@ -20,26 +21,29 @@ export function describeApi(server: string): object {
         parameters: [cluster],
         post: {
           operationId: 'startRecovery',
-          summary: 'Start a recovery, or join the one that is open',
+          summary: 'Start a recovery or join the open one',
           requestBody: { required: false, content: json(recoveryWanted) },
           responses: {
-            200: answer('It was open already, and was joined.', recoveryTold),
-            202: answer('It has begun.', recoveryTold),
-            409: answer('Another recovery is open.', refusalTold),
+            200: answer('The request joined a recovery that was already open.', recoveryTold),
+            202: answer('The recovery was started.', recoveryTold),
+            409: answer('A different recovery is open.', refusalTold),
             ...refused,
           },
         },
         get: {
           operationId: 'listRecoveries',
-          summary: 'The recoveries that Temporal still has',
+          summary: 'List the recoveries that Temporal retains',
           responses: { 200: answer('The recoveries.', recoveriesTold), ...refused },
         },
       },
       '/v1/clusters/{cluster}/recoveries/{id}': {
-        parameters: [cluster, parameter('id', 'From the answer to the request that started it.')],
+        parameters: [
+          cluster,
+          parameter('id', 'Recovery ID, returned by the request that started the recovery.'),
+        ],
         get: {
           operationId: 'showRecovery',
-          summary: 'What a recovery does or waits for, or how it ended',
+          summary: 'Get the status or outcome of a recovery',
           responses: { 200: answer('The recovery.', recoveryTold), ...refused },
         },
       },

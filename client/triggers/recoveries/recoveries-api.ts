@@ -8,7 +8,7 @@ import { describeApi } from './openapi.ts';
 import { startWanted } from './start-recovery.ts';
 import { tellBriefly, tellRecovery } from './tell-recovery.ts';
 
-/** The API for everybody who has no other: see docs/triggers.md. */
+/** The general-purpose recoveries API. See docs/triggers.md. */
 export const recoveriesApi: Api = {
   owns: (path) => /^\/v1(\/|$)/.test(path),
   answer,
@@ -23,10 +23,10 @@ async function answer(call: Call, desk: Desk): Promise<Answer> {
   if (first !== 'clusters' || third !== 'recoveries' || parts.length > 4)
     return refusePlainly(
       'NotFound',
-      `There is nothing at ${call.path}; /v1/openapi.json says what there is.`,
+      `Path not found: ${call.path}. See /v1/openapi.json for the available endpoints.`,
     );
   if (!Object.hasOwn(desk.clusters, cluster))
-    return refusePlainly('NotFound', `There is no cluster ${cluster} in the inventory of this server.`);
+    return refusePlainly('NotFound', `Cluster ${cluster} is not in this server's inventory.`);
   if (id !== undefined)
     return only(call, { GET: async () => tellOne(call, await desk.connect(), cluster, id) });
   return only(call, {
@@ -42,7 +42,7 @@ async function only(
   const work = Object.hasOwn(methods, method) ? methods[method] : undefined;
   if (work) return work();
   const allow = Object.keys(methods).join(', ');
-  return { ...refusePlainly('WrongMethod', `${path} takes ${allow}, not ${method}.`), headers: { allow } };
+  return { ...refusePlainly('WrongMethod', `${path} accepts ${allow}, not ${method}.`), headers: { allow } };
 }
 
 async function tellAll({ base }: Call, gateway: Gateway, cluster: string): Promise<Answer> {
@@ -53,24 +53,26 @@ async function tellAll({ base }: Call, gateway: Gateway, cluster: string): Promi
 async function tellOne({ base }: Call, gateway: Gateway, cluster: string, id: string): Promise<Answer> {
   const run = await gateway.runWithId(cluster, id);
   if (!run)
-    return refusePlainly('NotFound', `${cluster} has no recovery ${id}, or Temporal no longer keeps it.`);
+    return refusePlainly(
+      'NotFound',
+      `Recovery ${id} of ${cluster} was not found, or is no longer retained by Temporal.`,
+    );
   return { status: 200, body: await tellRecovery(gateway, await afterReset(gateway, run), base) };
 }
 
 async function start(call: Call, desk: Desk, cluster: string): Promise<Answer> {
   const wanted = recoveryWanted.safeParse(call.body ?? {});
-  if (!wanted.success)
-    return refusePlainly('BadRequest', `The body is not as expected: ${faultIn(wanted.error)}.`);
+  if (!wanted.success) return refusePlainly('BadRequest', `Invalid request body: ${faultIn(wanted.error)}.`);
   requireMaster(desk, cluster, wanted.data.node);
   const gateway = await desk.connect();
   const { started, ...run } = await startWanted(gateway, cluster, call.caller, wanted.data);
-  // A run that was joined began earlier.
+  // A joined run has an earlier start time.
   const known = started ? undefined : await gateway.newestRun(cluster);
   const summary: RunSummary = known ?? { ...run, status: 'RUNNING', startedAt: new Date() };
   const told = await tellRecovery(gateway, summary, call.base);
   const sentence = started
-    ? `${run.runbook} of ${cluster} has begun: it looks at the cluster, makes a plan, and changes nothing before that is approved.`
-    : `Joined the recovery that was open: ${told.sentence}`;
+    ? `Started ${run.runbook} on ${cluster}. The recovery inspects the cluster and makes a plan; nothing is changed until the plan is approved.`
+    : `Joined the open recovery: ${told.sentence}`;
   const body = { ...told, sentence };
   return { status: started ? 202 : 200, headers: { location: told.address }, body };
 }
@@ -78,5 +80,7 @@ async function start(call: Call, desk: Desk, cluster: string): Promise<Answer> {
 function requireMaster({ clusters }: Desk, cluster: string, node: string | undefined): void {
   const masters = Object.keys(clusters[cluster]?.masters ?? {});
   if (node === undefined || masters.includes(node)) return;
-  throw failure('UnknownNode', { what: `${cluster} has no master ${node}; it has ${masters.join(', ')}.` });
+  throw failure('UnknownNode', {
+    what: `${cluster} has no master ${node}. Known masters: ${masters.join(', ')}.`,
+  });
 }

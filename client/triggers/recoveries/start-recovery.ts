@@ -5,12 +5,12 @@ import type { Gateway, StartedRun } from '../../gateway.ts';
 import { chooseRecovery } from '../../runs/choose-recovery.ts';
 import type { recoveryWanted } from './forms.ts';
 
-/** A client waits for this, and most wait for half a minute. */
+/** The client waits for the diagnosis, and most clients time out after 30 seconds. */
 const DIAGNOSIS_TIMEOUT_MS = 20_000;
 
 type Wanted = z.output<typeof recoveryWanted>;
 
-/** Starts the recovery, or joins the one that is open. Throws `AnotherRecoveryOpen` if that is another one. */
+/** Starts the recovery or joins the open one. Throws `AnotherRecoveryOpen` if a different recovery is open. */
 export async function startWanted(
   gateway: Gateway,
   cluster: string,
@@ -28,7 +28,7 @@ export async function startWanted(
   return { ...(await gateway.startRecovery(request, chosen)), runbook: chosen };
 }
 
-/** As `cpr recover` does: the open one, or the one that fits what a look finds. While another runbook is open, any is refused. */
+/** Like `cpr recover`: the open recovery's runbook, or the diagnosed one. Any other open runbook causes a refusal. */
 async function chooseRunbook(gateway: Gateway, cluster: string, node?: string): Promise<string> {
   const open = await gateway.newestRun(cluster);
   const [first] = recoveries;

@@ -7,7 +7,7 @@ import { runPage } from '../../runs/run-view.ts';
 import { waitOf } from '../wait.ts';
 import type { RecoveryTold } from './forms.ts';
 
-/** Everything about one recovery. An open one is told without its phase if no worker answers. */
+/** The full description of a recovery. If no worker responds, an open recovery is described without its phase. */
 export async function tellRecovery(gateway: Gateway, run: RunSummary, base: string): Promise<RecoveryTold> {
   const told = tellBriefly(gateway, run, base);
   try {
@@ -23,7 +23,7 @@ export async function tellRecovery(gateway: Gateway, run: RunSummary, base: stri
   }
 }
 
-/** What Temporal's list says. */
+/** Uses only the data in Temporal's workflow list. */
 export function tellBriefly({ place }: Gateway, run: RunSummary, base: string): RecoveryTold {
   const { cluster, runbook, runId, startedAt, closedAt, incident } = run;
   const isOpen = run.status === 'RUNNING';
@@ -34,7 +34,7 @@ export function tellBriefly({ place }: Gateway, run: RunSummary, base: string): 
     cluster,
     runbook,
     status,
-    sentence: `${headingOf({ runbook, cluster })} ${isOpen ? 'is open' : `has ended: ${status}`}.`,
+    sentence: `${headingOf({ runbook, cluster })} ${isOpen ? 'is open' : `has finished: ${status}`}.`,
     startedAt: startedAt.toISOString(),
     ...(closedAt && { endedAt: closedAt.toISOString() }),
     address: `${base}/v1/clusters/${cluster}/recoveries/${runId}`,
@@ -44,8 +44,8 @@ export function tellBriefly({ place }: Gateway, run: RunSummary, base: string): 
 
 function sentenceOf(state: RunState): string {
   const what = headingOf(state);
-  if (state.paused) return `${what} is paused: the brake of ${state.cluster} is on.`;
+  if (state.paused) return `${what} is waiting: recoveries of ${state.cluster} are paused.`;
   return state.phase === 'waiting-for-approval'
-    ? `${what} has a plan, and changes nothing before it is approved.`
+    ? `${what} is waiting for approval. Nothing is changed until the plan is approved.`
     : `${what} is ${phases[state.phase]}.`;
 }
