@@ -2,50 +2,50 @@ import { includesHost } from '../cluster/etcd/addresses.ts';
 import type { EtcdHost } from '../cluster/etcd/observation.ts';
 import type { Reading } from '../cluster/reading.ts';
 
-/** What is left of etcd, seen on the masters themselves. Times are ISO 8601, ids as in `EtcdMember`. */
+/** The state of etcd, read directly on the masters. Times are ISO 8601; IDs are as in `EtcdMember`. */
 export interface Survey {
   cluster: string;
   at: string;
-  /** In the inventory's order. */
+  /** In inventory order. */
   masters: { name: string; seen: Reading<Remains> }[];
-  /** The API's endpoint has answered a read that needs a quorum. */
+  /** The API endpoint served a read that requires quorum. */
   apiReads: boolean;
-  /** The newest of `cpr snapshots`. */
+  /** The newest copy listed by `cpr snapshots`. */
   encryptedCopy?: Progress & { path: string };
 }
 
 export interface Remains {
   bootedAt: string;
   kubeletRuns: boolean;
-  /** /var/lib/etcd should be a disk of its own, and is not mounted. */
+  /** /var/lib/etcd should be a separate disk but is not mounted. */
   unmounted: boolean;
-  /** An etcd listens for its peers. */
+  /** etcd is listening on its peer port. */
   listening: boolean;
   hasApiServer: boolean;
   /** The operator has installed a revision here. */
   installed: boolean;
-  /** `held`: in the quarantine of this run. */
+  /** `held`: in this run's quarantine directory. */
   manifest: 'in-place' | 'held' | 'missing';
-  /** What this run has done here: `started` etcd, or undone its steps. */
+  /** What this run has done on the master: `started` etcd, or `aborted` and rolled back. */
   run: 'open' | 'started' | 'aborted';
-  /** The highest revision at which an earlier restore has begun its cluster, or was about to; 0: none. */
+  /** The highest revision at which an earlier restore started its cluster, or was about to; 0 if none. */
   restoredAt: number;
-  /** Absent: its member does not run, or was started without a quorum. */
+  /** Absent if the member is not running or was started without quorum. */
   answer?: { clusterId: string; hasLeader: boolean; revision: number; bytes: number; alarms?: Alarm[] };
-  /** Each master's host as the manifest has it, and what its peer port does. */
+  /** Each master's host according to the manifest, and the state of its peer port. */
   peers: { node: string; host: string; port: 'open' | 'refused' | 'silent' }[];
   directories: Directory[];
   snapshots: SnapshotFile[];
-  /** The last write that its API server has acknowledged, by its audit log. */
+  /** The last write that this master's API server acknowledged, according to its audit log. */
   lastWriteAt?: string;
-  /** Only in the look before a plan, like `snapshots` and the fields below. */
+  /** Read only for planning, like `snapshots` and the fields below. */
   host?: EtcdHost;
   /** An arbiter has an etcd member and no API server. */
   isArbiter?: true;
   stalled?: 'kubelet' | 'runtime';
   /** The kubelet's client certificate is missing or expired. */
   unauthenticated?: true;
-  /** Those of its API server, as `provider:name`. */
+  /** The API server's keys, as `provider:name`. */
   encryptionKeys?: string[];
   /** Equal on masters whose static pods have the same images. */
   images?: string;
@@ -53,28 +53,28 @@ export interface Remains {
 
 export type Alarm = 'NOSPACE' | 'CORRUPT';
 
-/** What a database brings into a restored cluster. */
+/** Properties of a database that affect the restored cluster. */
 export interface Contents {
   alarms?: Alarm[];
-  /** The encryption keys that its objects need. Absent: not checked. */
+  /** The encryption keys that its objects need; absent if not checked. */
   requiredKeys?: string[];
-  /** Compared with the static pods of the master that holds it. Absent: unknown. */
+  /** Compared with the static pods on the master that has the database; absent if unknown. */
   release?: 'same' | 'other';
 }
 
-/** How far some data has come. */
+/** How recent a set of data is. */
 export interface Progress {
   revision: number;
-  /** The last heartbeat of a master's kubelet in it. Whatever was acknowledged before is in it, too. */
+  /** The last master kubelet heartbeat in the data. Every write acknowledged before then is included. */
   until?: string;
 }
 
 export interface Directory {
   path: string;
   bytes: number;
-  /** Absent, as each of the two: it cannot be read. */
+  /** `log` and `database` are each absent if unreadable. */
   log?: { clusterId: string; memberId: string; term: number; index: number; commit: number };
-  /** etcd 3.5 keeps neither the names of members nor their promotions there, so a learner counts as a voter. */
+  /** etcd 3.5 stores neither member names nor promotions here, so a learner counts as a voter. */
   database?: Progress & { bytes?: number; members: { id: string; host: string }[]; removed: string[] };
   until?: string;
   contents?: Contents;
@@ -84,11 +84,11 @@ export interface SnapshotFile extends Progress {
   contents?: Contents;
   path: string;
   bytes: number;
-  /** Its last 32 bytes: the SHA-256 of all others, if it is whole. */
+  /** The last 32 bytes: in an intact file, the SHA-256 of the rest. */
   trailer: string;
-  /** `unchecked`: too large to be read within a look. */
+  /** `unchecked`: too large to read during an inspection. */
   whole: 'yes' | 'no' | 'unchecked';
-  /** Of the members that it lists. */
+  /** The hosts of the members that the snapshot lists. */
   hosts: string[];
 }
 
@@ -100,7 +100,7 @@ export function reachedIn({ masters }: Survey): Reached[] {
   return masters.flatMap(({ name, seen }) => (seen.known ? [{ name, ...seen.value }] : []));
 }
 
-/** Not one on which the look has begun and failed: that one is on. */
+/** Excludes masters where the inspection started and then failed, because those are powered on. */
 export function silentIn({ masters }: Survey): string[] {
   return masters
     .filter(({ seen }) => !seen.known && seen.cause === 'NodeUnreachable')
@@ -118,7 +118,7 @@ export function ownDirectory({ directories }: Remains): Directory | undefined {
   return directories.find(({ path }) => path === dataDirectory);
 }
 
-/** Of any member or data directory; 0: none can be read. */
+/** Across all members and data directories; 0 if none is readable. */
 export function highestRevision(survey: Survey): number {
   const revisions = reachedIn(survey).flatMap(({ answer, directories }) =>
     directories.map(({ database }) => database?.revision ?? 0).concat(answer?.revision ?? 0),
@@ -126,7 +126,7 @@ export function highestRevision(survey: Survey): number {
   return Math.max(0, ...revisions);
 }
 
-/** When etcd is last known to have taken a write. */
+/** The time of the last known write to etcd. */
 export function lastWriteIn(survey: Survey): string | undefined {
   return reachedIn(survey)
     .flatMap(({ lastWriteAt, directories, snapshots }) =>

@@ -2,7 +2,7 @@ import type { ActResult } from '../run/acts.ts';
 import type { RemediatorActs } from '../run/remediators/acts.ts';
 import type { EtcdPins } from './plan/pins.ts';
 
-/** Every act gets the approved pins, and works out nothing by itself. */
+/** Every activity receives the approved plan parameters and derives nothing itself. */
 export interface EtcdActInput {
   cluster: string;
   pins: EtcdPins;
@@ -17,24 +17,24 @@ export interface SnapshotTaken {
   revision: number;
 }
 
-/** What EtcdRecovery changes. Each act changes one thing, and looks first, so that repeating it is safe. */
+/** The mutating activities of EtcdRecovery. Each makes one change and checks first, so it is safe to retry. */
 export interface EtcdActs extends RemediatorActs {
-  /** Takes a snapshot through the executor, and verifies it there. If this run has a verified one, that is returned. */
+  /** Takes a snapshot through the executor and verifies it there. Reuses this run's verified snapshot, if any. */
   takeSnapshot(input: EtcdActInput): Promise<ActResult & SnapshotTaken>;
-  /** Copies the snapshot to the worker's host, encrypted on the way, and deletes old copies as the inventory says. */
+  /** Copies the snapshot to the worker's host, encrypting it in transit, and applies the retention policy. */
   copySnapshot(input: EtcdActInput & { snapshot: SnapshotTaken }): Promise<ActResult & { path: string }>;
-  /** Takes the manifest away until the containers have ended, moves the data aside, and puts the manifest back. */
+  /** Removes the manifest, waits for the containers to exit, quarantines the data, and restores the manifest. */
   quarantineEtcd(input: EtcdActInput): Promise<ActResult & { directory: string }>;
-  /** Throws `MemberRemoved` when the member was removed: its data must never come back. */
+  /** Throws `MemberRemoved` if the member was removed, because its data must never be restored. */
   restoreEtcd(input: EtcdActInput): Promise<ActResult>;
   renewCertificates(input: EtcdActInput): Promise<ActResult>;
   /**
-   * Removes the member by its id, through the executor, if id and peer URL are still the approved ones. All survivors
-   * must confirm it; `MembershipUnclear` when they do not agree.
+   * Removes the member by ID through the executor, if its ID and peer URL still match the plan. All survivors must
+   * confirm the removal; throws `MembershipUnclear` if they disagree.
    */
   removeMember(input: EtcdActInput): Promise<ActResult>;
-  /** Gives the approved member the peer URLs `to`: the plan's new one, or its old ones again. */
+  /** Sets the approved member's peer URLs to `to`: the plan's new URL, or the old ones for a rollback. */
   updateMember(input: EtcdActInput & { to: string[] }): Promise<ActResult>;
-  /** Sets `forceRedeploymentReason` to a value with this run's id. */
+  /** Sets `forceRedeploymentReason` to a value with this run's ID. */
   forceRedeployment(input: { cluster: string; pins: Pick<EtcdPins, 'runId'> }): Promise<ActResult>;
 }

@@ -6,9 +6,12 @@ import { type Asking, clusterObjection } from './guards/guards.ts';
 import type { EtcdPins, EtcdPlan, MemberPin } from './plan/pins.ts';
 
 /**
- * What happened to the pinned member. `updated`: it has the plan's new peer URL. `changed`: it has another one, which the plan
- * does not know. `unclear`: not every survivor was asked, or they do not agree. If the reply to a removal is lost, this shows
- * whether it was done, so that it is never repeated blindly.
+ * The status of the plan's member. If the response to a removal is lost, this shows whether the removal happened, so it
+ * is never retried blindly.
+ *
+ * - `updated`: the member has the plan's new peer URL.
+ * - `changed`: the member has a peer URL that is not in the plan.
+ * - `unclear`: not every survivor was queried, or they disagree.
  */
 export type Membership = 'listed' | 'removed' | 'updated' | 'changed' | 'unclear';
 
@@ -34,7 +37,7 @@ function membershipBy(survivor: MemberPin, masters: MembersSeen[], pins: EtcdPin
   return isSame(member.peerUrls, [newPeerUrl]) ? 'updated' : 'changed';
 }
 
-/** A list counts only if it comes from the pinned member of the pinned cluster, and includes that member. */
+/** A list counts only if it comes from the member and cluster in the plan, and includes that member. */
 function listHeardFrom(
   { node, memberId }: MemberPin,
   masters: MembersSeen[],
@@ -48,16 +51,17 @@ function listHeardFrom(
 }
 
 /**
- * What the step is about to change. `member`: the pinned member, by its id, if there is one. `data`: whatever is on the target's
- * disk, whichever member it belongs to by now.
+ * What the step is about to change. `member`: the plan's member, by ID, if there is one. `data`: the data on the
+ * target's disk, whichever member it now belongs to.
  */
 export type Touches = 'member' | 'data';
 
 /**
- * Why the approved change must not be made just now, or undefined. Asked directly before it, because the plan may be hours old,
- * and after a second failure the change would cause an outage. A change of membership that was made already is no objection: the
- * step recognises it by the member's id, and changes nothing. Moving data does not check an id, so it could take the data of a
- * healthy member that has joined since.
+ * Returns why the approved change must not be made now, or undefined. Runs immediately before the change, because the
+ * plan may be hours old, and after a second failure the change would cause an outage.
+ *
+ * A membership change that was already made passes: the step detects it by member ID and does nothing. Moving data does
+ * not check an ID, so it could take the data of a healthy member that has joined since.
  */
 export function objectionToChange(
   observation: EtcdObservation,
@@ -76,7 +80,8 @@ export function objectionToChange(
 
 function fateObjection(membership: Membership, { target }: EtcdPins): string | undefined {
   if (membership === 'listed' || membership === 'removed') return undefined;
-  return `what became of member ${target.member?.id ?? ''} is ${membership}`;
+  const status = membership === 'unclear' ? 'has an unclear status' : 'has a different peer URL now';
+  return `member ${target.member?.id ?? ''} ${status}`;
 }
 
 function clusterAndPins(
@@ -91,20 +96,20 @@ function clusterAndPins(
   return standing?.because ?? pinObjection(assessment, pins, membership === 'removed');
 }
 
-/** Whether everything that was approved is still the same. */
+/** Checks that the cluster still matches the approved plan parameters. */
 function pinObjection(assessment: Assessment, pins: EtcdPins, isGone: boolean): string | undefined {
   const { target, survivors, clusterId, executor } = pins;
   const { survey } = assessment;
   if (survey.clusterId !== clusterId) return `this is cluster ${survey.clusterId}, not ${clusterId}`;
   if (executor.node === target.node || executor.memberId === target.member?.id)
-    return 'the member would have to change itself';
+    return 'the change would run through the target member itself';
   const alive = survey.survivors.map(({ memberId }) => memberId);
   const missing = survivors.find(({ memberId }) => !alive.includes(memberId));
-  if (missing) return `${missing.node} no longer answers as member ${missing.memberId}`;
+  if (missing) return `${missing.node} no longer responds as member ${missing.memberId}`;
   return targetPinObjection(assessment, target, isGone);
 }
 
-/** If the member is gone, its place must still be empty: a member that has joined there since was not approved for removal. */
+/** If the member is gone, its slot must still be empty: a member that joined since was not approved for removal. */
 function targetPinObjection(
   assessment: Assessment,
   target: EtcdPins['target'],
@@ -113,11 +118,11 @@ function targetPinObjection(
   const found = targetOf(assessment);
   const expected = isGone ? undefined : target.member?.id;
   if (found?.fault.node !== target.node || found.fault.member?.id !== expected)
-    return `${expected === undefined ? 'the place without a member' : `member ${expected}`} on ${target.node} is not what is broken`;
+    return `${expected === undefined ? 'the missing member' : `member ${expected}`} on ${target.node} is not the current fault`;
   const node = valueOf(found.standing.master.node);
   return node?.uid === target.nodeUid && isSame(node.internalIps, target.addresses)
     ? undefined
-    : `the Node ${target.node} is another one, or has other addresses, than the plan says`;
+    : `Node ${target.node} was recreated or changed its addresses since the plan was made`;
 }
 
 function isSame(left: string[], right: string[]): boolean {

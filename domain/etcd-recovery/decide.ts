@@ -44,32 +44,33 @@ import type { EtcdPolicy } from './policy.ts';
 import { type EtcdObjection, refuseFor } from './refusals.ts';
 
 export interface EtcdDecision extends Question<EtcdObservation, EtcdPolicy> {
-  /** This run, as a lease would name it: its own override does not stop it. Absent: it has none. */
+  /** Identifies this run as an override owner, so that its own override does not block it. Absent if it has none. */
   owner?: LeaseOwner;
 }
 
 export type EtcdVerdict = Verdict<EtcdPlan>;
 
 /**
- * May one etcd member be replaced or mended, and how? Proceeds only if all of this is true, checked in this order; the first that
- * is not gives the answer:
+ * Decides whether and how to replace or repair one etcd member. All of these checks must pass, in this order; the first
+ * failure determines the verdict:
  *
- * 1. The look is recent (`EvidenceIncomplete`), the topology is the usual one (`TopologyNotSupported`), and etcd has quorum
- *    (`QuorumLost`).
- * 2. Everything that every decision needs was read (`ApiUnreachable`, `EvidenceIncomplete`).
- * 3. The release is a known one (`UnsupportedRelease`).
- * 4. The survivors agree (`SurvivorsDisagree`), no alarm is raised (`EtcdOutOfSpace`, `EtcdDataCorrupt`), and exactly one master
- *    is broken (`EtcdHealthy`, `TwoMembersBad`, `TwoCandidates`, `UnknownNode`), whose member is known by its address
- *    (`NoMemberMatches`).
- * 5. The operator is managed, and nobody else has lifted its quorum guard (`OperatorUnmanaged`, `ForeignOverride`).
- * 6. No other member in the way (`LearnerInTheWay`, `UnexpectedMemberCount`); every survivor fit (`LeaderUnclear`,
- *    `SurvivorLagging`, `OtherMasterUnhealthy`).
- * 7. No master is being remediated, and no upgrade, machine configuration or revision rolled out: waited for, and then refused.
+ * 1. The observation is recent (`EvidenceIncomplete`), the topology is standard (`TopologyNotSupported`), and etcd has
+ *    quorum (`QuorumLost`).
+ * 2. All required data was read (`ApiUnreachable`, `EvidenceIncomplete`).
+ * 3. The release is supported (`UnsupportedRelease`).
+ * 4. The survivors agree (`SurvivorsDisagree`), there are no alarms (`EtcdOutOfSpace`, `EtcdDataCorrupt`), exactly one
+ *    master is broken (`EtcdHealthy`, `TwoMembersBad`, `TwoCandidates`, `UnknownNode`), and its member is identified by
+ *    address (`NoMemberMatches`).
+ * 5. The operator is managed, and nothing else has disabled its quorum guard (`OperatorUnmanaged`, `ForeignOverride`).
+ * 6. There are no unexpected members (`LearnerInTheWay`, `UnexpectedMemberCount`), and every survivor is healthy
+ *    (`LeaderUnclear`, `SurvivorLagging`, `OtherMasterUnhealthy`).
+ * 7. No remediation, upgrade, machine config rollout or revision rollout is in progress. The run waits, then refuses.
  * 8. The node is Ready and its kubelet authenticates (`NodeNotReady`, `KubeletNotAuthenticated`).
- * 9. The member is bad for good, for one reason, by two independent signals (`MemberTransientlyBad`, `NotAnEtcdFault`,
- *    `FaultNotExplained`), and was so for two minutes.
- * 10. The Machine is fit and follows (`MachineUnfit`, `MachineNeverFollowed`), and the operator had its chance.
- * 11. There is room for a snapshot and a key for its copy (`NoRoomForSnapshot`, `SnapshotRecipientMissing`).
+ * 9. The member has failed permanently, with one cause shown by two independent signals (`MemberTransientlyBad`,
+ *    `NotAnEtcdFault`, `FaultNotExplained`), for two minutes.
+ * 10. The Machine is eligible and up to date (`MachineUnfit`, `MachineNeverFollowed`), and the operator's grace period
+ *     has passed.
+ * 11. There is space for a snapshot and a key for its copy (`NoRoomForSnapshot`, `SnapshotRecipientMissing`).
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
@@ -105,9 +106,9 @@ function lookObjection({ observation, now }: EtcdDecision): EtcdObjection | unde
   );
 }
 
-/** Should never happen, since a look without a broken master is answered before. If it does, nothing is done. */
+/** Should be unreachable: an earlier check handles an observation without a broken master. */
 function nothingToMend({ observation }: Assessment): EtcdObjection {
-  return objection('EvidenceIncomplete', `no master of ${observation.cluster} is to be mended`, [
+  return objection('EvidenceIncomplete', `no master of ${observation.cluster} needs repair`, [
     { fact: 'no master is broken', source: 'the observation' },
   ]);
 }
@@ -119,7 +120,7 @@ interface Target {
   kind: OperatorKind;
 }
 
-/** Everything about the broken master alone; undefined: nothing speaks against mending it. */
+/** Checks that concern only the broken master; undefined if all pass. */
 function targetVerdict(
   { standing, fault, assessment }: Target,
   decision: EtcdDecision,
@@ -166,7 +167,7 @@ function proceed(
   const sums = arithmetic(count, changeOf(plan)).map((fact) => ({ fact, source: 'counted' }));
   const operator = valueOf(observation.operator);
   const gate = {
-    fact: `the operator's quorum guard is ${operator && gateOf(operator).gate === 'shut' ? 'on' : 'not seen to be on'}`,
+    fact: `the operator's quorum guard is ${operator && gateOf(operator).gate === 'shut' ? 'active' : 'not reported as active'}`,
     source: observation.operator.source,
   };
   return {

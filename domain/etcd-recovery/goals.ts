@@ -8,12 +8,9 @@ import type { EtcdOperator } from '../cluster/etcd/operator.ts';
 import { type Reading, valueOf } from '../cluster/reading.ts';
 import type { GoalPins } from './plan/pins.ts';
 
-/**
- * What is still missing before a goal is reached, a sentence each; empty: it is reached. What could not be read counts as
- * missing.
- */
+/** Each function lists the unmet conditions of a goal; empty if it is reached. Unreadable data counts as unmet. */
 
-/** A revision newer than `after`; and, if the plan asks for them, certificates for the node's present addresses. */
+/** Requires a revision newer than `after` and, if planned, certificates for the node's current addresses. */
 export function missingForRevision(
   seen: { operator: Reading<EtcdOperator>; target: Pick<EtcdMaster, 'name' | 'node' | 'certificates'> },
   { after, pins, at }: { after: number; pins: GoalPins; at: string },
@@ -27,9 +24,7 @@ export function missingForRevision(
 
 function notNewer({ latestAvailableRevision }: EtcdOperator, after: number): string[] {
   if (latestAvailableRevision > after) return [];
-  return [
-    `the newest revision of the etcd operator is ${latestAvailableRevision}, not yet one after ${after}`,
-  ];
+  return [`the etcd operator's latest revision is ${latestAvailableRevision}, not yet newer than ${after}`];
 }
 
 function staleCertificates(
@@ -37,12 +32,12 @@ function staleCertificates(
   at: string,
 ): string[] {
   const { name, node, certificates } = target;
-  if (!node.known) return [`the Node ${name} could not be read (${node.why})`];
+  if (!node.known) return [`Node ${name} could not be read (${node.why})`];
   if (!certificates.known) return [`the certificates of ${name} could not be read (${certificates.why})`];
   return certificateFaults({ ...target, certificates }, at).map(({ fact }) => fact);
 }
 
-/** The target's pod has the newest revision, and the addresses of its node. */
+/** Requires that the target's pod has the latest revision and its node's addresses. */
 export function missingForRollOut(
   operator: Reading<EtcdOperator>,
   pod: Reading<EtcdPod>,
@@ -53,20 +48,20 @@ export function missingForRollOut(
   const { latestAvailableRevision: newest } = operator.value;
   const { value } = pod;
   if (value.state === 'absent')
-    return [`there is no pod etcd-${node}; revision ${newest} is to be installed`];
-  if (value.terminating) return [`pod etcd-${node} of revision ${value.revision} is being deleted`];
+    return [`pod etcd-${node} does not exist; revision ${newest} is not installed yet`];
+  if (value.terminating) return [`pod etcd-${node} at revision ${value.revision} is being deleted`];
   if (value.revision !== newest)
-    return [`pod etcd-${node} is of revision ${value.revision}, not yet of ${newest}`];
+    return [`pod etcd-${node} is at revision ${value.revision}, not yet at ${newest}`];
   return [ipVariable(node), urlHostVariable(node)].flatMap((variable) => {
     const said = value.env[variable];
     if (said !== undefined && includesHost(addresses, said)) return [];
-    return [`${variable}=${said ?? 'nothing'} in pod etcd-${node}, and the node has ${addresses.join(', ')}`];
+    return [`${variable}=${said ?? '(unset)'} in pod etcd-${node}, but the node has ${addresses.join(', ')}`];
   });
 }
 
 type Asked = Pick<EtcdMaster, 'name' | 'view'>;
 
-/** One voter at the target's addresses, which all survivors of the plan list and reach. */
+/** Requires one voter at the target's addresses that every survivor in the plan lists and can reach. */
 export function missingForVoter(masters: Asked[], pins: GoalPins): string[] {
   const reports = pins.survivors.map(({ node }) =>
     reportOf(
@@ -78,7 +73,7 @@ export function missingForVoter(masters: Asked[], pins: GoalPins): string[] {
   const ids = new Set(reports.flatMap(({ id }) => (id === undefined ? [] : [id])));
   const faults = reports.flatMap(({ missing }) => (missing === undefined ? [] : [missing]));
   return ids.size > 1
-    ? [...faults, `the survivors list different members there: ${[...ids].join(', ')}`]
+    ? [...faults, `the surviving members list different members at that address: ${[...ids].join(', ')}`]
     : faults;
 }
 
@@ -90,11 +85,11 @@ interface Report {
 function reportOf(survivor: Asked | undefined, name: string, pins: GoalPins): Report {
   const { addresses } = pins.target;
   const where = addresses.join(' or ');
-  if (!survivor) return { missing: `${name} was not looked at` };
+  if (!survivor) return { missing: `${name} was not checked` };
   const { self, members } = survivor.view;
-  if (!members.known) return { missing: `${name} does not list the members (${members.why})` };
+  if (!members.known) return { missing: `${name} did not return a member list (${members.why})` };
   if (valueOf(self)?.clusterId !== pins.clusterId)
-    return { missing: `${name} is not of cluster ${pins.clusterId}` };
+    return { missing: `${name} is not in cluster ${pins.clusterId}` };
   const there = members.value.filter(({ peerUrls }) =>
     hostsOf(peerUrls).some((host) => includesHost(addresses, host)),
   );
@@ -116,10 +111,10 @@ function reportOn(
   if (learner) return { id, missing: `${name} lists ${what}, which is still a learner` };
   const said = valueOf(view.reach)?.find(({ memberId }) => memberId === id);
   if (said?.healthy === true) return { id };
-  return { id, missing: `${name} does not reach ${what} (${said?.detail ?? 'not asked'})` };
+  return { id, missing: `${name} cannot reach ${what} (${said?.detail ?? 'not checked'})` };
 }
 
-/** While the Machine's status has an old address, the operator adds no member, and says so only in a verbose log. */
+/** While the Machine status has an old address, the operator adds no member, and logs that only at high verbosity. */
 export function waitsForMachine(
   masters: EtcdMaster[],
   { strategy, target: { node: name }, survivors }: GoalPins,
@@ -130,5 +125,5 @@ export function waitsForMachine(
   if (!isMachineStale(target, masters, survivors)) return undefined;
   const has = machine.addresses.join(', ') || 'no address';
   const node = valueOf(target.node)?.internalIps.join(', ') ?? '';
-  return `the status of Machine ${machine.name} has ${has}, and the Node ${name} has ${node}: until the Machine follows, the operator adds no member there`;
+  return `the status of Machine ${machine.name} has ${has}, but Node ${name} has ${node}: the operator does not add a member there until the Machine is updated`;
 }

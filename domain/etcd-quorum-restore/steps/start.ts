@@ -4,30 +4,30 @@ import { confirmations, lossText } from '../plan/words.ts';
 import { approved, type QuorumStage, type QuorumStep, upTo } from '../stage.ts';
 
 export const abortMeans =
-  'nothing more is done, and nothing is put back: masters that have not joined stay without etcd';
+  'the run stops without a rollback: masters that have not joined are left without etcd';
 
 const start = (stage: QuorumStage) =>
   stage.beyondReturn(() => stage.do.startQuorum(approved(stage), upTo(20)), abortMeans);
 
 const advice = () =>
-  'Start no etcd by hand. If a master only did not answer, bring ssh back and retry: the step first looks whether it has started etcd. If the quorum or a silent master is back, abort and start again.';
+  'Do not start etcd manually. If a master was only unreachable, restore SSH access and retry: the step first checks whether it already started etcd. If quorum or a previously unreachable master is back, abort and start again.';
 
 export const restore: QuorumStep = {
   id: 'restore',
   title: ({ pins }) => `Start the new cluster on ${pins.first}`,
   needed: ({ pins }) => pins.restore !== undefined,
   text: ({ pins }) => ({
-    sentence: `Start etcd on ${pins.first} with the restored data`,
+    sentence: `Start the new cluster on ${pins.first} with the restored data`,
     target: pins.first,
     changes: {
-      what: 'the data of the cluster',
+      what: 'cluster data',
       from: 'in quarantine',
       to: ['restored.', lossText(pins), ...confirmations(pins)].join(' '),
     },
     risk: 'break-glass',
     pointOfNoReturn: true,
     proof:
-      'directly before, every fence holds on its master, no silent master is back, and no member has taken a write since the plan',
+      'immediately before the start, every fenced master is still fenced, no unreachable master has returned, and no member has accepted a write since the plan was made',
   }),
   script: 'start-etcd.sh',
   act: async (stage) => ({
@@ -35,7 +35,7 @@ export const restore: QuorumStep = {
     lost: [lossText(stage.plan.pins), ...(stage.memory.changes ?? [])],
   }),
   advice,
-  // Somebody has put old data back.
+  // The old data was moved back outside this run.
   startsOver: { from: ['fence'], after: ['PreconditionFailed'] },
 };
 
@@ -44,19 +44,20 @@ export const startMembers: QuorumStep = {
   title: ({ pins }) => `Start etcd on ${listOf(membersAtEnd(pins))}`,
   needed: ({ pins }) => pins.restore === undefined,
   text: ({ pins }) => ({
-    sentence: `Start the members on ${listOf(membersAtEnd(pins))} as they are`,
+    sentence: `Start etcd on ${listOf(membersAtEnd(pins))} with the existing data`,
     changes: {
       what: listOf(pins.asTheyAre.map(({ node, path }) => `${path} on ${node}`)),
       from: 'no quorum',
       to: [
-        'a quorum; of a directory that was set aside a copy is started.',
+        'quorum; a quarantined directory is started from a copy.',
         lossText(pins),
         ...confirmations(pins),
       ].join(' '),
     },
     risk: 'break-glass',
     pointOfNoReturn: true,
-    proof: 'directly before, no member has a leader or has taken a write since the plan',
+    proof:
+      'immediately before the start, no member has a leader or has accepted a write since the plan was made',
   }),
   script: 'start-etcd.sh',
   act: start,
@@ -65,22 +66,22 @@ export const startMembers: QuorumStep = {
 
 export const api: QuorumStep = {
   id: 'api',
-  title: 'Bring the API back',
+  title: 'Wait for the API',
   text: ({ pins }) => ({
-    sentence: 'Wait until etcd has a leader and the API answers',
+    sentence: 'Wait for the API to respond and for etcd to have a leader',
     changes: {
-      what: 'containers of kube-apiserver, kube-controller-manager, kube-scheduler and the etcd operator that have failed',
-      from: 'the kubelet waits for minutes before it starts others',
-      to: 'removed, so that it does not wait',
+      what: 'failed containers of kube-apiserver, kube-controller-manager, kube-scheduler and the etcd operator',
+      from: 'in restart backoff, which can take minutes',
+      to: 'removed, so that the kubelet skips the backoff',
     },
-    undo: 'not needed: nothing that runs is touched',
+    undo: 'not needed: running containers are not affected',
     proof:
       remainingAlarms(pins).length > 0
         ? 'etcd has a leader'
-        : 'the API answers a read that needs a quorum, and etcd commits writes without an alarm',
+        : 'the API serves a read that requires quorum, and etcd commits writes without an alarm',
   }),
   script: 'wake-control-plane.sh',
   act: (stage) => stage.do.bringApiBack({ ...approved(stage), timeoutMs: 10 * 60_000 }, upTo(13)),
   advice: ({ pins: { first } }) =>
-    `Put no old data back. On ${first}, read \`crictl logs\` of etcd, then of kube-apiserver, and retry. If the API refuses the credential of cpr, the data is older than that: run \`cpr setup\` again.`,
+    `Do not move any old data back. On ${first}, check etcd and then kube-apiserver with \`crictl logs\`, and retry. If the API rejects the cpr credential, the restored data predates it: run \`cpr setup\` again.`,
 };

@@ -6,34 +6,34 @@ import { approved, type QuorumStage, type QuorumStep, upTo } from '../stage.ts';
 
 export const verifyServing: QuorumStep = {
   id: 'verify-serving',
-  title: 'Check that API servers and controllers see what etcd holds',
+  title: 'Verify that API servers and controllers match etcd',
   needed: ({ pins }) => remainingAlarms(pins).length === 0,
   text: () => ({
-    sentence: 'Prove that API servers, controllers and members agree',
-    undo: 'nothing to undo: its probe, an empty ConfigMap in kube-system, is deleted within seconds',
+    sentence: 'Verify that API servers and controllers match etcd, and that all members agree',
+    undo: 'not needed: the probe, an empty ConfigMap in kube-system, is deleted within seconds',
     proof:
-      'names and versions of eight kinds of objects, asked on each master with its own localhost-recovery.kubeconfig',
+      'names and versions match for eight kinds of objects, queried on each master with its own localhost-recovery.kubeconfig',
   }),
   script: 'compare-api.sh',
   alsoRuns: ['probe-controller.sh', 'hash-etcd.sh'],
   verifies: true,
   act: async (stage) => {
-    // Where the next step follows, it has the soak time: the operator restarts the members meanwhile.
+    // If the next step runs, the soak time belongs there, because the operator is still restarting members now.
     const soakMs = endsHealthy(stage.plan.pins) ? 0 : stage.soakMs;
     stage.memory.proofs = await held(stage, 'proveQuorumServes', 15, soakMs);
     return proved(stage.memory.proofs);
   },
   advice: () =>
-    'If an API server differs from etcd, look for an old member that runs and stop it; then restart that API server and the controllers (`crictl stop`), and retry. If a lease is not renewed or no controller acts, `cpr diagnose` says why.',
+    'If an API server differs from etcd, find and stop any old member that is still running. Then restart that API server and the controllers (`crictl stop`), and retry. If a lease is not renewed or controllers do not react, run `cpr diagnose` to find out why.',
 };
 
 export const verifyWhole: QuorumStep = {
   id: 'verify',
-  title: 'Check that three members are healthy, and stay so',
+  title: 'Verify that all three members are healthy',
   needed: ({ pins }) => endsHealthy(pins),
   text: () => ({
-    sentence: 'Prove that there are three healthy voters, and that the operator has settled',
-    proof: 'the proof of EtcdRecovery, held for the soak time',
+    sentence: 'Verify that all three members are healthy voters and that the operator has settled',
+    proof: 'the success criteria of EtcdRecovery hold for the soak time',
   }),
   alsoRuns: ['observe-etcd.sh'],
   verifies: true,
@@ -42,17 +42,17 @@ export const verifyWhole: QuorumStep = {
     return withEarlier(stage, proofs);
   },
   advice: () =>
-    'The cluster serves. The operator rolls out one or two revisions after a restore: see what it waits for, then retry.',
+    'The cluster is serving. After a restore, the operator rolls out one or two revisions. Check what the rollout is waiting for, then retry.',
 };
 
 export const verifyPlatform: QuorumStep = {
   id: 'verify-platform',
-  title: 'Check that the operators are healthy and the Nodes Ready',
+  title: 'Verify the operators and Nodes',
   needed: ({ pins }) => pins.restore !== undefined && endsHealthy(pins),
   text: () => ({
-    sentence: 'Verify that the operators have settled on the restored data',
+    sentence: 'Verify the operators and Nodes after the restore',
     proof: 'static pods at their latest revision, ClusterOperators available and not degraded, Nodes Ready',
-    skipMeans: 'etcd and the API work, but operators, workers and pod networking are not verified.',
+    skipMeans: 'etcd and the API work, but operators, worker nodes and pod networking are not verified.',
   }),
   alsoRuns: ['observe-kubelet.sh'],
   verifies: true,
@@ -88,5 +88,5 @@ async function held(
 }
 
 function proved(proofs: string[]): ActResult {
-  return { changed: false, sentence: `Proved: ${proofs.join('; ')}`, proofs };
+  return { changed: false, sentence: `Verified: ${proofs.join('; ')}`, proofs };
 }

@@ -15,23 +15,23 @@ import { objection } from '../../run/refusals.ts';
 import { remediatorName } from '../../run/remediators/pausing.ts';
 import { type EtcdObjection } from '../refusals.ts';
 
-/** Checked before the API: without quorum the API does not answer either, but it is not what must be mended. */
+/** Checked before the API: without quorum the API is down too, but only as a symptom. */
 export function quorumLostObjection(observation: EtcdObservation): EtcdObjection | undefined {
   const { masters, cluster } = observation;
   const survey = surveyOf(observation);
   const { voters } = survey;
-  // Without a list of members, one for each master is assumed.
+  // Without a member list, assume one member per master.
   const count = voters.length > 0 ? voters.length : masters.length;
   const dead =
     voters.length > 0
       ? voters.filter((member) => isDead(member, survey, masters)).length
       : masters.filter(({ view }) => valueOf(view.read)?.healthy === false).length;
   if (count === 0 || count - dead >= quorumOf(count)) return undefined;
-  const because = `etcd of ${cluster} has no quorum: of ${count} voters at most ${count - dead} answer, and ${quorumOf(count)} are needed`;
+  const because = `etcd in ${cluster} has no quorum: at most ${count - dead} of ${count} voters respond, and ${quorumOf(count)} are needed`;
   return objection('QuorumLost', because, readFacts(observation));
 }
 
-/** No survivor reaches it; or there is no other survivor, and it fails itself. */
+/** No survivor can reach the member; or, if there is no other survivor, its own read fails. */
 function isDead(member: EtcdMember, { survivors }: Survey, masters: EtcdMaster[]): boolean {
   const answers = survivors
     .filter(({ memberId }) => memberId !== member.id)
@@ -41,19 +41,21 @@ function isDead(member: EtcdMember, { survivors }: Survey, masters: EtcdMaster[]
   return host !== undefined && valueOf(host.view.read)?.healthy === false;
 }
 
-/** Everything that every decision needs. All that is missing is reported at once. */
+/** Checks that all required data was read, and reports everything missing together. */
 export function readObjection(observation: EtcdObservation): EtcdObjection | undefined {
   const { api, cluster, masters } = observation;
   if (!api.known) {
-    return objection('ApiUnreachable', `the API of ${cluster} does not answer, through no master either`, [
-      factOf(api, 'API', () => ''),
-    ]);
+    return objection(
+      'ApiUnreachable',
+      `the API of ${cluster} is unreachable, both directly and through the masters`,
+      [factOf(api, 'API', () => '')],
+    );
   }
   if (masters.length < 3) {
     const evidence = [{ fact: `masters of ${cluster}: ${namesOf(masters)}`, source: 'clusters.yaml' }];
     return objection(
       'EvidenceIncomplete',
-      'fewer than three masters are named in the inventory, and others may exist',
+      'the inventory lists fewer than three masters, and others may exist',
       evidence,
     );
   }
@@ -70,26 +72,26 @@ export function readObjection(observation: EtcdObservation): EtcdObjection | und
   ]);
   return unread.length === 0
     ? undefined
-    : objection('EvidenceIncomplete', 'not everything that the decision needs could be read', unread);
+    : objection('EvidenceIncomplete', 'some data required for the decision could not be read', unread);
 }
 
-/** What is different there, and what keeps etcd running instead. */
+/** How each unsupported topology differs. */
 const otherTopologies: Record<string, string> = {
-  SingleReplica: 'has one node, so that its only member can only be restored from a backup',
+  SingleReplica: 'has a single node, so its member can only be restored from a backup',
   DualReplica:
-    'has two nodes with fencing: Pacemaker runs etcd there, and brings a member back (`sudo pcs status` on a node says how it is)',
-  HighlyAvailableArbiter: 'has an arbiter, and what the etcd operator does there has not been measured',
-  External: 'is run by another cluster, and so is its etcd',
+    'has two nodes with fencing: Pacemaker runs etcd there and recovers its members (check with `sudo pcs status` on a node)',
+  HighlyAvailableArbiter: "has an arbiter, and the etcd operator's behavior there has not been measured",
+  External: 'is hosted by another cluster, including its etcd',
 };
 
 /**
- * Checked before the quorum, but for an arbiter: elsewhere etcd does not run in the pods that are looked at, or has too few
- * members for the question.
+ * Checked before quorum, except with an arbiter: in the other topologies etcd does not run in the observed pods, or has
+ * too few members for a quorum check.
  */
 export function topologyObjection({ topology }: EtcdObservation): EtcdObjection | undefined {
   const name = valueOf(topology)?.controlPlane;
   if (name === undefined || name === 'HighlyAvailable') return undefined;
-  const because = `the control plane ${otherTopologies[name] ?? 'is of a topology that this recovery does not know'}`;
+  const because = `the control plane ${otherTopologies[name] ?? 'has a topology that this recovery does not recognize'}`;
   return objection('TopologyNotSupported', because, [
     factOf(topology, 'controlPlaneTopology', ({ controlPlane }) => controlPlane),
   ]);
@@ -103,11 +105,13 @@ export function kindOf({ version, operator }: EtcdObservation): { kind: Operator
   const release = valueOf(version);
   const seen = valueOf(operator);
   const found =
-    release && seen ? operatorKind(release.version, seen) : { unsupported: 'it could not be read' };
+    release && seen
+      ? operatorKind(release.version, seen)
+      : { unsupported: 'the release or the operator could not be read' };
   if ('kind' in found) return found;
   return objection(
     'UnsupportedRelease',
-    `what this cluster's etcd operator does is not known: ${found.unsupported}`,
+    `the behavior of this cluster's etcd operator is unknown: ${found.unsupported}`,
     [factOf(version, 'ClusterVersion', (value) => value.version)],
   );
 }
@@ -125,14 +129,16 @@ export function operatorObjection(
   if (!seen) return undefined;
   const { source } = operator;
   if (seen.managementState !== 'Managed') {
-    return objection('OperatorUnmanaged', 'the etcd operator is not managed, so it would not do its part', [
-      { fact: `managementState: ${seen.managementState}`, source },
-    ]);
+    return objection(
+      'OperatorUnmanaged',
+      'the etcd operator is not managed, so it would not perform its part of the recovery',
+      [{ fact: `managementState: ${seen.managementState}`, source }],
+    );
   }
   const { lease } = seen;
   if (lease.state === 'free') return undefined;
   if (lease.state === 'foreign') {
-    const because = 'somebody else has set the override that turns the operator’s quorum guard off';
+    const because = 'the override that disables the operator’s quorum guard was set outside this run';
     return objection(
       'ForeignOverride',
       because,
@@ -141,32 +147,32 @@ export function operatorObjection(
   }
   const { owner: held, deadline } = lease.lease;
   if (owner && held.workflow === owner.workflow && held.run === owner.run) return undefined;
-  const fact = `lease of ${held.workflow} (run ${held.run}) until ${deadline}`;
-  return objection('ForeignOverride', 'the override is lent to another run, which has not given it back', [
+  const fact = `temporary override by ${held.workflow} (run ${held.run}) until ${deadline}`;
+  return objection('ForeignOverride', 'another run set the override and has not reverted it', [
     { fact, source },
   ]);
 }
 
-/** A master that may be rebooted at any moment could take the quorum with it while another member is missing. */
+/** Rebooting a master while another member is missing could break quorum. */
 export function remediationObjection({ remediators, masters }: EtcdObservation): EtcdObjection | undefined {
   const begun = (valueOf(remediators) ?? []).flatMap((one) =>
     (one.remediates ?? [])
       .filter((node) => masters.some(({ name }) => name === node))
-      .map((node) => ({ fact: `${remediatorName(one)} remediates ${node}`, source: remediators.source })),
+      .map((node) => ({ fact: `${remediatorName(one)} is remediating ${node}`, source: remediators.source })),
   );
   if (begun.length === 0) return undefined;
-  const because = 'a health check has begun to remediate a master, which may be rebooted at any moment';
+  const because = 'a health check is remediating a master, which may be rebooted at any moment';
   return objection('RemediationInProgress', because, begun);
 }
 
 export function agreementObjection({ survey, standings }: Assessment): EtcdObjection | undefined {
   const mixed = standings.find(({ standing }) => standing === 'mixed');
-  const why = survey.disagreement ?? (mixed && `not all of them reach the member on ${mixed.master.name}`);
+  const why = survey.disagreement ?? (mixed && `only some can reach the member on ${mixed.master.name}`);
   if (why === undefined) return undefined;
-  return objection('SurvivorsDisagree', `the survivors do not agree: ${why}`, standingFacts(standings));
+  return objection('SurvivorsDisagree', `the surviving members disagree: ${why}`, standingFacts(standings));
 }
 
-/** If the database is fuller than this, there may be no room for what a recovery writes. */
+/** Above this fraction of the quota, there may be no space for the recovery's writes. */
 const fullAt = 0.85;
 
 export function alarmObjection({ survey }: Assessment): EtcdObjection | undefined {
@@ -175,16 +181,15 @@ export function alarmObjection({ survey }: Assessment): EtcdObjection | undefine
     const types = (valueOf(alarms) ?? []).map(({ type }) => type);
     const raised = alarms.known
       ? alarms.value.map(({ memberId, type }) => ({
-          fact: `alarm ${type} of ${memberId}`,
+          fact: `alarm ${type} on member ${memberId}`,
           source: alarms.source,
         }))
       : [];
     if (types.includes('CORRUPT'))
-      return objection('EtcdDataCorrupt', 'etcd has raised the alarm CORRUPT', raised);
+      return objection('EtcdDataCorrupt', 'etcd has raised the CORRUPT alarm', raised);
     if (types.includes('NOSPACE'))
-      return objection('EtcdOutOfSpace', 'etcd has raised the alarm NOSPACE', raised);
-    if (types.length > 0)
-      return objection('EvidenceIncomplete', 'etcd has raised an alarm that is not known', raised);
+      return objection('EtcdOutOfSpace', 'etcd has raised the NOSPACE alarm', raised);
+    if (types.length > 0) return objection('EvidenceIncomplete', 'etcd has raised an unknown alarm', raised);
     const { dbSizeBytes = 0, dbQuotaBytes } = valueOf(status) ?? {};
     if (dbQuotaBytes !== undefined && dbSizeBytes >= fullAt * dbQuotaBytes) {
       const fact = `database on ${master.name}: ${dbSizeBytes} of ${dbQuotaBytes} bytes`;

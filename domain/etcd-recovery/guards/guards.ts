@@ -11,8 +11,8 @@ export interface Asking {
 }
 
 /**
- * What must be true of the whole cluster before a member is touched. Checked before the plan is made, and again directly before
- * the membership is changed. `named`: the master that is meant; undefined: the only one that is broken.
+ * Cluster-wide preflight checks. They run before planning and again immediately before a membership change.
+ * `named`: the requested master; undefined means the only broken one.
  */
 export function clusterObjection(
   assessment: Assessment,
@@ -21,7 +21,7 @@ export function clusterObjection(
 ): EtcdObjection | undefined {
   return firstObjection(assessment, [
     agreementObjection,
-    // Before looking for a broken member: nobody must be told that all are healthy while an alarm is raised.
+    // Before the target check, so that the cluster is never reported as healthy while an alarm is active.
     alarmObjection,
     (one: Assessment) => targetObjection(one, named),
     (one: Assessment) => operatorObjection(one.observation, owner),

@@ -16,18 +16,18 @@ export function targetObjection(
   const evidence = standingFacts(standings);
   if (named !== undefined && !masters.some(({ name }) => name === named)) {
     const fact = `masters of ${cluster}: ${namesOf(masters)}`;
-    return objection('UnknownNode', `${named} is not among the masters of ${cluster}`, [
+    return objection('UnknownNode', `${named} is not a master of ${cluster}`, [
       { fact, source: 'clusters.yaml' },
     ]);
   }
   const unclear = standings.find(({ standing }) => standing === 'unknown');
   if (unclear) {
-    const because = `how etcd on ${unclear.master.name} is could not be learnt from every survivor`;
+    const because = `the health of etcd on ${unclear.master.name} could not be read from every surviving member`;
     return objection('EvidenceIncomplete', because, [...evidence, ...unreadViews(assessment)]);
   }
   if (broken.length > 1) {
     const names = namesOf(broken.map(({ master }) => master));
-    return objection('TwoMembersBad', `more than one member is bad or missing: ${names}`, evidence);
+    return objection('TwoMembersBad', `more than one member is unhealthy or missing: ${names}`, evidence);
   }
   return candidateObjection(assessment, named, evidence);
 }
@@ -40,11 +40,11 @@ function candidateObjection(
   const { standings, broken, observation } = assessment;
   const claimed = standings.find(({ standing }) => standing === 'several');
   if (claimed) {
-    return objection('TwoCandidates', `several members claim to be on ${claimed.master.name}`, evidence);
+    return objection('TwoCandidates', `multiple members use an address of ${claimed.master.name}`, evidence);
   }
   const [target] = broken;
   if (target?.standing === 'unmatched') {
-    const because = `which member belonged to ${target.master.name} cannot be told: no peer URL matches an address that it is known to have had`;
+    const because = `the member of ${target.master.name} cannot be identified: no peer URL matches a known current or former address of that node`;
     return objection('NoMemberMatches', because, evidence);
   }
   if (target) {
@@ -52,7 +52,7 @@ function candidateObjection(
     if (others.length > 0) {
       return objection(
         'TwoCandidates',
-        `etcd on ${target.master.name} is bad, and another master disagrees too`,
+        `etcd on ${target.master.name} is unhealthy, and another master also has an address mismatch`,
         others,
       );
     }
@@ -68,7 +68,7 @@ function candidateObjection(
           ...evidence,
           ...disagreeing(assessment),
         ])
-      : objection('UnexpectedMemberCount', 'a member is listed that belongs to no master', evidence);
+      : objection('UnexpectedMemberCount', 'a listed member does not belong to any master', evidence);
   }
   return undefined;
 }
@@ -77,7 +77,7 @@ function healthyBecause(named: string | undefined, cluster: string): string {
   return named === undefined ? `every etcd member of ${cluster} is healthy` : `etcd on ${named} is healthy`;
 }
 
-/** Other masters whose pod contradicts their Node: each of them might be the broken one. */
+/** Other masters whose pod spec contradicts their Node. Any of them could be the broken one. */
 function disagreeing({ observation: { masters } }: Assessment, except?: string): Evidence[] {
   return masters
     .filter(({ name }) => name !== except)
@@ -88,15 +88,15 @@ function disagreeing({ observation: { masters } }: Assessment, except?: string):
 function unreadViews({ observation: { masters } }: Assessment): Evidence[] {
   return unreadFacts(
     masters.flatMap(({ name, view }): NamedReading[] => [
-      [`who etcd on ${name} is`, view.self],
-      [`members as ${name} lists them`, view.members],
+      [`identity of etcd on ${name}`, view.self],
+      [`member list from ${name}`, view.members],
       [`linearizable read on ${name}`, view.read],
-      [`members as ${name} reaches them`, view.reach],
+      [`member reachability from ${name}`, view.reach],
     ]),
   );
 }
 
-/** Membership must not be changed while there is a member that is neither a voter at a master nor the target. */
+/** Membership must not change while any member other than the target is not a voter on a master. */
 export function learnerObjection({ survey, standings }: Assessment): EtcdObjection | undefined {
   const joining = standings.some(({ standing }) => standing === 'joining');
   const broken = standings.some(({ standing }) => ['bad', 'absent'].includes(standing));
@@ -104,7 +104,7 @@ export function learnerObjection({ survey, standings }: Assessment): EtcdObjecti
   if (pending.length === 0 || (joining && !broken && pending.length === 1)) return undefined;
   return objection(
     'LearnerInTheWay',
-    'a member that is still a learner, or has not started, stands in the way',
+    'a member that is still a learner or has not started blocks the recovery',
     standingFacts(standings),
   );
 }
@@ -141,7 +141,7 @@ export function fitnessObjection(
     ]),
   );
   if (unread.length > 0)
-    return objection('EvidenceIncomplete', 'a survivor could not be asked everything', unread);
+    return objection('EvidenceIncomplete', 'some queries to a surviving member failed', unread);
 
   const evidence = survivors.map(({ master: { name, view } }) =>
     factOf(view.status, `etcd on ${name}`, (status) =>
@@ -157,34 +157,32 @@ export function fitnessObjection(
   if (leaders.size !== 1 || new Set(states.map(({ raftTerm }) => raftTerm)).size !== 1 || !led) {
     return objection(
       'LeaderUnclear',
-      'the survivors do not agree on one leader among them and on one term',
+      'the surviving members do not agree on a term and on a leader among them',
       evidence,
     );
   }
   const indexes = states.flatMap(({ raftIndex, raftAppliedIndex }) => [raftIndex, raftAppliedIndex]);
   const gap = Math.max(...indexes) - Math.min(...indexes);
   if (gap > raftGapAtMost || states.some(({ errors, learner }) => errors.length > 0 || learner)) {
-    return objection('SurvivorLagging', 'a survivor is behind, or reports errors of its own', evidence);
+    return objection('SurvivorLagging', 'a surviving member is lagging or reports errors', evidence);
   }
   const down = observation.masters.find(
     ({ name, node }) =>
       survivors.some(({ master }) => master.name === name) && valueOf(node)?.ready !== 'True',
   );
-  if (down) return objection('OtherMasterUnhealthy', `the Node ${down.name} is not Ready`, [nodeFact(down)]);
+  if (down) return objection('OtherMasterUnhealthy', `Node ${down.name} is not Ready`, [nodeFact(down)]);
   const leaving = survivors.find(({ master: { machine } }) => {
     const seen = valueOf(machine);
     return seen?.state === 'present' && seen.deleting;
   });
   if (!leaving) return undefined;
   const { name, machine } = leaving.master;
-  return objection(
-    'OtherMasterUnhealthy',
-    `the Machine of ${name} is being deleted, and its member with it`,
-    [factOf(machine, `Machine of ${name}`, () => 'it has a deletionTimestamp')],
-  );
+  return objection('OtherMasterUnhealthy', `the Machine of ${name} is being deleted, along with its member`, [
+    factOf(machine, `Machine of ${name}`, () => 'deletionTimestamp is set'),
+  ]);
 }
 
-/** Every member that others call healthy must have answered itself, and at least two of them. */
+/** Every member reported as healthy must have responded directly, and there must be at least two. */
 function unaskedObjection({
   survey,
   standings,
@@ -197,7 +195,7 @@ function unaskedObjection({
   const names = namesOf(silent.map(({ master }) => master));
   return objection(
     'EvidenceIncomplete',
-    `not every survivor could be asked itself: ${names}`,
+    `some surviving members could not be queried directly: ${names}`,
     standingFacts(standings),
   );
 }

@@ -11,11 +11,11 @@ import type { Strategy } from '../plan/strategy.ts';
 import type { EtcdObjection, EtcdRefusal } from '../refusals.ts';
 import { nodeFact } from './members.ts';
 
-/** A node that is not Ready has another fault to mend first, and a kubelet that cannot authenticate never replaces a pod. */
+/** A node that is not Ready must be fixed first, and a kubelet that cannot authenticate never replaces a pod. */
 export function nodeObjection({ master }: Standing): EtcdObjection | undefined {
   const { node, kubelet, name } = master;
   if (valueOf(node)?.ready !== 'True') {
-    return objection('NodeNotReady', `the Node ${name} is not Ready, so its member is only the victim`, [
+    return objection('NodeNotReady', `Node ${name} is not Ready, so the member failure is only a symptom`, [
       nodeFact(master),
     ]);
   }
@@ -25,7 +25,7 @@ export function nodeObjection({ master }: Standing): EtcdObjection | undefined {
   if (!kubelet.known) {
     return objection(
       'EvidenceIncomplete',
-      `whether the kubelet on ${name} authenticates could not be learnt`,
+      `could not determine whether the kubelet on ${name} authenticates`,
       [fact],
     );
   }
@@ -41,16 +41,16 @@ const refusedCauses: Partial<Record<Cause, EtcdRefusal>> = {
   unseen: 'EvidenceIncomplete',
 };
 
-/** A member is touched only if it will not recover by itself, the reason is known, and two independent signals show it. */
+/** A member is changed only if it will not recover on its own and two independent signals show the cause. */
 export function causeObjection(fault: Fault, { master }: Standing): EtcdObjection | undefined {
   const reason = refusedCauses[fault.cause];
-  const unread = unreadFacts([[`etcd's files and logs on ${master.name}`, master.host]]);
+  const unread = unreadFacts([[`etcd files and logs on ${master.name}`, master.host]]);
   if (reason !== undefined) return objection(reason, fault.sentence, [...fault.signals, ...unread]);
   if (countOrigins(fault) >= 2) return undefined;
-  return objection('FaultNotExplained', `${fault.sentence}, but only one place says so`, fault.signals);
+  return objection('FaultNotExplained', `${fault.sentence}, but only one source shows this`, fault.signals);
 }
 
-/** The operator adds a member only if its Machine is fit, and says so only in a verbose log. */
+/** The operator adds a member only if its Machine is eligible, and logs that only at high verbosity. */
 export function machineObjection(
   standing: Standing,
   { observation }: Assessment,
@@ -66,20 +66,22 @@ export function machineObjection(
   if (!countsMachines(observation.masters)) return undefined;
   const seen = machine.value;
   if (seen.state !== 'present') {
-    return objection('MachineUnfit', `${name} has no Machine, and other masters have one that is running`, [
+    return objection('MachineUnfit', `${name} has no Machine, but other masters have a running Machine`, [
       { fact: 'no Machine', source: machine.source },
     ]);
   }
   if (!seen.deleting && seen.quorumHook) return undefined;
   const fact = `Machine ${seen.name}: phase ${seen.phase}, ${seen.deleting ? 'being deleted' : 'not being deleted'}, preDrain hook EtcdQuorumOperator ${seen.quorumHook ? 'present' : 'absent'}`;
-  return objection('MachineUnfit', `the operator would add no member for ${name}: its Machine is not fit`, [
-    { fact, source: machine.source },
-  ]);
+  return objection(
+    'MachineUnfit',
+    `the operator would not add a member for ${name}: its Machine is not eligible`,
+    [{ fact, source: machine.source }],
+  );
 }
 
 const mebibyte = 1024 * 1024;
 
-/** For the snapshot, and for its restored form while it is verified. */
+/** Space for the snapshot and for the test restore that verifies it. */
 export function roomNeeded({ survey }: Assessment): number {
   const sizes = survey.survivors.map(({ master }) => valueOf(master.view.status)?.dbSizeBytes ?? 0);
   return roomForSnapshot(Math.max(0, ...sizes));
@@ -89,7 +91,7 @@ export function roomForSnapshot(dbSizeBytes: number): number {
   return 2 * dbSizeBytes + 64 * mebibyte;
 }
 
-/** The old data stays on the disk, in quarantine or archived by the pod, while the new member receives a whole database. */
+/** The old data stays on disk, quarantined or archived, while the new member receives a full database. */
 export function learnerRoomObjection(
   { master }: Standing,
   { survey }: Assessment,
@@ -100,9 +102,11 @@ export function learnerRoomObjection(
   if (strategy !== 'replace' || !master.host.known || master.host.value.data.freeBytes >= needed)
     return undefined;
   const fact = `${sizeOf(master.host.value.data.freeBytes)} free in /var/lib/etcd, ${sizeOf(needed)} needed`;
-  return objection('NotAnEtcdFault', `${master.name} has no room for the database of a new member`, [
-    { fact, source: master.host.source },
-  ]);
+  return objection(
+    'NotAnEtcdFault',
+    `${master.name} does not have enough disk space for a new member's database`,
+    [{ fact, source: master.host.source }],
+  );
 }
 
 export function roomObjection(assessment: Assessment): EtcdObjection | undefined {
@@ -112,7 +116,7 @@ export function roomObjection(assessment: Assessment): EtcdObjection | undefined
   const rooms = survey.survivors.map(({ master }) =>
     factOf(
       master.room,
-      `room on ${master.name}`,
+      `disk space on ${master.name}`,
       ({ freeBytes }) => `${freeBytes} bytes free, ${needed} needed`,
     ),
   );
@@ -121,37 +125,33 @@ export function roomObjection(assessment: Assessment): EtcdObjection | undefined
     return objection(
       isRead ? 'NoRoomForSnapshot' : 'EvidenceIncomplete',
       isRead
-        ? 'no survivor has room for a snapshot'
-        : 'whether a survivor has room for a snapshot could not be learnt',
+        ? 'no healthy master has enough disk space for a snapshot'
+        : 'could not determine whether a healthy master has enough disk space for a snapshot',
       rooms,
     );
   }
   const fact = factOf(
     copies,
-    'place for copies',
+    'directory for snapshot copies',
     ({ freeBytes }) => `${freeBytes} bytes free, ${needed} needed`,
   );
   if (!copies.known)
-    return objection('EvidenceIncomplete', 'the place for the copy could not be read', [fact]);
+    return objection('EvidenceIncomplete', 'the directory for snapshot copies could not be read', [fact]);
   if (copies.value.recipient === '') {
     return objection(
       'SnapshotRecipientMissing',
-      'the inventory names no key to which the copy could be encrypted',
+      'the inventory has no public key to encrypt the snapshot copy',
       [fact],
     );
   }
   return copies.value.freeBytes >= needed
     ? undefined
-    : objection('NoRoomForSnapshot', 'there is no room for the copy of the snapshot', [fact]);
+    : objection('NoRoomForSnapshot', 'there is not enough disk space for the snapshot copy', [fact]);
 }
 
 export function certificatesObjection({ master }: Standing): EtcdObjection | undefined {
   const unread = unreadFacts([[`certificates of ${master.name}`, master.certificates]]);
   return unread.length === 0
     ? undefined
-    : objection(
-        'EvidenceIncomplete',
-        `what the certificates of ${master.name} are for could not be read`,
-        unread,
-      );
+    : objection('EvidenceIncomplete', `the certificates of ${master.name} could not be read`, unread);
 }

@@ -13,12 +13,12 @@ import type { EtcdPolicy } from '../policy.ts';
 import { type EtcdRefusal, refuseFor } from '../refusals.ts';
 import { remediationObjection } from './cluster.ts';
 
-/** For how long every look has seen this fault. */
+/** How long the fault has been observed without interruption. */
 function seenMs({ sighting, observation }: Assessment): number {
   return sighting ? elapsedMs(sighting.since, observation.at) : 0;
 }
 
-/** What passes by itself is waited for, and refused once it has taken too long. */
+/** Waits for a temporary condition to clear, and refuses after a timeout. */
 function waitFor(
   isPatient: boolean,
   reason: EtcdRefusal,
@@ -28,10 +28,10 @@ function waitFor(
   return isPatient ? wait(reason, because, evidence) : refuseFor(objection(reason, because, evidence));
 }
 
-/** Those that masters and an arbiter belong to; in every other pool there are only workers. */
+/** The pools of masters and arbiters. All other pools contain only worker nodes. */
 const poolsOfMasters = ['master', 'arbiter'];
 
-/** An upgrade, a new machine configuration and a remediation restart masters, so they must end before a member is touched. */
+/** Upgrades, machine config rollouts and remediations restart masters, so they must finish first. */
 export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
   const { observation } = assessment;
   const { version, pools } = observation;
@@ -47,7 +47,7 @@ export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait |
         ({ state, version: name, since }) => `${name} ${state} since ${since}`,
       ),
     ];
-    const because = 'an upgrade is in progress, and it restarts masters by itself';
+    const because = 'an upgrade is in progress, which restarts masters';
     return waitFor(isPatient, 'UpgradeInProgress', because, evidence);
   }
   const updating = (valueOf(pools) ?? []).filter(
@@ -58,28 +58,25 @@ export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait |
     fact: `MachineConfigPool ${name} updating since ${since}`,
     source: pools.source,
   }));
-  const because = 'a new machine configuration is being rolled out, and it reboots nodes by itself';
+  const because = 'a new machine configuration is being rolled out, which reboots nodes';
   return waitFor(isPatient, 'MachineConfigRollOut', because, evidence);
 }
 
-/**
- * A roll-out restarts members by itself, so it is waited for; but not if it waits for the broken member alone, since it would
- * never end.
- */
+/** Waits for a rollout, which restarts members, unless only the broken member blocks it: then it would never finish. */
 export function rollOutWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
   const { rollOut, fault, sighting, observation } = assessment;
   if (!rollOut || rollOut.state === 'settled') return undefined;
   const stoodMs = sighting ? elapsedMs(sighting.rollOutSince, observation.at) : 0;
   if (fault && isHeldUpBy(rollOut, fault.node) && stoodMs >= policy.rollOutStandstillMs) return undefined;
   const evidence = [
-    { fact: `roll-out of the etcd operator at ${rollOut.position}`, source: observation.operator.source },
+    { fact: `etcd operator rollout at ${rollOut.position}`, source: observation.operator.source },
   ];
   const isPatient = seenMs(assessment) < policy.patienceMs;
-  const because = `the etcd operator is rolling out a revision${isPatient ? '' : ', and it does not end'}`;
+  const because = `the etcd operator is rolling out a revision${isPatient ? '' : ', and the rollout has not finished in time'}`;
   return waitFor(isPatient, 'RollOutInProgress', because, evidence);
 }
 
-/** A learner at the address of its master: the operator or a person is adding the member again. */
+/** A learner at its master's address means that the operator or a person is adding the member back. */
 export function joiningWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
   const joining = assessment.standings.find(({ standing }) => standing === 'joining');
   if (!joining) return undefined;
@@ -87,24 +84,24 @@ export function joiningWait(assessment: Assessment, policy: EtcdPolicy): Wait | 
   const because = `the member on ${joining.master.name} has been added and is catching up`;
   return seenMs(assessment) < policy.patienceMs
     ? wait('OperatorHealing', because, evidence)
-    : refuseFor(objection('LearnerInTheWay', `${because}, and does not become a voter`, evidence));
+    : refuseFor(objection('LearnerInTheWay', `${because}, but has not become a voter`, evidence));
 }
 
-/** After this time the kubelet waits so long between restarts that a look can see a crash loop. */
+/** After this time, the kubelet's restart backoff is long enough for an observation to see a crash loop. */
 const loopShowsWithinMs = 2 * 60_000;
 
-/** A member that has only just failed, and whose disk or log says why, may be in a crash loop: the next looks will show it. */
+/** A member that just failed, with a cause on disk or in its log, may be crash-looping. Later observations will show. */
 export function failingWait(assessment: Assessment, fault: Fault): Wait | undefined {
   const isExplained = fault.signals.some(({ origin }) => origin !== 'etcd');
   if (fault.cause !== 'transient' || !isExplained || seenMs(assessment) >= loopShowsWithinMs)
     return undefined;
-  const because = `${fault.sentence}; but it has only just failed, and the next looks will show whether it goes on`;
+  const because = `${fault.sentence}; it failed only moments ago, so further checks will show whether the failure persists`;
   return wait('SeenOnlyOnce', because, fault.signals);
 }
 
 export function sightingWait(assessment: Assessment, fault: Fault, policy: EtcdPolicy): Wait | undefined {
   if (seenMs(assessment) >= policy.seenForMs) return undefined;
-  const because = `${fault.sentence}; seen only once so far, and the second look must come ${policy.seenForMs / 1_000} s later`;
+  const because = `${fault.sentence}; observed only once so far, and must be confirmed ${policy.seenForMs / 1_000} s later`;
   return wait('SeenOnlyOnce', because, fault.signals);
 }
 
@@ -123,15 +120,15 @@ export function machineWait(
     ),
     factOf(master.node, `Node ${master.name}`, ({ internalIps }) => `has ${internalIps.join(', ')}`),
   ];
-  const because = `the Machine of ${master.name} does not have its node's address yet, and until it has, the operator adds no member`;
+  const because = `the Machine of ${master.name} does not have its node's address yet, and the operator does not add a member until it does`;
   return seenMs(assessment) < policy.machinePatienceMs
     ? wait('MachineLags', because, evidence)
     : refuseFor(objection('MachineNeverFollowed', because, evidence));
 }
 
-/** The operator may heal the cluster by itself. Measured: in two minutes. */
+/** The operator may recover the cluster on its own, which took two minutes when measured. */
 export function graceWait(assessment: Assessment, fault: Fault, policy: EtcdPolicy): Wait | undefined {
   if (seenMs(assessment) >= policy.operatorGraceMs) return undefined;
-  const because = `${fault.sentence}; the operator has ${policy.operatorGraceMs / 1_000} s to mend it by itself`;
+  const because = `${fault.sentence}; the operator has ${policy.operatorGraceMs / 1_000} s to fix it automatically`;
   return wait('OperatorGrace', because, fault.signals);
 }

@@ -27,7 +27,7 @@ export interface PlanInput {
   decision: { policy: EtcdPolicy; runId: string; scripts: Record<string, string> };
 }
 
-/** Everything on a master is done by scripts, undo included, and the vote covers their text. */
+/** Scripts make every change on a master, including rollbacks, and the approval covers their contents. */
 export function scriptsNeeded(fault: Fault, standing: Standing): string[] {
   return [
     ...Object.values(etcdScripts.always),
@@ -36,7 +36,7 @@ export function scriptsNeeded(fault: Fault, standing: Standing): string[] {
   ];
 }
 
-/** Objects if a fact is missing: nothing is guessed. */
+/** Fails if a fact is missing, instead of guessing. */
 export function pinsFor({
   standing,
   fault,
@@ -51,7 +51,7 @@ export function pinsFor({
   const executor = survivors.find(({ node: name }) => hasRoom(name, assessment) && name !== fault.node);
   const cause = mendable(fault);
   if (!node || !rollOut || !executor || !cause || !areIds(fault, survey, survivors)) {
-    const because = 'the plan cannot be pinned to one cluster, one member and one survivor';
+    const because = 'the plan cannot be bound to one cluster, one target member and one surviving member';
     return objection('EvidenceIncomplete', because, standingFacts(standings));
   }
   const strategy = strategyFor(fault, decision.policy);
@@ -94,7 +94,7 @@ function areIds({ member }: Fault, { clusterId }: Survey, survivors: MemberPin[]
   return ids.every(isMemberId);
 }
 
-/** Undefined: there is no plan for this cause. The decision has refused it before. */
+/** Undefined if there is no plan for this cause, in which case a preflight check has already failed. */
 function mendable({ cause }: Fault): FaultKind | undefined {
   return cause === 'transient' || cause === 'host' || cause === 'unexplained' || cause === 'unseen'
     ? undefined
@@ -119,7 +119,7 @@ function pick(scripts: Record<string, string>, names: string[]): Record<string, 
   return Object.fromEntries(names.map((name) => [name, scripts[name] ?? '']));
 }
 
-/** Empty is not absent: anything but null counts as set, and blocks upgrades with "setting: []". */
+/** Empty differs from absent: anything but null counts as set, and blocks upgrades with "setting: []". */
 export function overridesForm(overrides: Json | undefined): 'absent' | 'empty' | 'other keys' {
   if (overrides === undefined || overrides === null) return 'absent';
   return typeof overrides === 'object' && Object.keys(overrides).length === 0 ? 'empty' : 'other keys';

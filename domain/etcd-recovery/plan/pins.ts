@@ -8,11 +8,11 @@ import type { CertificateCure, Strategy } from './strategy.ts';
 export type EtcdPlan = Plan<'EtcdRecovery', EtcdPins>;
 
 /**
- * The facts to which the steps of EtcdRecovery are pinned. Members are pinned by id and not by name: the healthy new member has
- * the same name as the one that was to be removed.
+ * The facts that the steps of EtcdRecovery are bound to. Members are identified by ID, because the healthy replacement
+ * has the same name as the member to remove.
  */
 export interface EtcdPins extends RunPins, QuarantinePins {
-  /** Hexadecimal, like every id here. */
+  /** Hexadecimal, like every ID here. */
   clusterId: string;
   cause: FaultKind;
   strategy: Strategy;
@@ -22,27 +22,25 @@ export interface EtcdPins extends RunPins, QuarantinePins {
     nodeUid: string;
     /** InternalIPs of the Node, where the healthy member will be. */
     addresses: string[];
-    /** Absent: it is not listed any more, so there is nothing to remove. */
+    /** Absent if the member is no longer listed, so there is nothing to remove. */
     member?: { id: string; peerUrls: string[] };
-    /** With `in-place`: what its peer URL becomes. */
+    /** Set for `in-place`. */
     newPeerUrl?: string;
   };
   /** The member through which the snapshot is taken and the membership is changed. Never the target. */
   executor: MemberPin;
-  /** All who must agree, including the executor. */
+  /** The members that must agree, including the executor. */
   survivors: MemberPin[];
   certificates: CertificateCure;
-  /**
-   * Whether `spec.unsupportedConfigOverrides` was set before. Its contents are not ours: the lease puts them back as they were.
-   */
+  /** The previous state of `spec.unsupportedConfigOverrides`. Reverting the override restores its contents. */
   overrides: 'absent' | 'empty' | 'other keys';
-  /** Those that are paused meanwhile, except what somebody else has paused. */
+  /** The remediators to pause, excluding any paused outside cpr. */
   remediators: RemediatorPin[];
-  /** The public key to which the copy of the snapshot is encrypted. */
+  /** The public key that encrypts the snapshot copy. */
   recipient: string;
 }
 
-/** As much of them as tells whether a goal is reached. */
+/** The subset of the parameters needed to check whether a goal is reached. */
 export interface GoalPins extends Pick<EtcdPins, 'clusterId' | 'strategy' | 'survivors' | 'overrides'> {
   target: Omit<EtcdPins['target'], 'nodeUid'>;
   certificates: Pick<CertificateCure, 'cure'>;

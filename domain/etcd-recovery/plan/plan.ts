@@ -29,27 +29,29 @@ export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdObjection {
 
 function strategyWords({ strategy, target }: EtcdPins): string {
   return strategy === 'replace' && target.member === undefined
-    ? 'So nothing is removed: the operator is brought to add a new one.'
+    ? 'No removal is needed, and the plan makes the operator add a new member.'
     : strategies[strategy];
 }
 
 const strategies: Record<Strategy, string> = {
-  replace: 'It is removed, and the operator adds a new one in its place.',
+  replace: 'The plan removes the member, and the operator adds a replacement.',
   'in-place':
-    'It keeps its identity and its data and is told its new address, as this cluster’s policy asks for; the platform’s vendor does not document this.',
-  rewrite: 'Its data is sound, so the member stays, and the operator writes its files anew.',
+    'The member keeps its ID and data and gets its new address, as this cluster’s policy requests; the platform vendor does not document this procedure.',
+  rewrite: 'The data is intact, so the member stays and the operator rewrites its files.',
 };
 
 function proofFor({ target, survivors, certificates, strategy }: EtcdPins): string[] {
   const voters = survivors.length + 1;
   return [
-    `${voters} voters and nobody else, one of them at ${target.addresses.join(' or ')}, each healthy as every other reaches it`,
-    ...(strategy === 'replace' && target.member ? [`member ${target.member.id} is listed by nobody`] : []),
-    'one leader, one term, a small gap between the members, no alarm',
-    'the same hash of the data on every member at one revision',
-    `certificates for ${target.addresses.join(', ')}, in the secrets${certificates.cure === 'none' ? '' : ', renewed,'} and inside etcd-all-certs`,
-    'the operator’s conditions settled and every node at its newest revision',
-    'unsupportedConfigOverrides exactly as it was before',
+    `${voters} voters and no other members, one of them at ${target.addresses.join(' or ')}, each healthy and reachable from all the others`,
+    ...(strategy === 'replace' && target.member
+      ? [`member ${target.member.id} is not in any member list`]
+      : []),
+    'one leader, one term, little replication lag, and no alarms',
+    'the same data hash on every member at the same revision',
+    `certificates for ${target.addresses.join(', ')}, in the secrets${certificates.cure === 'none' ? '' : ', renewed,'} and in etcd-all-certs`,
+    'the operator’s conditions have settled, and every node is at the latest revision',
+    'unsupportedConfigOverrides is exactly as it was before',
   ];
 }
 
@@ -62,12 +64,12 @@ function residualRisk(pins: EtcdPins, { survey, observation }: Assessment): stri
   const versions = survey.survivors.flatMap(({ master }) => valueOf(master.view.status)?.version ?? []);
   return [
     tolerance === 0
-      ? `Until ${target.node} is a healthy voter again, one more failure is an outage.`
-      : `Until ${target.node} is a healthy voter again, ${tolerance} more may fail.`,
-    `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} holds every Secret of the cluster and stays there until a person deletes it; its encrypted copy stays as long as the inventory says.`,
+      ? `Until ${target.node} is a healthy voter again, one more failure causes an outage.`
+      : `Until ${target.node} is a healthy voter again, ${tolerance} more can fail.`,
+    `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it. Its encrypted copy follows the retention setting in the inventory.`,
     ...(cause === 'data-corrupt'
       ? [
-          `The old data stays in ${quarantine} on ${target.node} until a person deletes it.${vendorRestoreWarning(quarantine)}`,
+          `The old data stays in ${quarantine} on ${target.node} until you delete it.${vendorRestoreWarning(quarantine)}`,
         ]
       : []),
     whyUnknown(pins),
@@ -78,18 +80,18 @@ function residualRisk(pins: EtcdPins, { survey, observation }: Assessment): stri
 
 function whyUnknown({ cause, target: { node } }: EtcdPins): string {
   return cause === 'address-changed'
-    ? `Why the address of ${node} changed is not known to this run; load balancers, DNS and firewalls that name the old one are not touched.`
-    : `What brought ${node} into this state is not known to this run: find out, or it happens again.`;
+    ? `This run does not determine why the address of ${node} changed, and does not update load balancers, DNS or firewalls that use the old address.`
+    : `This run does not determine the root cause on ${node}. Investigate it, or the fault will recur.`;
 }
 
 function releaseRisks(release: string): string[] {
   if (!isUnreadRelease(release)) return [];
   return [
-    `Release ${release} is newer than any whose etcd operator is known: it is expected to do what that of 5.1 does.`,
+    `Release ${release} is newer than any known release. Its etcd operator is assumed to behave as in 5.1.`,
   ];
 }
 
-/** Bugs of etcd itself that matter after a replacement. */
+/** etcd bugs that matter after a replacement. */
 function versionRisks(versions: string[], replaces: boolean): string[] {
   return versions.flatMap((version) => {
     const [major = 0, minor = 0, patch = 0] = version.split('.').map(Number);
@@ -99,11 +101,11 @@ function versionRisks(versions: string[], replaces: boolean): string[] {
       risks.push(`etcd ${version} can lose writes in a crash under load (fixed in 3.5.3): compare the data.`);
     if (replaces && patch < 20)
       risks.push(
-        `etcd ${version} keeps promotions where 3.6 does not look: go to 3.5.20 or later before any upgrade to 3.6.`,
+        `etcd ${version} stores learner promotions where 3.6 does not read them: upgrade to 3.5.20 or later before any upgrade to 3.6.`,
       );
     if (replaces && patch < 26)
       risks.push(
-        `etcd ${version} may bring removed members back in an upgrade to 3.6: go to 3.5.26 or later first.`,
+        `etcd ${version} may bring removed members back in an upgrade to 3.6: upgrade to 3.5.26 or later first.`,
       );
     return risks;
   });

@@ -8,8 +8,9 @@ import { valueOf } from '../../cluster/reading.ts';
 import type { EtcdPolicy } from '../policy.ts';
 
 /**
- * `replace`: the member is removed, and a new one takes its place. `in-place`: it keeps its identity and its data, and gets its
- * new address. `rewrite`: it keeps both, and only its files are written again.
+ * - `replace`: remove the member and add a new one.
+ * - `in-place`: keep the member's ID and data, and update its address.
+ * - `rewrite`: keep the member's ID and data, and only rewrite its files.
  */
 export type Strategy = 'replace' | 'in-place' | 'rewrite';
 
@@ -19,15 +20,16 @@ export function strategyFor(fault: Fault, policy: EtcdPolicy): Strategy {
   return isUpdatable && policy.inPlace ? 'in-place' : 'replace';
 }
 
-/** How certificates are renewed that are not valid for the node. */
+/** How to renew certificates that are not valid for the node. */
 export interface CertificateCure {
   /**
-   * `none`: they are valid. `operator`: it renews them as soon as the override is on. `drop-from-all-certs`: one key is removed
-   * from `etcd-all-certs`, which makes the signer run even during a roll-out. `delete-secrets`: those secrets are deleted, and
-   * the operator creates them again; during a roll-out it does not.
+   * - `none`: the certificates are valid.
+   * - `operator`: the operator renews them as soon as the override is set.
+   * - `drop-from-all-certs`: remove one key from `etcd-all-certs`, which makes the signer run even during a rollout.
+   * - `delete-secrets`: delete the secrets so that the operator recreates them. Does not work during a rollout.
    */
   cure: 'none' | 'operator' | 'drop-from-all-certs' | 'delete-secrets';
-  /** The secrets with such a certificate. */
+  /** The secrets with an invalid certificate. */
   secrets: string[];
 }
 
@@ -47,16 +49,16 @@ export function certificateCure(
 }
 
 /**
- * Whether the operator must make a new revision, for which its quorum guard is lifted. Lost data at the same address needs none:
- * the pod waits and is added. A roll-out in progress passes the guard by itself, and is enough after a change of address; but it
- * does not write damaged files on the node again.
+ * Whether the operator must create a revision, which requires disabling its quorum guard. Lost data at the same address
+ * needs none: the pod waits until its member is added. A rollout in progress is already past the guard and is enough
+ * after an address change, but it does not rewrite damaged files on the node.
  */
 export function needsOverride({ cause }: Fault, rollOut: RollOut): boolean {
   if (cause === 'data-lost' || cause === 'data-corrupt') return false;
   return rollOut.state === 'settled' || cause !== 'address-changed';
 }
 
-/** Sound data is not touched. After a change of address the pod itself moves the old data aside. */
+/** Intact data is never moved. After an address change, the pod archives the old data itself. */
 export function needsQuarantine(fault: Fault, { master }: Standing): boolean {
   if (fault.cause === 'data-corrupt') return true;
   return fault.cause === 'not-rejoined' && (valueOf(master.host)?.data.faults.length ?? 0) > 0;
