@@ -1,20 +1,20 @@
-/** Tunables of one cluster's recoveries of etcd. Durations in milliseconds. */
+/** Per-cluster settings for etcd recoveries. Durations are in milliseconds. */
 export interface EtcdPolicy {
-  /** How long a fault must have been seen before it counts. The operator itself needs up to two minutes to notice one. */
+  /** How long a fault must be observed before it counts. The operator needs up to two minutes to detect one. */
   seenForMs: number;
-  /** How long the quorum must have been away, and every master up, before it is restored: longer than a restart takes. */
+  /** How long quorum must be lost, with every master up, before a restore. Longer than a restart takes. */
   quorumAwayForMs: number;
-  /** How long the operator has to heal the cluster by itself before a recovery is proposed. */
+  /** How long the operator has to recover the cluster on its own before a recovery is proposed. */
   operatorGraceMs: number;
-  /** A roll-out that waits for the broken member alone, and has not moved for so long, will not go on by itself. */
+  /** A rollout blocked only by the broken member counts as stalled after this long without progress. */
   rollOutStandstillMs: number;
-  /** How long to wait for what must end first: an upgrade, a roll-out, a new machine configuration. */
+  /** How long to wait for an upgrade, a rollout or a machine config update to finish. */
   patienceMs: number;
   /** How long the Machine's status may lag behind its node. */
   machinePatienceMs: number;
-  /** By how many Raft entries a survivor may be behind. */
+  /** How many Raft entries a survivor may lag. */
   raftGapAtMost: number;
-  /** Keep the member after a change of address. The platform's vendor does not document that, so it is off by default. */
+  /** Keep the member after an address change. Off by default because the platform vendor does not document it. */
   inPlace: boolean;
 }
 
@@ -29,5 +29,5 @@ export const defaultEtcdPolicy: EtcdPolicy = {
   inPlace: false,
 };
 
-/** Which encrypted copies of a cluster are kept: the newest few, or those that are younger than this. The newest always is. */
+/** Which encrypted copies to keep, by count or by age. The newest is always kept. */
 export type SnapshotRetention = { copies: number } | { forMs: number };

@@ -1,5 +1,6 @@
 import { hostsOf, includesHost } from '../cluster/etcd/addresses.ts';
 import { assess, type Assessment } from '../cluster/etcd/assessment/assess.ts';
+import { memberStateText } from '../cluster/etcd/assessment/standing.ts';
 import { hasStarted, membersWithoutMaster } from '../cluster/etcd/assessment/survey.ts';
 import { certificateFaults } from '../cluster/etcd/certificates.ts';
 import { type NamedReading, unreadFacts } from '../cluster/etcd/facts.ts';
@@ -12,7 +13,7 @@ import { faultOf, prove, type Proved } from '../run/proof/claims.ts';
 import { overridesForm } from './plan/pinning.ts';
 import type { GoalPins } from './plan/pins.ts';
 
-/** `etcdctl endpoint hashkv --rev`: hashes can be compared only at the same revision. */
+/** From `etcdctl endpoint hashkv --rev`. Hashes are comparable only at the same revision. */
 export interface DataHash {
   memberId: string;
   revision: number;
@@ -26,8 +27,8 @@ export interface EtcdProofExpected {
 }
 
 /**
- * The cluster has recovered. A Ready pod does not prove that, because its probe needs no quorum, and ClusterOperator/etcd is ten
- * minutes late.
+ * Verifies that the cluster has recovered. A Ready pod is not enough, because its probe does not need quorum, and
+ * ClusterOperator/etcd lags by ten minutes.
  */
 export function proveEtcdRecovered(
   observation: EtcdObservation,
@@ -37,36 +38,39 @@ export function proveEtcdRecovered(
   const assessment = assess(observation);
   const target = observation.masters.find(({ name }) => name === pins.target.node);
   return prove([
-    { claim: 'everything was read', fault: unreadFault(observation) },
+    { claim: 'all required data was read', fault: unreadFault(observation) },
     { claim: `this is cluster ${pins.clusterId}`, fault: clusterFault(assessment, pins) },
     {
-      claim: `there are ${observation.masters.length} voters and nobody else`,
+      claim: `there are ${observation.masters.length} voters and no other members`,
       fault: votersFault(assessment),
     },
-    { claim: 'every member is healthy as every other reaches it', fault: healthFault(assessment) },
+    { claim: 'every member is healthy and reachable from all the others', fault: healthFault(assessment) },
     { claim: memberClaim(pins), fault: memberFault(assessment, pins) },
-    { claim: 'one leader, one term, a small gap', fault: raftFault(assessment, raftGapAtMost) },
-    { claim: 'no alarm is raised', fault: alarmFault(observation) },
-    { claim: 'all members hold the same data at one revision', fault: hashFault(assessment, hashes) },
     {
-      claim: `the certificates of ${pins.target.node} name its addresses`,
-      fault: target ? certificateFault(target, observation.at) : 'it is not among the masters',
+      claim: 'there is one leader, one term, and little replication lag',
+      fault: raftFault(assessment, raftGapAtMost),
+    },
+    { claim: 'there are no alarms', fault: alarmFault(observation) },
+    { claim: 'all members have the same data at the same revision', fault: hashFault(assessment, hashes) },
+    {
+      claim: `the certificates of ${pins.target.node} cover its addresses`,
+      fault: target ? certificateFault(target, observation.at) : 'the node is not a master',
     },
     { claim: 'the operator has settled', fault: operatorFault(assessment) },
-    { claim: 'every etcd pod knows every voter', fault: endpointsFault(assessment) },
-    { claim: 'no override is left', fault: overrideFault(valueOf(observation.operator), pins) },
+    { claim: 'every etcd pod lists every voter as an endpoint', fault: endpointsFault(assessment) },
+    { claim: 'no override remains', fault: overrideFault(valueOf(observation.operator), pins) },
   ]);
 }
 
-/** Most claims below would be true for an empty list, so everything must have been read. */
+/** Most postconditions are trivially true for an empty list, so every reading must have succeeded. */
 function unreadFault({ masters, operator }: EtcdObservation): string | undefined {
   const unread = unreadFacts([
     ['etcds/cluster', operator],
     ...masters.flatMap(({ name, node, view, certificates }): NamedReading[] => [
       [`Node ${name}`, node],
       [`certificates of ${name}`, certificates],
-      [`members as ${name} lists them`, view.members],
-      [`members as ${name} reaches them`, view.reach],
+      [`member list from ${name}`, view.members],
+      [`member reachability from ${name}`, view.reach],
       [`status of ${name}`, view.status],
       [`alarms of ${name}`, view.alarms],
     ]),
@@ -75,7 +79,10 @@ function unreadFault({ masters, operator }: EtcdObservation): string | undefined
 }
 
 function clusterFault({ survey }: Assessment, { clusterId }: GoalPins): string | undefined {
-  return survey.disagreement ?? (survey.clusterId === clusterId ? undefined : `it is ${survey.clusterId}`);
+  return (
+    survey.disagreement ??
+    (survey.clusterId === clusterId ? undefined : `the cluster ID is ${survey.clusterId}`)
+  );
 }
 
 function votersFault({ survey, observation: { masters } }: Assessment): string | undefined {
@@ -83,7 +90,9 @@ function votersFault({ survey, observation: { masters } }: Assessment): string |
   return faultOf([
     ...(survey.voters.length === masters.length ? [] : [`${survey.voters.length} voters`]),
     ...pending.map(({ id }) => `${id} is a learner or has not started`),
-    ...membersWithoutMaster(survey.members, masters).map(({ id }) => `${id} is at no master's address`),
+    ...membersWithoutMaster(survey.members, masters).map(
+      ({ id }) => `${id} does not match any master's address`,
+    ),
   ]);
 }
 
@@ -92,10 +101,10 @@ function healthFault({ standings, survey }: Assessment): string | undefined {
   return faultOf([
     ...standings
       .filter(({ standing }) => standing !== 'healthy')
-      .map((one) => `${one.master.name} is ${one.standing}`),
+      .map((one) => `${one.master.name}: ${memberStateText[one.standing]}`),
     ...standings
       .filter(({ master }) => !asked.includes(master.name))
-      .map(({ master }) => `${master.name} did not answer itself`),
+      .map(({ master }) => `${master.name} did not respond directly`),
   ]);
 }
 
@@ -103,11 +112,11 @@ function memberClaim({ strategy, target }: GoalPins): string {
   const where = `a voter is at ${target.addresses.join(' or ')}`;
   if (!target.member) return where;
   return strategy === 'replace'
-    ? `${where}, and member ${target.member.id} is listed by nobody`
+    ? `${where}, and member ${target.member.id} is not in any member list`
     : `${where}, and it is still member ${target.member.id}`;
 }
 
-/** By the pinned id and not by name: the old member has the same name, and may still be listed. */
+/** Compares IDs, not names: the old member has the same name and may still be listed. */
 function memberFault(
   { survey, observation }: Assessment,
   { target, strategy }: GoalPins,
@@ -116,10 +125,10 @@ function memberFault(
     hostsOf(peerUrls).some((host) => includesHost(target.addresses, host)),
   );
   const [only] = there;
-  if (!only || there.length > 1) return `${there.length} voters are there`;
+  if (!only || there.length > 1) return `${there.length} voters are at that address`;
   const { member } = target;
   if (!member) return undefined;
-  if (strategy !== 'replace') return only.id === member.id ? undefined : `it is ${only.id}`;
+  if (strategy !== 'replace') return only.id === member.id ? undefined : `the voter is member ${only.id}`;
   const lists = observation.masters.filter(({ view }) =>
     (valueOf(view.members) ?? []).some(({ id }) => id === member.id),
   );
@@ -142,26 +151,26 @@ function raftFault({ observation: { masters } }: Assessment, gapAtMost: number):
 
 function alarmFault({ masters }: EtcdObservation): string | undefined {
   const alarms = masters.flatMap(({ view }) => valueOf(view.alarms) ?? []);
-  return faultOf([...new Set(alarms.map(({ type, memberId }) => `${type} of ${memberId}`))]);
+  return faultOf([...new Set(alarms.map(({ type, memberId }) => `${type} on member ${memberId}`))]);
 }
 
 function hashFault({ survey }: Assessment, hashes: DataHash[]): string | undefined {
   const missing = survey.voters.filter(({ id }) => !hashes.some(({ memberId }) => memberId === id));
   if (missing.length > 0 || hashes.length === 0)
-    return `no hash of ${missing.map(({ id }) => id).join(', ') || 'any member'}`;
+    return `no hash from ${missing.map(({ id }) => id).join(', ') || 'any member'}`;
   const same = new Set(
     hashes.map(
       ({ revision, compactRevision, hash }) => `${hash} at ${revision}, compacted at ${compactRevision}`,
     ),
   );
-  return same.size === 1 ? undefined : `they differ: ${[...same].join('; ')}`;
+  return same.size === 1 ? undefined : `the hashes differ: ${[...same].join('; ')}`;
 }
 
 function certificateFault(target: EtcdMaster, at: string): string | undefined {
   return faultOf(certificateFaults(target, at).map(({ fact }) => fact));
 }
 
-/** The conditions that this recovery affects: others may have been Degraded for weeks for reasons of their own. */
+/** Only the conditions that this recovery affects. Others may have been Degraded for unrelated reasons. */
 const settled: Record<string, 'True' | 'False'> = {
   EtcdMembersDegraded: 'False',
   EtcdMembersProgressing: 'False',
@@ -181,8 +190,8 @@ function operatorFault({ rollOut, observation: { operator } }: Assessment): stri
 }
 
 /**
- * After a promotion one or two more revisions follow, and each restarts every member. Until the operator begins with them it looks
- * settled, but its pods still lack the new member among their endpoints.
+ * A promotion is followed by one or two more revisions, each of which restarts every member. Until they start, the
+ * operator looks settled, but its pods do not yet list the new member as an endpoint.
  */
 function endpointsFault({ survey, observation: { masters } }: Assessment): string | undefined {
   const voters = survey.voters.flatMap(({ peerUrls }) => hostsOf(peerUrls)).toSorted();
@@ -191,10 +200,10 @@ function endpointsFault({ survey, observation: { masters } }: Assessment): strin
     const endpoints = seen?.state === 'present' ? (seen.env['ALL_ETCD_ENDPOINTS'] ?? '') : '';
     return hostsOf(endpoints.split(',')).toSorted().join() !== voters.join();
   });
-  return faultOf(behind.map(({ name }) => `etcd-${name} has other endpoints than ${voters.join(', ')}`));
+  return faultOf(behind.map(({ name }) => `the endpoints of etcd-${name} differ from ${voters.join(', ')}`));
 }
 
-/** What the operator's status says is not done yet; empty: it has settled. */
+/** What the operator's status reports as unfinished; empty if it has settled. */
 export function unsettledIn({ conditions }: EtcdOperator, rollOut: RollOut | undefined): string[] {
   const wrong = conditions.filter(
     ({ type, status }) => settled[type] !== undefined && settled[type] !== status,
@@ -202,7 +211,7 @@ export function unsettledIn({ conditions }: EtcdOperator, rollOut: RollOut | und
   return [
     ...(rollOut?.state === 'settled'
       ? []
-      : [`not at its newest revision: ${rollOut?.behind.join(', ') || 'a node is being worked on'}`]),
+      : [`not at the latest revision: ${rollOut?.behind.join(', ') || 'a node is being updated'}`]),
     ...wrong.map(({ type, message }) => `${type}${message === '' ? '' : `: ${message}`}`),
   ];
 }

@@ -1,107 +1,110 @@
 import { commonRefusals, type Objection, type Refusal, refusing } from '../run/refusals.ts';
 
-/** Why no member of etcd is touched. */
+/** Reasons to refuse changing an etcd member. */
 export const etcdRefusals = {
   EvidenceIncomplete: commonRefusals.EvidenceIncomplete,
   UnknownNode: commonRefusals.UnknownNode,
   OtherMasterUnhealthy: commonRefusals.OtherMasterUnhealthy,
   ApiUnreachable: commonRefusals.ApiUnreachable,
   EtcdHealthy: {
-    handOver: 'Nothing to do here; if something is wrong all the same, `cpr diagnose` says what.',
+    handOver: 'No action needed. If something still seems wrong, run `cpr diagnose`.',
   },
   QuorumLost: {
     handOver:
-      'Do not remove or restart anything. Bring a second member back; else `cpr recover` with `--runbook EtcdQuorumRestore` finds the way that loses least.',
+      'Do not remove or restart anything. Bring a second member back. If you cannot, run `cpr recover` with `--runbook EtcdQuorumRestore` to restore quorum with the least data loss.',
   },
   TwoMembersBad: {
     handOver:
-      'Bring one of them back by other means first: this recovery replaces one member of an otherwise healthy cluster.',
+      'Recover one of these members another way first. This recovery replaces one member of an otherwise healthy cluster.',
   },
-  TwoCandidates: { handOver: 'Find out by hand which master is broken before anything is removed.' },
+  TwoCandidates: { handOver: 'Manually identify the broken master before removing anything.' },
   SurvivorsDisagree: {
     handOver:
-      'Wait until a membership change in progress is over; if they go on disagreeing, suspect a partition and look at the network between the masters.',
+      'Wait for any membership change to finish. If the members still disagree, check the network between the masters for a partition.',
     lookAgain: 'always',
   },
   NoMemberMatches: {
     handOver:
-      'Compare `etcdctl member list` with the addresses of the nodes by hand: nothing shows which member belonged to which node.',
+      'Manually compare `etcdctl member list` with the node addresses. There is no evidence of which member belonged to which node.',
   },
   UnexpectedMemberCount: {
-    handOver: 'Find out where the extra members come from, or where the missing ones are.',
+    handOver: 'Find out where the extra members came from, or why members are missing.',
   },
   LearnerInTheWay: {
-    handOver: 'Wait for the operator to promote it, or find out who added it and why it does not start.',
+    handOver:
+      'Wait for the operator to promote the learner, or find out who added it and why it does not start.',
   },
   EtcdOutOfSpace: {
     handOver:
-      'Free space first: with the alarm NOSPACE, `cpr recover` starts EtcdSpace, which does; without it, defragment one member after another, the leader last.',
+      'Free space first. If the NOSPACE alarm is active, `cpr recover` starts EtcdSpace to do that. Otherwise, defragment the members one at a time, the leader last.',
   },
   EtcdDataCorrupt: {
     handOver:
-      'Find out which member’s data is the wrong one before any is removed: see etcd’s page on data corruption.',
+      'Find out which member has the corrupt data before removing any member. See the etcd documentation on data corruption.',
   },
   LeaderUnclear: {
-    handOver: 'Look at the network and the disks of the survivors: they do not agree on one leader.',
+    handOver: 'Check the network and disks of the surviving members: they do not agree on a leader.',
     lookAgain: 'always',
   },
   SurvivorLagging: {
-    handOver: 'Wait until it has caught up; if it does not, its disk or its network is too slow.',
+    handOver: 'Wait for the member to catch up. If it does not, its disk or network is too slow.',
     lookAgain: 'was-shown',
   },
   OperatorUnmanaged: {
-    handOver:
-      'Set `managementState: Managed` on etcds/cluster, or find out why somebody took the operator off.',
+    handOver: 'Set `managementState: Managed` on etcds/cluster, or find out why the operator was disabled.',
   },
   ForeignOverride: {
     handOver:
-      'Find out who set it and why, and have it removed: a recovery never works under somebody else’s override.',
+      'Find out who set the override and why, and have it removed. A recovery never runs under an override that it did not set.',
   },
-  TopologyNotSupported: { handOver: 'Follow the platform’s own procedure for this topology.' },
+  TopologyNotSupported: { handOver: 'Follow the platform’s procedure for this topology.' },
   UnsupportedRelease: {
     handOver:
-      'Follow the operating procedure by hand: what this release’s operator does is not known well enough.',
+      'Follow the operating procedure manually: the operator’s behavior in this release is not known well enough.',
   },
   RemediationInProgress: {
     handOver:
-      'Wait until the health check has withdrawn its remediation from the healthy node; if it is paused, end its pause. Then start again.',
+      'Wait for the health check to withdraw its remediation from the healthy node. If the health check is paused, resume it. Then start again.',
   },
-  UpgradeInProgress: { handOver: 'Let the upgrade end or stop, then start again.' },
-  MachineConfigRollOut: { handOver: 'Let the MachineConfigPool end its roll-out, then start again.' },
+  UpgradeInProgress: { handOver: 'Wait for the upgrade to finish or stop, then start again.' },
+  MachineConfigRollOut: { handOver: 'Wait for the MachineConfigPool rollout to finish, then start again.' },
   RollOutInProgress: {
     handOver:
-      'Find out what the operator’s roll-out waits for (`oc get pods -n openshift-etcd -l app=installer`), then start again.',
+      'Find out what the operator’s rollout is waiting for (`oc get pods -n openshift-etcd -l app=installer`), then start again.',
   },
   NodeNotReady: {
-    handOver: 'Fix the node first; if its kubelet cannot authenticate, KubeletAuthRecovery does.',
+    handOver: 'Fix the node first. If its kubelet cannot authenticate, use KubeletAuthRecovery.',
   },
   KubeletNotAuthenticated: {
     handOver:
-      'Run KubeletAuthRecovery for this node first: its kubelet could neither stop nor replace the static pod.',
+      'Run KubeletAuthRecovery for this node first: its kubelet can neither stop nor replace the static pod.',
   },
-  MemberTransientlyBad: { handOver: 'Wait: it may come back by itself. `cpr diagnose` says how it is.' },
+  MemberTransientlyBad: {
+    handOver: 'Wait: the member may recover on its own. Check its status with `cpr diagnose`.',
+  },
   FaultNotExplained: {
     handOver:
-      'Read the logs of etcd on the node: removing a member whose fault is not understood may repeat it.',
+      'Read the etcd logs on the node. If you replace the member without knowing the cause, the fault may recur.',
   },
   NotAnEtcdFault: { handOver: 'Fix the node’s disk first: a new member would fail on it too.' },
   MachineNeverFollowed: {
     handOver:
-      'Make the Machine’s status name the node’s address (machine-controller, provider): until then the operator adds no member, and does not say so.',
+      'Get the Machine status updated with the node’s address (check the machine-controller and the provider). Until then, the operator silently does not add a member.',
   },
   MachineUnfit: {
     handOver:
-      'Give the Machine its preDrain hook EtcdQuorumOperator back, or end its deletion: the operator adds no member there.',
+      'Restore the Machine’s EtcdQuorumOperator preDrain hook, or resolve its pending deletion. Until then, the operator does not add a member there.',
   },
   NoRoomForSnapshot: {
-    handOver: 'Free space for a snapshot on a healthy master, and for its copy here, then start again.',
+    handOver:
+      'Free space for a snapshot on a healthy master, and for its copy on the worker’s host, then start again.',
   },
   SnapshotRecipientMissing: {
     handOver:
-      'Name the public key for the encrypted copy in clusters.yaml: a snapshot holds every Secret of the cluster.',
+      'Set the public key for the encrypted copy in clusters.yaml. A snapshot contains every Secret in the cluster.',
   },
   SnapshotNotVerified: {
-    handOver: 'Find out why the snapshot does not verify; without a good one nothing is removed.',
+    handOver: 'Find out why snapshot verification failed. No member is removed without a valid snapshot.',
   },
 } satisfies Record<string, Refusal>;
 

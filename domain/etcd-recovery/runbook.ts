@@ -5,7 +5,7 @@ import { summaryOfEtcdPlan } from './plan/summary.ts';
 import { etcdRefusals } from './refusals.ts';
 import { etcdSteps } from './steps/index.ts';
 
-/** What stops etcd as a whole. Where no runbook mends it, the refusal says what to do. */
+/** Findings that take down all of etcd. If no runbook fixes one, the refusal explains what to do. */
 const refused: readonly string[] = [
   'EtcdDataInconsistent',
   'EtcdSplit',
@@ -15,14 +15,14 @@ const refused: readonly string[] = [
 ];
 
 /**
- * Replaces or mends one etcd member that will not recover by itself, while all others are healthy. It takes a snapshot first,
- * then removes the member, and then does as little as possible to have the operator add a new one.
+ * Replaces or repairs one etcd member that will not recover on its own, while all others are healthy. Takes a snapshot,
+ * removes the member, and then does the minimum needed for the operator to add a new one.
  */
 export const etcdRecovery = {
   name: 'EtcdRecovery',
   command: 'recover',
   title: 'Recover an etcd member',
-  does: 'repairs this member, or replaces it. Meanwhile the operator may restart the others, one after another',
+  does: 'repairs or replaces this member. The operator may also restart the other members, one at a time',
   refusals: etcdRefusals,
   healthy: 'EtcdHealthy',
   decide: decideEtcdRecovery,
@@ -30,13 +30,13 @@ export const etcdRecovery = {
   advice: {
     MachineNotFollowing: `${etcdRefusals.MachineNeverFollowed.handOver} Then retry.`,
     LeaseForeign:
-      'Somebody else has set the override: ask who, have it removed, then retry. `cpr explain lease` shows how to read the object.',
+      'The override was set outside this run. Find out who set it, have it removed, then retry. `cpr explain lease` shows how to read the object.',
     MembershipUnclear:
-      'The survivors do not agree about the members, so nothing is repeated until they do. See whether they reach each other, then retry: the step first asks them what happened to the member.',
+      'The surviving members disagree about the member list, so the change is not repeated until they agree. Check that they can reach each other, then retry: the step first queries them for the status of the member.',
   },
   summary: summaryOfEtcdPlan,
   achieved: ({ cluster, target }: EtcdPlan) => ({
-    sentence: `Every member of etcd on ${cluster} is a healthy voter, the one on ${target} again, and all hold the same data.`,
+    sentence: `Every etcd member in ${cluster} is a healthy voter again, including ${target}, and all have the same data.`,
   }),
   question: (asked: Question, { etcd, etcdPolicy }: AlsoSeen) => ({
     ...asked,
@@ -47,6 +47,6 @@ export const etcdRecovery = {
     findings.some(
       ({ code }) => refused.includes(code) || (etcd !== undefined && code === 'EtcdMemberUnhealthy'),
     ),
-  // No member is touched while a lent setting is not put back.
+  // No member is changed while a temporary override has not been reverted.
   notBeside: ['OverrideLeaseLeft'],
 } satisfies Runbook;

@@ -9,27 +9,26 @@ import type { EtcdPins, EtcdPlan } from './plan/pins.ts';
 
 export type EtcdStep = Step<EtcdCase, EtcdStage>;
 
-/** What a plan is made from. */
 export interface EtcdCase extends PlanInput {
   pins: EtcdPins;
 }
 
-/** All that a step of EtcdRecovery may do. */
+/** The operations available to an EtcdRecovery step. */
 export interface EtcdStage extends Stage<EtcdPlan, EtcdActs> {
-  /** The snapshot of this run, once it is taken. */
+  /** This run's snapshot, once taken. */
   memory: { snapshot?: SnapshotTaken };
-  /** Directly before an act, checks everything that was approved once more. Without `touches` it is about the member. */
+  /** Rechecks the approved plan immediately before a change. `touches` defaults to the member. */
   lookAgain(touches?: Touches): Promise<void>;
-  /** Waits until the goal is reached; `recovered` must also last for the soak time. */
+  /** Waits until the goal is reached. `recovered` must also hold for the soak time. */
   reach(goal: 'rolled-out' | 'voter' | 'recovered', timeoutMs: number): Promise<ActResult>;
   standingOfTarget(): Promise<StandingName>;
-  /** Has the operator make its new revision, and lifts its quorum guard for no longer than that. */
+  /** Makes the operator create a revision, disabling its quorum guard only until then. */
   bringRevision(): Promise<ActResult>;
   proveGateRestored(): Promise<UndoReport>;
-  /** To be thrown when a step finds that the plan must not go on: what was done is put back. */
+  /** Returns the error to throw when the plan must not continue. Completed steps are rolled back. */
   withdraw(reason: 'SnapshotNotVerified', because: string, fact: string): Error;
 }
 
 export function removal(node: string, paths: string): string {
-  return `When it is not needed any more, on ${node}: sudo rm -rf -- ${paths}`;
+  return `When no longer needed, run on ${node}: sudo rm -rf -- ${paths}`;
 }

@@ -6,22 +6,22 @@ export interface SpaceActInput {
   pins: EtcdSpacePins;
 }
 
-/** What EtcdSpace changes. Each act looks first, so that repeating it is safe. */
+/** The activities of EtcdSpace. Each checks the current state first, so it is safe to retry. */
 export interface EtcdSpaceActs {
-  /** Takes a snapshot through the executor, and verifies it there. If this run has a verified one, that is returned. */
+  /** Takes a snapshot through the executor and verifies it there. Reuses this run's verified snapshot, if any. */
   saveEtcdSnapshot(input: SpaceActInput): Promise<ActResult & { path: string; revision: number }>;
-  /** Removes the history of all objects up to the present revision, on every member. */
+  /** Compacts every member up to the current revision. */
   compactEtcd(input: SpaceActInput): Promise<ActResult>;
-  /** Throws `LiveObjectsFill`, with what takes the most, while objects alone would fill the quota again. Changes nothing. */
+  /** Read-only. Throws `LiveObjectsFill`, naming the largest kinds, if live objects alone would fill the quota. */
   proveObjectsFit(input: SpaceActInput): Promise<ActResult>;
   /**
-   * Defragments one member: a follower while there is one whose file is too large, then the leader. Only while the others answer a
-   * linearizable read, its disk has room for the copy, and nobody defragments any member. `done`: there is none left.
+   * Defragments one member with an oversized file: followers first, then the leader. Requires that the others serve a
+   * linearizable read, the disk has space for the copy, and no member is being defragmented. `done`: none are left.
    */
   defragmentNext(input: SpaceActInput): Promise<ActResult & { done: boolean }>;
-  /** Disarms the alarm NOSPACE, once every file is below its quota. */
+  /** Disarms the NOSPACE alarm once every file is below its quota. */
   disarmNoSpace(input: SpaceActInput): Promise<ActResult>;
-  /** Waits until the alarm has stayed away for `soakMs`, the API has written, and all members have the same hash. */
+  /** Waits until the alarm has stayed clear for `soakMs`, the API has written, and all members have the same hash. */
   proveSpace(
     input: SpaceActInput & { soakMs: number; timeoutMs: number },
   ): Promise<ActResult & { proofs: string[]; outlook: string }>;

@@ -26,15 +26,16 @@ export interface SpaceDecision extends Question {
 }
 
 /**
- * May etcd be given space? Only if all of this is true, checked in this order; the first that is not gives the answer:
+ * Decides whether to free space in etcd. All of these checks must pass, in this order; the first failure determines the
+ * verdict:
  *
- * 1. The look is recent (`EvidenceIncomplete`), and the API answers reads (`ApiUnreachable`).
- * 2. The alarm NOSPACE is raised (`EtcdHasRoom`), and none that says more (`EtcdDataCorrupt`).
- * 3. Each master has a voter of one cluster (`SurvivorsDisagree`, `LearnerInTheWay`, `UnexpectedMemberCount`), which answers
- *    (`EtcdMemberSilent`).
- * 4. Sizes and disks are known (`EvidenceIncomplete`), each disk has room for the copy that a defragmentation makes
- *    (`NoRoomToDefragment`), and one of them for a snapshot as well (`NoRoomForSnapshot`).
- * 5. Nobody defragments a member just now: waited for.
+ * 1. The observation is recent (`EvidenceIncomplete`), and the API serves reads (`ApiUnreachable`).
+ * 2. The NOSPACE alarm is active (`EtcdHasRoom`), and no more serious alarm is (`EtcdDataCorrupt`).
+ * 3. Each master has a voter in the same cluster (`SurvivorsDisagree`, `LearnerInTheWay`, `UnexpectedMemberCount`),
+ *    and each responds (`EtcdMemberSilent`).
+ * 4. Database and disk sizes are known (`EvidenceIncomplete`), each disk has space for the defragmentation copy
+ *    (`NoRoomToDefragment`), and one also has space for a snapshot (`NoRoomForSnapshot`).
+ * 5. No member is being defragmented. Otherwise the run waits.
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
@@ -61,7 +62,7 @@ export function decideEtcdSpace(
   if (busy.length > 0)
     return wait(
       'DefragmentationInProgress',
-      `somebody defragments etcd on ${busy.join(', ')} just now`,
+      `etcd on ${busy.join(', ')} is already being defragmented`,
       evidence,
     );
   const pins = pinsFor(decision, closer);
@@ -70,15 +71,15 @@ export function decideEtcdSpace(
   return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
 }
 
-/** Whoever is told that etcd takes writes is also told how full it is. */
+/** When reporting that etcd accepts writes, also report how full it is. */
 function sized(found: SpaceObjection | undefined, closer?: SpaceMeasured): SpaceObjection | undefined {
   if (found?.reason !== 'EtcdHasRoom' || !closer) return found;
   return { ...found, evidence: [...found.evidence, ...spaceFacts(closer)] };
 }
 
 /**
- * The snapshot is taken through the first master with room for it, whoever leads: nobody writes meanwhile, and a plan that changed
- * with the leader would need new votes.
+ * The snapshot is taken through the first master with enough space, regardless of the leader: no writes are happening,
+ * and a plan that changed with the leader would need new approvals.
  */
 function pinsFor(
   { observation, runId, scripts }: SpaceDecision,
@@ -104,6 +105,6 @@ function pinsFor(
 }
 
 function notPinned({ cluster }: Observation): SpaceObjection {
-  const evidence = [{ fact: 'a member does not say who it is', source: 'the observation' }];
-  return objection('EvidenceIncomplete', `the plan cannot be pinned to the members of ${cluster}`, evidence);
+  const evidence = [{ fact: 'a member did not report its ID', source: 'the observation' }];
+  return objection('EvidenceIncomplete', `the plan cannot be bound to the members of ${cluster}`, evidence);
 }

@@ -1,25 +1,25 @@
 import type { Reading } from '../cluster/reading.ts';
 
-/** How full etcd is, and with what. */
+/** How full etcd is, and what uses the space. */
 export interface SpaceMeasured {
-  /** In the inventory's order. */
+  /** In inventory order. */
   members: { node: string; space: Reading<MemberSpace> }[];
-  /** What the objects of each kind take, the largest first, as one member has them. No value leaves the node. */
+  /** The size of each kind of object on one member, largest first. No values leave the node. */
   kinds: Reading<KindSize[]>;
-  /** How many more objects there was no time for. Absent: none. */
+  /** How many objects were not measured in time; absent if none. */
   unweighed?: number;
 }
 
 export interface MemberSpace {
-  /** Of the database: its file, and what of it is in use. */
+  /** The size of the database file, and how much of it is in use. */
   fileBytes: number;
   inUseBytes: number;
   quotaBytes: number;
-  /** On the disk with its data. */
+  /** On the data disk. */
   freeBytes: number;
-  /** Under /var/lib, where snapshots are kept. Absent: that is the same file system. */
+  /** Under /var/lib, where snapshots are stored; absent if that is the same file system. */
   snapshotFreeBytes?: number;
-  /** Somebody defragments it just now: etcd's operator may. */
+  /** A defragmentation is in progress, possibly started by the etcd operator. */
   isDefragmenting: boolean;
 }
 

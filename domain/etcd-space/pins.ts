@@ -4,7 +4,7 @@ export type EtcdSpacePlan = Plan<'EtcdSpace', EtcdSpacePins>;
 
 export interface EtcdSpacePins extends RunPins {
   clusterId: string;
-  /** Every member, in the inventory's order; ids as in `EtcdMember`. */
+  /** Every member, in inventory order. IDs are as in `EtcdMember`. */
   members: { node: string; memberId: string }[];
   /** The master through which the snapshot is taken. */
   executor: { node: string; memberId: string };

@@ -12,20 +12,20 @@ export function planEtcdSpace(found: SpaceCase): EtcdSpacePlan {
     cluster,
     target: cluster,
     because:
-      'The database of etcd has reached its quota, so etcd refuses every write. That never ends by itself: what would shrink it has to write first.',
+      'The etcd database has reached its quota, so etcd rejects every write. This never resolves on its own, because shrinking the database requires a write first.',
     steps: planSteps(spaceSteps, found, cluster),
     proof: [
-      'no member lists an alarm',
-      'the database of every member is below its quota',
+      'no member reports an alarm',
+      'every member’s database is below its quota',
       'etcd commits writes',
-      `the same hash of the data on all ${members.length} members`,
+      `all ${members.length} members have the same data hash`,
     ],
     residualRisk: [
       'Until the alarm is disarmed, nothing in the cluster can be created or changed.',
-      `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} holds every Secret of the cluster and stays there until a person deletes it.`,
-      'Up to OpenShift 4.19, the liveness probe restarts a member whose defragmentation takes more than 150 s, as several GiB on a slow disk can. The step then blocks instead of trying again.',
-      'Whoever watches objects from an old revision has to list them anew, as after any compaction.',
-      'What has filled etcd is not stopped by this run: find out, or it fills again.',
+      `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it.`,
+      'Up to OpenShift 4.19, the liveness probe restarts a member whose defragmentation takes more than 150 s, as several GiB on a slow disk can. The step then blocks instead of retrying.',
+      'Clients that watch from an old revision must relist, as after any compaction.',
+      'This run does not stop whatever filled etcd. Find the cause, or etcd will fill up again.',
     ],
     pins,
   };

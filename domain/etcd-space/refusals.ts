@@ -1,17 +1,17 @@
 import { etcdRefusals } from '../etcd-recovery/refusals.ts';
 import { commonRefusals, type Objection, type Refusal, refusing } from '../run/refusals.ts';
 
-/** Why etcd is given no space. */
+/** Reasons to refuse freeing space in etcd. */
 export const spaceRefusals = {
   EvidenceIncomplete: commonRefusals.EvidenceIncomplete,
   ApiUnreachable: commonRefusals.ApiUnreachable,
   EtcdHasRoom: {
-    handOver: 'Nothing to do here: etcd takes writes. `cpr diagnose` warns when it is almost full.',
+    handOver: 'No action needed: etcd accepts writes. `cpr diagnose` warns when etcd is almost full.',
   },
   EtcdDataCorrupt: etcdRefusals.EtcdDataCorrupt,
   EtcdMemberSilent: {
     handOver:
-      'Bring that member back first: see why etcd does not run there. If its data is lost, `cpr explain EtcdSpace` says how to free space without it.',
+      'Recover that member first: find out why etcd is not running there. If its data is lost, see `cpr explain EtcdSpace` for how to free space without it.',
     lookAgain: 'always',
   },
   SurvivorsDisagree: etcdRefusals.SurvivorsDisagree,
@@ -19,7 +19,7 @@ export const spaceRefusals = {
   LearnerInTheWay: etcdRefusals.LearnerInTheWay,
   NoRoomToDefragment: {
     handOver:
-      'Free space on the disk with /var/lib/etcd of each master that the evidence names, then start again: a defragmentation that fails for space can end the member.',
+      'Free space on the /var/lib/etcd disk of each master listed in the evidence, then start again. A defragmentation that runs out of space can crash the member.',
   },
   NoRoomForSnapshot: {
     handOver: 'Free space for a snapshot under /var/lib on one of the masters, then start again.',

@@ -5,14 +5,14 @@ import { spaceRefusals } from './refusals.ts';
 import { spaceSteps } from './steps/index.ts';
 
 /**
- * Gives etcd space again after the alarm NOSPACE, which never goes by itself. It takes a snapshot, removes the history of all
- * objects, defragments the members one after another, and disarms the alarm. It deletes no object: that is for people.
+ * Frees space in etcd after a NOSPACE alarm, which never clears on its own. Takes a snapshot, compacts, defragments the
+ * members one at a time, and disarms the alarm. Deleting objects is left to people.
  */
 export const etcdSpace = {
   name: 'EtcdSpace',
   command: 'recover',
   title: 'Free space in etcd',
-  does: 'removes the history of all objects and defragments every member, one after another. It deletes no object',
+  does: 'compacts etcd, which removes the history of all objects, and defragments the members one at a time. It does not delete any objects',
   refusals: spaceRefusals,
   healthy: 'EtcdHasRoom',
   decide: decideEtcdSpace,
@@ -20,16 +20,17 @@ export const etcdSpace = {
   closerLook: 'measureEtcdSpace',
   summary: () => ({
     title: 'etcd was out of space',
-    problem: 'The database of etcd is full, so nothing in the cluster can be created or changed.',
-    plan: 'Take a snapshot, remove the history of all objects, defragment one member after another, and disarm the alarm.',
-    done: 'Snapshot taken, history removed, every member defragmented, alarm disarmed.',
-    impact: 'Each member answers nobody for some seconds while it is defragmented; the others do.',
-    success: 'Healed when the API takes writes and the alarm stays away.',
-    afterwards: 'Find out what has filled etcd, or it fills again.',
+    problem: 'The etcd database is full, so nothing in the cluster can be created or changed.',
+    plan: 'Take a snapshot, compact etcd to remove the history of all objects, defragment the members one at a time, and disarm the alarm.',
+    done: 'Snapshot taken, history compacted, every member defragmented, alarm disarmed.',
+    impact:
+      'Each member is unresponsive for a few seconds while it is defragmented; the others keep serving.',
+    success: 'Recovered when the API accepts writes and the alarm stays clear.',
+    afterwards: 'Find out what filled etcd, or it will fill up again.',
   }),
   achieved: ({ cluster }: EtcdSpacePlan) => ({
-    sentence: `etcd of ${cluster} takes writes again, and no object was deleted by this run.`,
+    sentence: `etcd in ${cluster} accepts writes again. This run did not delete any objects.`,
   }),
-  // It concerns the whole cluster, whichever node was named.
+  // Applies to the whole cluster, regardless of the requested node.
   oneAfterAnother: true,
 } satisfies Runbook;

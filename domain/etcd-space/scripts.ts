@@ -1,4 +1,4 @@
-/** The node scripts of EtcdSpace, by what they do. The vote covers them all. */
+/** The node scripts of EtcdSpace, by purpose. The approval covers all of them. */
 export const spaceScripts = {
   read: 'read-members.sh',
   snapshot: 'snapshot-etcd.sh',

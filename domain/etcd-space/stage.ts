@@ -7,7 +7,6 @@ export type SpaceStage = Stage<EtcdSpacePlan, EtcdSpaceActs>;
 
 export type SpaceStep = Step<SpaceCase, SpaceStage>;
 
-/** What a plan is made from. */
 export interface SpaceCase {
   cluster: string;
   pins: EtcdSpacePins;

@@ -1,33 +1,33 @@
 import { fieldsOf } from '../../people/input.ts';
 import type { SnapshotRetention } from '../policy.ts';
 
-/** Stored beside an encrypted copy of a snapshot, to say what the copy is without its key. It holds no secret. */
+/** Metadata stored next to an encrypted snapshot copy, readable without the key. Contains no secrets. */
 export interface CopyRecord {
   cluster: string;
-  /** The run that made it. */
+  /** The run that made the copy. */
   run: string;
-  /** ISO 8601 in UTC: when the copy was begun. */
+  /** When the copy was started, ISO 8601 in UTC. */
   time: string;
   /** The master on which the snapshot was taken. */
   node: string;
-  /** The public key of age to which it is encrypted. */
+  /** The age public key that encrypts the copy. */
   recipient: string;
-  /** Of the snapshot itself. */
+  /** `sha256` and `bytes` describe the unencrypted snapshot. */
   sha256: string;
   bytes: number;
-  /** Of etcd. */
+  /** The etcd revision. */
   revision: number;
-  /** Of the encrypted file. */
+  /** `fileSha256` and `fileBytes` describe the encrypted file. */
   fileSha256: string;
   fileBytes: number;
 }
 
-/** A public key as people read it. A post-quantum one has 1,959 characters; its last six are a checksum of all. */
+/** Shortens a public key for display. A post-quantum key has 1,959 characters; the last six are a checksum. */
 export function shownRecipient(recipient: string): string {
   return recipient.length <= 80 ? recipient : `${recipient.slice(0, 24)}…${recipient.slice(-12)}`;
 }
 
-/** Undefined for anything else: a file that is not certainly one of ours is never removed. */
+/** Undefined unless the text is a valid record, so that files that cpr did not write are never deleted. */
 export function copyRecordIn(text: string): CopyRecord | undefined {
   const fields = fieldsIn(text);
   if (!fields) return undefined;
@@ -38,7 +38,7 @@ export function copyRecordIn(text: string): CopyRecord | undefined {
     texts.every((one) => typeof one === 'string' && one !== '') &&
     numbers.every((one) => Number.isSafeInteger(one)) &&
     !Number.isNaN(Date.parse(String(time)));
-  // Each of its fields has just been looked at.
+  // Every field was validated above.
   return whole ? (fields as unknown as CopyRecord) : undefined;
 }
 
@@ -50,18 +50,18 @@ function fieldsIn(text: string): Record<string, unknown> | undefined {
   }
 }
 
-/** `etcd_prod-eu-1_20261128T061500Z_<run>.age`: the names of clusters and runs have no underscore. */
+/** `etcd_prod-eu-1_20261128T061500Z_<run>.age`. Cluster and run names never contain an underscore. */
 export function copyName({ cluster, run, time }: Pick<CopyRecord, 'cluster' | 'run' | 'time'>): string {
   const compact = `${time.replaceAll(/[-:]/g, '').slice(0, 15)}Z`;
   return `etcd_${cluster}_${compact}_${run}.age`;
 }
 
-/** A copy is removed only if its name is the one from its record. */
+/** A copy is deleted only if its name matches its record. */
 export function isNamedSo(name: string, record: CopyRecord): boolean {
   return name === copyName(record);
 }
 
-/** Which copies of one cluster to remove: never the newest, however old it is. */
+/** Selects the copies of one cluster to delete. Never includes the newest, regardless of age. */
 export function copiesToRemove(copies: CopyRecord[], keep: SnapshotRetention, now: string): CopyRecord[] {
   const [, ...older] = copies.toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
   if ('copies' in keep) return older.slice(keep.copies - 1);

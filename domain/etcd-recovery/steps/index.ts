@@ -8,19 +8,19 @@ import { copyOffNode, snapshot } from './snapshot.ts';
 const { pauseRemediators, resumeRemediators } = pausingSteps<EtcdCase>({
   paused: 'paused by this run',
   pause: () => ({
-    sentence: 'Pause what else might replace or reboot a master meanwhile',
-    undo: 'exactly these are resumed',
-    proof: 'each of them is paused',
+    sentence: 'Pause health checks that might replace or reboot a master during the recovery',
+    undo: 'resume only these health checks',
+    proof: 'each health check is paused',
   }),
   resume: () => ({
-    sentence: 'Resume what this run has paused',
+    sentence: 'Resume health checks that this run paused',
     undo: 'not needed: they were active before',
-    proof: 'none of them is paused by this run any more',
-    skipMeans: 'they stay paused until a person resumes them',
+    proof: 'no health check is still paused by this run',
+    skipMeans: 'the health checks stay paused until you resume them',
   }),
 });
 
-/** EtcdRecovery, from top to bottom. Whatever can be taken back comes before what cannot. */
+/** The steps in order. Reversible steps come before irreversible ones. */
 export const etcdSteps: readonly EtcdStep[] = [
   snapshot,
   copyOffNode,

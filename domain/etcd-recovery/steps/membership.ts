@@ -1,16 +1,17 @@
+import { memberStateText } from '../../cluster/etcd/assessment/standing.ts';
 import { etcdScripts } from '../../cluster/etcd/names.ts';
 import type { Takes } from '../../run/stage.ts';
 import type { EtcdPins } from '../plan/pins.ts';
 import { needsUpdate } from '../plan/strategy.ts';
 import type { EtcdStep } from '../stage.ts';
 
-/** For the change itself, and for asking every survivor about it afterwards. */
+/** Covers the change and confirming it with every survivor. */
 const changeTakes: Takes = { startToCloseTimeout: '4m' };
-/** If no worker is free by then, it fails, and a retry looks again first. An undo may wait longer. */
+/** Fails if no worker picks up the change in time, so that a retry rechecks first. A rollback may wait longer. */
 const changeSoon: Takes = { ...changeTakes, scheduleToCloseTimeout: '6m' };
 
 export function untouched(): string {
-  return 'Nothing has been done to the member in this step unless the error says so. Mend what it names, then retry: every survivor is asked once more first. An abort puts everything back, as long as the member has not been removed.';
+  return 'This step has not changed the member unless the error says so. Fix the reported error, then retry: the step first queries every surviving member again. Aborting rolls everything back, as long as the member has not been removed.';
 }
 
 export const removeMember: EtcdStep = {
@@ -21,15 +22,15 @@ export const removeMember: EtcdStep = {
     const { target, executor, clusterId } = pins;
     const { id = '', peerUrls = [] } = target.member ?? {};
     return {
-      sentence: `Remove the member ${id} of ${target.node} through ${executor.node}`,
+      sentence: `Remove the old member ${id} of ${target.node} through ${executor.node}`,
       changes: {
         what: `member ${id} of cluster ${clusterId}, peer URL ${peerUrls.join(', ')}`,
-        from: `listed by ${survivorsIn(pins, ', ')}, reached by none of them`,
-        to: 'removed; its id is never used again',
+        from: `listed by ${survivorsIn(pins, ', ')}, unreachable from all of them`,
+        to: 'removed; its ID is never reused',
       },
       risk: 'irreversible',
       pointOfNoReturn: true,
-      proof: `${survivorsIn(pins, ' and ')} list it no more`,
+      proof: `${survivorsIn(pins, ' and ')} no longer list the member`,
     };
   },
   script: etcdScripts.changeMember,
@@ -38,7 +39,7 @@ export const removeMember: EtcdStep = {
     const { cluster, pins } = stage.plan;
     return await stage.beyondReturn(
       () => stage.do.removeMember({ cluster, pins }, changeSoon),
-      'the override is put back and what this run had paused is resumed; data in quarantine stays there, and a person has to finish the remaining steps',
+      'the override is reverted and the health checks that this run paused are resumed; quarantined data stays in quarantine, and you must finish the remaining steps manually',
     );
   },
   advice: untouched,
@@ -46,20 +47,20 @@ export const removeMember: EtcdStep = {
 
 export const updateMember: EtcdStep = {
   id: 'update-member',
-  title: 'Tell the cluster the new address of the member',
+  title: "Update the member's peer URL",
   needed: ({ fault, pins: { strategy } }) => strategy === 'in-place' && needsUpdate(fault),
   text: ({ pins }) => {
     const { target, executor, clusterId } = pins;
     const { id = '', peerUrls = [] } = target.member ?? {};
     return {
-      sentence: `Tell the cluster the new peer URL of member ${id} through ${executor.node}`,
+      sentence: `Update the member's peer URL (member ${id}) through ${executor.node}`,
       changes: {
         what: `peer URL of member ${id} of cluster ${clusterId}`,
         from: peerUrls.join(', '),
         to: target.newPeerUrl ?? '',
       },
-      undo: `its peer URL becomes ${peerUrls.join(', ')} again`,
-      proof: `${survivorsIn(pins, ' and ')} list it with the new peer URL`,
+      undo: `set the peer URL back to ${peerUrls.join(', ')}`,
+      proof: `${survivorsIn(pins, ' and ')} list the member with the new peer URL`,
     };
   },
   script: etcdScripts.changeMember,
@@ -75,11 +76,13 @@ export const updateMember: EtcdStep = {
     const { node, member } = pins.target;
     const standing = await stage.standingOfTarget();
     if (standing === 'healthy') {
-      const sentence = `The member on ${node} is healthy at its new address, which it keeps.`;
+      const sentence = `The member on ${node} is healthy at its new address, so the address is kept.`;
       return { changed: false, kept: true, sentence };
     }
     if (standing !== 'bad')
-      throw stage.fail(`the member on ${node} is ${standing}: its peer URL is not touched`);
+      throw stage.fail(
+        `the peer URL was not changed because of the member's state on ${node}: ${memberStateText[standing]}`,
+      );
     return await stage.do.updateMember({ cluster, pins, to: member?.peerUrls ?? [] }, changeTakes);
   },
   advice: untouched,

@@ -10,8 +10,8 @@ import { needsOverride } from '../plan/strategy.ts';
 import { type EtcdCase, type EtcdStep, removal } from '../stage.ts';
 
 /**
- * Masters get a revision one after another: each waits half a minute for its installer, up to one more until no connection is left
- * on etcd's ports, and then for etcd itself. So five masters need a quarter of an hour; and a promotion brings two more revisions.
+ * Masters get a revision one at a time. Each waits 30 s for its installer, up to a minute for connections on the etcd
+ * ports to close, and then for etcd. Five masters take 15 minutes, and a promotion adds two more revisions.
  */
 const rollOutMs = 20 * 60_000;
 const settleMs = 40 * 60_000;
@@ -26,63 +26,63 @@ function overrides({ fault, assessment: { rollOut } }: EtcdCase): boolean {
 
 export const renewCertificates: EtcdStep = {
   id: 'renew-certificates',
-  title: ({ target }) => `Have the certificates of ${target} renewed`,
+  title: ({ target }) => `Renew the certificates of ${target}`,
   needed: renews,
   text: ({ pins: { target, certificates } }) => ({
-    sentence: `Have the operator renew the certificates of ${target.node}`,
+    sentence: `Renew the certificates of ${target.node} through the operator`,
     changes:
       certificates.cure === 'delete-secrets'
         ? certificates.secrets.map((name) => ({
             what: `secret ${etcdNamespace}/${name}`,
-            from: `not for ${target.addresses.join(', ')}, or expired`,
-            to: 'deleted, and made anew by the operator',
+            from: `not valid for ${target.addresses.join(', ')}, or expired`,
+            to: 'deleted, then recreated by the operator',
           }))
         : [
             {
               what: `secret ${etcdNamespace}/${allCertsSecret}, key ${signerTrigger(target.node)}`,
               from: 'present',
-              to: `taken out, so that the operator signs ${certificates.secrets.join(', ')} anew`,
+              to: `removed, so that the operator reissues ${certificates.secrets.join(', ')}`,
             },
           ],
-    undo: 'not needed: a certificate for the node’s real address does no harm',
-    proof: `${certificateSecrets(target.node).join(', ')} and their copies in ${allCertsSecret} name ${target.addresses.join(', ')}`,
-    skipMeans: `the member on ${target.node} is rejected by its peers until somebody else renews its certificates`,
+    undo: 'not needed: a certificate for the node’s real address is harmless',
+    proof: `${certificateSecrets(target.node).join(', ')} and their copies in ${allCertsSecret} cover ${target.addresses.join(', ')}`,
+    skipMeans: `the member on ${target.node} is rejected by its peers until its certificates are renewed some other way`,
   }),
   act: ({ plan: { cluster, pins }, do: acts }) => acts.renewCertificates({ cluster, pins }),
 };
 
-/** It is irreversible because the roll-out that it allows cannot be undone, although the key is put back. */
+/** Irreversible: the override is reverted, but the rollout that it allows cannot be. */
 export const openGate: EtcdStep = {
   id: 'override-lease',
-  title: "Lift the operator's quorum guard for one new revision",
+  title: 'Temporarily disable the quorum guard',
   needed: overrides,
   text: ({ pins: { operator, cause } }) => {
-    const certificates = operator === 'all-gated' ? ', renewed certificates' : '';
+    const certificates = operator === 'all-gated' ? ' and the certificates are renewed' : '';
     return {
-      sentence: "Open the operator's quorum gate until it has made its new revision, and close it again",
+      sentence: 'Temporarily disable the quorum guard until the operator has created a new revision',
       changes: [
         {
           what: `etcds/cluster, key ${overrideKey} in unsupportedConfigOverrides`,
-          from: 'as it is; all other keys stay as they are',
-          to: `true while the gate is seen to be shut, until there is a new revision${certificates}; then exactly as before`,
+          from: 'current value; other keys are not changed',
+          to: `true while the quorum guard is reported as active, until a new revision exists${certificates}; then exactly as before`,
         },
         {
           what: 'etcds/cluster, forceRedeploymentReason',
-          from: 'as it is',
+          from: 'current value',
           to:
             cause === 'address-changed'
-              ? 'as it is; a new reason only if no revision comes by itself'
-              : 'a new reason: nothing else would make a revision',
+              ? 'unchanged, unless the operator does not create a revision on its own'
+              : 'a new reason, because nothing else would trigger a revision',
         },
       ],
       risk: 'irreversible',
-      undo: 'the key goes back to what it was; a watchdog does so at its deadline even if this run cannot',
-      proof: 'a revision newer than the one before, and unsupportedConfigOverrides as it was',
+      undo: 'the key is reverted to its previous value; a watchdog does this at the deadline even if this run cannot',
+      proof: 'a newer revision exists, and unsupportedConfigOverrides is as it was before',
     };
   },
   act: async (stage) => {
     const { strategy, target } = stage.plan.pins;
-    // After a removal or a change of address this was checked a moment ago.
+    // A removal or an address change has just run this recheck.
     if (strategy === 'rewrite' || !target.member) await stage.lookAgain();
     return await stage.bringRevision();
   },
@@ -95,14 +95,14 @@ export const awaitRollOut: EtcdStep = {
   title: ({ target }) => `Wait for the new revision on ${target}`,
   needed: (found) => overrides(found) || renews(found) || found.assessment.rollOut?.state === 'moving',
   text: ({ pins: { target } }) => ({
-    sentence: `Wait until the operator has brought its new revision to ${target.node}`,
-    proof: `the etcd pod on ${target.node} is of the newest revision and names ${target.addresses.join(' or ')}`,
-    skipMeans: 'the run goes on to wait for the member itself, which proves more',
+    sentence: `Wait for the new revision to roll out to ${target.node}`,
+    proof: `the etcd pod on ${target.node} is at the latest revision and uses ${target.addresses.join(' or ')}`,
+    skipMeans: 'the run continues and waits for the member itself, which is a stronger check',
   }),
   verifies: true,
   act: (stage) => stage.reach('rolled-out', rollOutMs),
   advice: ({ target }) =>
-    `See what the operator’s installer does (oc get pods -n openshift-etcd -l app=installer -o wide) and why ${target} does not get the new revision. Then retry: the step goes on waiting.`,
+    `Check the operator’s installer pods (oc get pods -n openshift-etcd -l app=installer -o wide) to find out why ${target} is not getting the new revision. Then retry to keep waiting.`,
 };
 
 export const awaitVoter: EtcdStep = {
@@ -112,31 +112,31 @@ export const awaitVoter: EtcdStep = {
   text: ({ pins: { target, strategy } }) => ({
     sentence:
       strategy === 'replace'
-        ? `Wait until the operator has added the new member on ${target.node} and made it a voter`
-        : `Wait until the member on ${target.node} is healthy again`,
-    proof: `a voter at ${target.addresses.join(' or ')} that every survivor reaches`,
+        ? `Wait for the new member on ${target.node} to be added and promoted to a voter by the operator`
+        : `Wait for the member on ${target.node} to become healthy`,
+    proof: `a voter at ${target.addresses.join(' or ')} that every surviving member can reach`,
   }),
   verifies: true,
   act: (stage) => {
     const { strategy, cause, target } = stage.plan.pins;
-    // The pod sets aside what still lies there when its new member is added. Lost data is gone, and corrupt data in quarantine.
+    // The pod archives remaining data when its new member is added. Lost data is gone; corrupt data is quarantined.
     if (strategy === 'replace' && (cause === 'address-changed' || cause === 'not-rejoined'))
       stage.keep(
         'archive',
-        `${archiveDirectories} on ${target.node}: the data of the member that was removed, which the etcd pod sets aside. Every Secret of the cluster is in it. ${removal(target.node, archiveDirectories)}`,
+        `${archiveDirectories} on ${target.node}: the removed member's data, archived by the etcd pod. It contains every Secret in the cluster. ${removal(target.node, archiveDirectories)}`,
       );
     return stage.reach('voter', rollOutMs);
   },
   advice: ({ target, pins }) =>
-    `See why etcd on ${target} is not added or does not start: its log on the node, the operator’s log, and whether its Machine and its certificates name ${pins.target.addresses.join(' or ')}. Then retry: the step goes on waiting.`,
+    `Find out why etcd on ${target} is not being added or does not start: check its log on the node, the operator’s log, and whether its Machine and certificates have ${pins.target.addresses.join(' or ')}. Then retry to keep waiting.`,
 };
 
 export const verify: EtcdStep = {
   id: 'verify',
-  title: 'Check that all members are healthy and hold the same data',
+  title: 'Verify that all members are healthy',
   text: () => ({
-    sentence: 'Prove that all members are healthy and hold the same data, and that it stays so',
-    proof: 'all of what stands below under proof, held for the soak time',
+    sentence: 'Verify that all members are healthy, have the same data, and stay that way',
+    proof: 'all of the plan’s success criteria hold for the soak time',
   }),
   verifies: true,
   act: (stage) => stage.reach('recovered', settleMs),

@@ -6,17 +6,17 @@ import { needsQuarantine } from '../plan/strategy.ts';
 import { type EtcdStage, type EtcdStep, removal } from '../stage.ts';
 import { untouched } from './membership.ts';
 
-/** The containers get their time to stop first. */
+/** Allows time for the containers to stop. */
 const moveTakes: Takes = { startToCloseTimeout: '7m' };
-/** The look before the act is too old after this. An undo may wait longer. */
+/** After this time, the recheck is too old. A rollback may wait longer. */
 const moveSoon: Takes = { ...moveTakes, scheduleToCloseTimeout: '9m' };
 
 export const quarantine: EtcdStep = {
   id: 'quarantine',
-  title: ({ target }) => `Stop etcd on ${target} and set its data aside`,
+  title: ({ target }) => `Stop etcd on ${target} and quarantine its data`,
   needed: ({ fault, standing }) => needsQuarantine(fault, standing),
   text: ({ pins, pins: { target } }) => ({
-    sentence: `Stop etcd on ${target.node} and set its data aside`,
+    sentence: `Stop etcd on ${target.node} and quarantine its data, which etcd cannot use`,
     changes: [
       {
         what: `/var/lib/etcd/member on ${target.node}`,
@@ -26,18 +26,18 @@ export const quarantine: EtcdStep = {
       {
         what: `/etc/kubernetes/manifests/etcd-pod.yaml on ${target.node}`,
         from: 'in place',
-        to: 'taken out while the data is moved, then put back',
+        to: 'removed while the data is moved, then restored',
       },
     ],
-    undo: 'the data goes back as long as the member is listed, and never after it was removed; the manifest goes back in either case',
-    proof: 'the data lies in quarantine, and the manifest is in place again',
+    undo: 'the data is restored only while the member is still listed, never after its removal; the manifest is always restored',
+    proof: 'the data is in quarantine, and the manifest is back in place',
   }),
   script: etcdScripts.quarantine,
   alsoRuns: [etcdScripts.restore],
   act: async (stage) => {
     await stage.lookAgain('data');
     const { cluster, pins } = stage.plan;
-    // Already before the act, because one that fails half-way leaves it too.
+    // Recorded first, because an activity that fails partway also leaves the directory.
     keepData(stage, quarantineDirectory(pins, pins.target.node));
     const { changed, sentence, directory } = await stage.do.quarantineEtcd({ cluster, pins }, moveSoon);
     keepData(stage, directory);
@@ -51,18 +51,18 @@ function keepData(stage: EtcdStage, directory: string): void {
   const { node } = stage.plan.pins.target;
   stage.keep(
     'quarantine',
-    `${directory} on ${node}: the data of the member that was bad, for whoever wants to know why.${vendorRestoreWarning(directory)} ${removal(node, directory)}`,
+    `${directory} on ${node}: the failed member's data, kept for root cause analysis.${vendorRestoreWarning(directory)} ${removal(node, directory)}`,
   );
 }
 
-/** The data of a member that is not listed any more must never come back, so it stays in quarantine. */
+/** The data of a member that is no longer listed must never be restored, so it stays in quarantine. */
 async function restore(stage: EtcdStage): Promise<UndoReport> {
   const { cluster, pins } = stage.plan;
   const { target, runId } = pins;
   const mark = snapshotDirectory(runId);
   stage.keep(
     'mark',
-    `${mark} on ${target.node}: the mark that holds back a late attempt of this run. ${removal(target.node, mark)}`,
+    `${mark} on ${target.node}: a marker that blocks delayed attempts from this run. ${removal(target.node, mark)}`,
   );
   try {
     const report = await stage.do.restoreEtcd({ cluster, pins }, moveTakes);

@@ -19,15 +19,11 @@ export function measureObjection(
       : [{ fact: `database and disk on ${name}: not measured`, source: 'the worker' }];
   });
   if (unread.length === 0) return undefined;
-  return objection(
-    'EvidenceIncomplete',
-    'how large etcd is, and how much room its disks have, is not known',
-    unread,
-  );
+  return objection('EvidenceIncomplete', 'the etcd database size and free disk space are unknown', unread);
 }
 
 /**
- * The members with the least that can be in use after the compaction: the objects that were weighed. The step `objects-fit`
+ * The members with a lower bound for the space in use after compaction: the measured objects. The `objects-fit` step
  * checks the real figure before any member is defragmented.
  */
 export function afterCompaction({ members, kinds }: SpaceMeasured): Member[] {
@@ -44,13 +40,13 @@ export function roomObjection(measured: SpaceMeasured): SpaceObjection | undefin
   const members = afterCompaction(measured);
   const short = members.filter(({ space }) => !has(space, roomForCopy));
   if (short.length > 0) {
-    const because = `${listOf(short.map(({ node }) => node))} has no room for the copy that a defragmentation makes`;
+    const because = `there is not enough disk space for the defragmentation copy on ${listOf(short.map(({ node }) => node))}`;
     return objection('NoRoomToDefragment', because, members.map(roomFact));
   }
   if (members.some(takesSnapshot)) return undefined;
   return objection(
     'NoRoomForSnapshot',
-    'no master has room for a snapshot beside that',
+    'no master has enough disk space for a snapshot in addition to the defragmentation copy',
     members.map(roomFact),
   );
 }
@@ -80,9 +76,9 @@ function has(space: Member['space'], needs: (space: MemberSpace) => number): boo
 function roomFact({ node, space }: Member): Evidence {
   return factOf(
     space,
-    `disk of etcd on ${node}`,
+    `etcd disk on ${node}`,
     (one) =>
-      `${sizeOf(one.freeBytes)} free; a defragmentation needs ${sizeOf(roomForCopy(one))}, a snapshot ${snapshotFact(one)}`,
+      `${sizeOf(one.freeBytes)} free; defragmentation needs ${sizeOf(roomForCopy(one))}, a snapshot ${snapshotFact(one)}`,
   );
 }
 
@@ -90,7 +86,7 @@ export function isDefragmenting({ space }: Member): boolean {
   return valueOf(space)?.isDefragmenting === true;
 }
 
-/** How full each member is, and with what. */
+/** How full each member is, and what uses the space. */
 export function spaceFacts(measured: SpaceMeasured): Evidence[] {
   const { members } = measured;
   const sizes = members.map(({ node, space }) =>
@@ -98,24 +94,24 @@ export function spaceFacts(measured: SpaceMeasured): Evidence[] {
       space,
       `etcd on ${node}`,
       ({ fileBytes, inUseBytes, quotaBytes }) =>
-        `its file has ${sizeOf(fileBytes)} of ${sizeOf(quotaBytes)}, of which ${sizeOf(inUseBytes)} are in use`,
+        `the database file is ${sizeOf(fileBytes)} of a ${sizeOf(quotaBytes)} quota, with ${sizeOf(inUseBytes)} in use`,
     ),
   );
   return [...sizes, ...contents(measured)];
 }
 
-/** What is in use and belongs to no object is history; unless there was no time for all objects. */
+/** Space in use that belongs to no object is history, provided that all objects were measured. */
 function contents({ members, kinds, unweighed = 0 }: SpaceMeasured): Evidence[] {
-  if (!kinds.known) return [factOf(kinds, 'what fills it', () => '')];
+  if (!kinds.known) return [factOf(kinds, 'space usage', () => '')];
   const { source, value } = kinds;
   const objects = value.reduce((sum, { bytes }) => sum + bytes, 0);
   const inUse = Math.max(0, ...members.map(({ space }) => valueOf(space)?.inUseBytes ?? 0));
   const said =
     unweighed === 0
       ? `objects ${sizeOf(objects)}, their history about ${sizeOf(Math.max(0, inUse - objects))}`
-      : `objects more than ${sizeOf(objects)}; there was no time to weigh ${unweighed} others`;
+      : `objects more than ${sizeOf(objects)}; ${unweighed} more were not measured in time`;
   return [
-    { fact: `what fills it: ${said}`, source },
+    { fact: `space usage: ${said}`, source },
     ...value.slice(0, 5).map((kind) => ({ fact: `objects: ${kindText(kind)}`, source })),
   ];
 }

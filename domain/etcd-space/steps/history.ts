@@ -2,26 +2,26 @@ import type { Takes } from '../../run/stage.ts';
 import { spaceScripts } from '../scripts.ts';
 import type { SpaceStep } from '../stage.ts';
 
-/** Each act first waits for a defragmentation that somebody has begun. Eight gigabytes of history then take minutes on each member. */
+/** Each activity first waits for any running defragmentation. Compacting 8 GB then takes minutes on each member. */
 const compactTakes: Takes = { startToCloseTimeout: '40m', scheduleToCloseTimeout: '2h' };
 const weighTakes: Takes = { startToCloseTimeout: '20m' };
 
 export const abortMeans =
-  'nothing more is done: no object is lost, but etcd refuses writes until the alarm is disarmed';
+  'the run stops: no objects are lost, but etcd rejects writes until the alarm is disarmed';
 
 export const compact: SpaceStep = {
   id: 'compact',
-  title: 'Remove the history of all objects',
+  title: 'Compact etcd',
   text: ({ cluster }) => ({
-    sentence: 'Compact etcd at its present revision, which removes the history of all objects',
+    sentence: 'Compact etcd at its current revision, which removes the history of all objects',
     changes: {
-      what: `what objects in ${cluster} were like before their last change, and deleted objects`,
-      from: 'kept since the API server could last compact',
-      to: 'removed on every member; objects stay as they are now',
+      what: `previous versions of objects in ${cluster}, and deleted objects`,
+      from: 'retained since the API server’s last compaction',
+      to: 'removed on every member; current objects are unchanged',
     },
     risk: 'irreversible',
     pointOfNoReturn: true,
-    proof: 'etcd says that it is compacted up to that revision',
+    proof: 'etcd reports that it is compacted up to that revision',
   }),
   script: spaceScripts.compact,
   act: (stage) => {
@@ -32,11 +32,11 @@ export const compact: SpaceStep = {
 
 export const objectsFit: SpaceStep = {
   id: 'objects-fit',
-  title: 'Check that the objects alone leave room',
+  title: 'Verify that live objects fit in the quota',
   text: () => ({
-    sentence: 'Prove that what is left without history leaves room below the quota',
+    sentence: 'Verify that live objects leave enough space below the quota after compaction',
     proof:
-      'what the database uses is below 85 % of its quota, and every disk has room to defragment it; else the largest kinds of objects are named',
+      'the space in use is below 85% of the quota, and every disk has enough space for defragmentation; otherwise the largest kinds of objects are reported',
   }),
   script: spaceScripts.measure,
   verifies: true,
@@ -45,9 +45,9 @@ export const objectsFit: SpaceStep = {
     return stage.do.proveObjectsFit({ cluster, pins }, weighTakes);
   },
   advice: (_plan, errorType) => (errorType === 'LiveObjectsFill' ? deleteFirst : undefined),
-  // What people delete stays in the history until that is removed once more.
+  // Deleted objects stay in the history until the next compaction.
   startsOver: { from: ['compact'], after: ['LiveObjectsFill'] },
 };
 
 const deleteFirst =
-  'Delete objects of these kinds that nobody needs, then retry. Under the alarm `oc delete` works for ConfigMaps, Secrets, Events and custom resources without finalizers. It does not for Pods, or whatever has finalizers: they are updated before they go, and etcd takes no updates. The snapshot of this run has everything that you delete.';
+  'Delete unneeded objects of these kinds, then retry. While the alarm is active, `oc delete` works for ConfigMaps, Secrets, Events and custom resources without finalizers. It does not work for Pods or objects with finalizers, because deleting those requires an update, which etcd rejects. This run’s snapshot contains everything that you delete.';

@@ -3,5 +3,5 @@ import { compact, objectsFit } from './history.ts';
 import { snapshot } from './snapshot.ts';
 import { defragment, disarm, verify } from './space.ts';
 
-/** EtcdSpace, from top to bottom. Only the history of objects is ever lost, and the snapshot has it. */
+/** The steps in order. Only object history is ever lost, and the snapshot contains it. */
 export const spaceSteps: readonly SpaceStep[] = [snapshot, compact, objectsFit, defragment, disarm, verify];

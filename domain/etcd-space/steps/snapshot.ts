@@ -4,7 +4,7 @@ import type { Takes } from '../../run/stage.ts';
 import { spaceScripts } from '../scripts.ts';
 import type { SpaceStep } from '../stage.ts';
 
-/** Reading a whole database takes minutes, and each attempt is a load on a member, so there are few. */
+/** Reading a full database takes minutes and loads a member, so attempts are few. */
 const takes: Takes = {
   startToCloseTimeout: '20m',
   scheduleToCloseTimeout: '1h',
@@ -13,17 +13,18 @@ const takes: Takes = {
 
 export const snapshot: SpaceStep = {
   id: 'snapshot',
-  title: 'Take a snapshot of etcd and verify it',
+  title: 'Take an etcd snapshot',
   text: ({ pins: { executor, runId } }) => ({
-    sentence: `Take a snapshot of etcd through ${executor.node}, and verify it`,
+    sentence: `Take an etcd snapshot through ${executor.node} and verify it`,
     target: executor.node,
     changes: {
       what: `${snapshotDirectory(runId)} on ${executor.node}`,
       from: 'absent',
       to: 'a snapshot of the whole cluster, history included, mode 0600',
     },
-    undo: 'nothing to undo: the snapshot is kept',
-    proof: 'its integrity trailer, its pages, and a revision that is not older than the one the cluster had',
+    undo: 'not needed: the snapshot is kept',
+    proof:
+      "the integrity trailer and pages are valid, and the revision is at least the cluster's revision before the snapshot",
   }),
   script: spaceScripts.snapshot,
   alsoRuns: [spaceScripts.read],
@@ -32,16 +33,16 @@ export const snapshot: SpaceStep = {
     const { node } = pins.executor;
     const directory = snapshotDirectory(pins.runId);
     const beside = `/var/lib/etcd/.cpr-snapshot-${pins.runId}.*`;
-    // Already before the act, because one that fails half-way leaves it too.
+    // Recorded first, because an activity that fails partway also leaves the files.
     stage.keep(
       'snapshot',
-      `${directory} on ${node}: a snapshot of etcd that was not finished may lie there, or in ${beside}. ${removal(node, `${directory} ${beside}`)}`,
+      `${directory} on ${node}: an incomplete etcd snapshot may remain there or in ${beside}. ${removal(node, `${directory} ${beside}`)}`,
     );
     const { changed, sentence, path, revision } = await stage.do.saveEtcdSnapshot({ cluster, pins }, takes);
-    const what = `${path} on ${node}: snapshot of etcd at revision ${revision}, from before its history was removed. Every Secret of the cluster is in it.`;
+    const what = `${path} on ${node}: etcd snapshot at revision ${revision}, taken before compaction. It contains every Secret in the cluster.`;
     stage.keep('snapshot', `${what} ${removal(node, directory)}`);
     return { changed, sentence };
   },
   advice: ({ pins: { executor } }) =>
-    `Check that etcd on ${executor.node} answers, and that /var/lib has room there, then retry. Nothing but the directory for the snapshot was touched.`,
+    `Check that etcd on ${executor.node} responds and that /var/lib has enough space there, then retry. Only the snapshot directory has been changed.`,
 };

@@ -4,39 +4,40 @@ import { spaceScripts } from '../scripts.ts';
 import type { SpaceStage, SpaceStep } from '../stage.ts';
 import { abortMeans } from './history.ts';
 
-/** A member answers nothing while it copies its database: six seconds for two gigabytes on a good disk, minutes on a bad one. */
+/** A member is unresponsive while it copies its database: six seconds for 2 GB on a fast disk, minutes on a slow one. */
 const defragmentTakes: Takes = { startToCloseTimeout: '35m', scheduleToCloseTimeout: '2h' };
 const settleMs = 5 * 60_000;
-/** At the end every member reads all of its data once, to compare it. */
+/** The final hash comparison makes every member read all of its data. */
 const compareMinutes = 15;
 
 export const defragment: SpaceStep = {
   id: 'defragment',
-  title: 'Defragment the members, one after another',
+  title: 'Defragment the members',
   text: ({ pins: { members } }) => ({
-    sentence: 'Defragment one member of etcd after another, the leader last',
+    sentence: 'Defragment the members one at a time, the leader last',
     changes: members.map(({ node }) => ({
       what: `/var/lib/etcd/member/snap/db on ${node}`,
-      from: 'with the space that its history took',
-      to: 'written anew without it; that member answers nobody for some seconds',
+      from: 'includes the space freed by compaction',
+      to: 'rewritten without that space; the member is unresponsive for a few seconds',
     })),
     undo: 'not needed: the data stays the same',
-    proof: 'no file is larger than what it holds, and after each the others went on answering',
+    proof:
+      'no file is larger than its contents, and the other members still respond after each defragmentation',
   }),
   script: spaceScripts.defragment,
   act: defragmentAll,
   advice: ({ pins: { members } }) =>
-    `Restart and defragment no other member yet. Check that etcd answers, and that /var/lib/etcd has room, on ${members.map(({ node }) => node).join(', ')}. If a defragmentation has failed, restart that member even if it looks healthy: etcd 3.5 may end at its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. When all answer, retry. Members that are done are left alone.`,
+    `Do not restart or defragment any other member yet. Check that etcd responds and that /var/lib/etcd has enough space on ${members.map(({ node }) => node).join(', ')}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. When all members respond, retry. Members that are already defragmented are skipped.`,
 };
 
 async function defragmentAll(stage: SpaceStage): Promise<ActResult> {
   const { cluster, pins } = stage.plan;
   const { length: count } = pins.members;
   let done = 0;
-  // One more for the answer that there is none left.
+  // One extra call confirms that no member is left.
   for (let number = 1; number <= count + 1; number++) {
-    const note = number <= count ? `member ${number} of ${count}` : 'is there any left?';
-    // An abort counts between two members: each may take minutes.
+    const note = number <= count ? `member ${number} of ${count}` : 'check for remaining members';
+    // An abort takes effect between members, because each may take minutes.
     const one = await stage.beyondReturn(
       () => stage.do.defragmentNext({ cluster, pins }, { ...defragmentTakes, note }),
       abortMeans,
@@ -49,36 +50,36 @@ async function defragmentAll(stage: SpaceStage): Promise<ActResult> {
     if (one.done)
       return {
         changed: true,
-        sentence: `Defragmented ${done} of ${count} members; no other has free space to give back.`,
+        sentence: `Defragmented ${done} of ${count} members; no other member has space to reclaim.`,
       };
   }
-  throw stage.fail('every member was defragmented, and there is still one whose file is too large');
+  throw stage.fail('every member was defragmented, but one database file is still too large');
 }
 
 export const disarm: SpaceStep = {
   id: 'disarm',
-  title: 'Disarm the alarm, so that etcd takes writes again',
+  title: 'Disarm the NOSPACE alarm',
   text: ({ cluster }) => ({
-    sentence: 'Disarm the alarm NOSPACE',
-    changes: { what: `alarms of etcd in ${cluster}`, from: 'NOSPACE', to: 'none' },
-    undo: 'not needed: etcd raises it again as soon as a file reaches its quota',
-    proof: 'etcd lists no alarm',
+    sentence: 'Disarm the NOSPACE alarm so that etcd accepts writes again',
+    changes: { what: `etcd alarms in ${cluster}`, from: 'NOSPACE', to: 'none' },
+    undo: 'not needed: etcd raises the alarm again as soon as a file reaches its quota',
+    proof: 'etcd reports no alarms',
   }),
   script: spaceScripts.disarm,
   act: (stage) => {
     const { cluster, pins } = stage.plan;
     return stage.do.disarmNoSpace({ cluster, pins });
   },
-  // Somebody has filled it again meanwhile, or one member was left out.
+  // etcd has filled up again, or a member was missed.
   startsOver: { from: ['compact'], after: ['PreconditionFailed'] },
 };
 
 export const verify: SpaceStep = {
   id: 'verify',
-  title: 'Check that etcd takes writes, and that it stays so',
+  title: 'Verify that etcd accepts writes',
   text: () => ({
-    sentence: 'Verify that etcd commits writes, and that the alarm stays away',
-    proof: 'all of what stands below under proof, held for the soak time',
+    sentence: 'Verify that etcd accepts writes and that the alarm stays clear',
+    proof: 'all of the plan’s success criteria hold for the soak time',
   }),
   script: spaceScripts.measure,
   alsoRuns: [spaceScripts.hash],
@@ -92,6 +93,6 @@ export const verify: SpaceStep = {
     const { outlook, ...proved } = await stage.do.proveSpace({ cluster, pins, soakMs, timeoutMs }, takes);
     return { ...proved, next: outlook };
   },
-  // The alarm is back: somebody writes faster than that, and all of it is needed once more.
+  // If the alarm returns, etcd has filled up again and needs another compaction.
   startsOver: { from: ['compact'] },
 };
