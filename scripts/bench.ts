@@ -15,8 +15,8 @@ import { measureRunbook } from './bench/runbook.ts';
 import { measureStart } from './bench/start.ts';
 
 /**
- * Measures speed on the lab: `npm run bench`. Seconds depend on the machine and its load, so each figure is also given in
- * multiples of one observation of the control plane in the same run.
+ * Benchmarks in the lab: `npm run bench`. Times depend on the machine and its load, so each is also reported as a
+ * multiple of one control plane observation from the same run.
  */
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -25,25 +25,30 @@ const { values, positionals } = parseArgs({
 if (values.help) {
   console.log(`Usage: npm run bench [-- restart|certificates|space|etcd|quorum|start|checks] [-- -o json]
 
-restart, certificates, space: break a kubelet that hangs, a cluster that was off for weeks, or an etcd that is full; end it once with a bare script
-that checks nothing and once with the runbook, and compare their phases from the vote to the end.
+restart, certificates, space: Inject a hung kubelet, a cluster that was off for weeks, or a full etcd. Recover
+once with a bare script that checks nothing and once with the runbook, and compare each phase from approval
+to completion.
 
-etcd: replaces a member that has lost its data, once with a bare script and once with the runbook, and compares their phases from the vote to
-the end. A witness that watches the cluster, and the times of the script, show how much of the run's time is its own and how much etcd, the
-operator and the kubelet need. Uses a running lab with platform main; otherwise starts one and takes it down again.
+etcd: Replace a member that lost its data, once with a bare script and once with the runbook, and compare
+each phase from approval to completion. An independent watcher and the script's times separate the run's own
+overhead from the time that etcd, the operator and the kubelet need. Uses a running lab with platform main,
+or starts one and stops it afterward.
 
-quorum: restores a lost quorum from the survivor, once with a bare script and once with the runbook, and compares their steps.
-Uses the same lab as etcd.
+quorum: Restore lost quorum from the surviving member, once with a bare script and once with the runbook, and
+compare the steps. Uses the same lab as etcd.
 
-checks: health checks per second of one worker, and the same API calls without it. Needs no lab. Real are the worker with all that it does for
-a check, Temporal's dev server, TLS, and a process for each node script. Not real are the clusters: one process answers for all API servers, and a
-program with a ready answer stands in for ssh, so neither logins nor the nodes' own work count.
+checks: Measure health checks per second for one worker, and the same API calls without the worker. Needs no
+lab. The worker and its health check, the Temporal dev server, TLS, and one process per node script are real.
+The clusters are fake: one process serves all API servers, and a program with a canned response replaces ssh,
+so logins and work on the nodes are not measured.
 
-start: compares the processor time of \`cpr --help\`, from an installed package, with that of Node alone. Needs no lab.
+start: Compare the CPU time of \`cpr --help\` from an installed package with that of Node alone. Needs no lab.
 
-Without an argument: breaks and recovers a kubelet of the lab three times. First two workers are killed on the way, which shows the time from
-the vote to the next act, and from each kill until another worker continues. Then the runbook runs undisturbed, and a bare script with the
-incident's three commands: times to the diagnosis, to Ready, to the last mirror pod. Uses a running lab; otherwise starts one and takes it down again.`);
+Without an argument: Break and recover a lab kubelet three times. In the first run, two workers are killed to
+measure the time from approval to the next action, and from each kill until another worker continues. Then
+the runbook runs uninterrupted, and so does a bare script with the incident's three commands, to measure the
+time to diagnosis, to Ready and to the last mirror pod. Uses a running lab, or starts one and stops it
+afterward.`);
   process.exit(0);
 }
 if (positionals[0] === 'start') {
@@ -57,7 +62,7 @@ if (positionals[0] === 'start') {
 }
 const progress = terminalProgress();
 const say = (text: string) => progress.say(text);
-const signal = abortOnInterrupt(() => say('Stopping; what was started is taken down.'));
+const signal = abortOnInterrupt(() => say('Stopping and cleaning up.'));
 if (positionals[0] === 'checks') {
   printChecks(await measureChecks(await resolveTemporalBinary({ progress, signal }), { say, signal }));
   process.exit(0);
@@ -89,16 +94,16 @@ try {
 
 function print({ look, ...times }: ResumeTimes, kubelet: KubeletTimes): void {
   const rows = [
-    ['one look at three masters', look],
-    ['vote to the next act (one look is part of it)', times.voteToAct],
+    ['one observation of three masters', look],
+    ['approval to next action (incl. one observation)', times.voteToAct],
     ['kill -9 to the next attempt, same host', times.sameHost],
     ['kill -9 to the next attempt, another host', times.anotherHost],
-    ['diagnosis, from the command to its answer', kubelet.diagnosis],
+    ['diagnosis, from command to output', kubelet.diagnosis],
     ['three commands in a script: to Ready', kubelet.bareReady],
     ['three commands in a script: to the last pod', kubelet.bareLastPod],
-    ['vote to Ready', kubelet.ready],
-    ['vote to the last mirror pod', kubelet.lastPod],
-    ['vote to healed, graduated and proved', kubelet.healed],
+    ['approval to Ready', kubelet.ready],
+    ['approval to the last mirror pod', kubelet.lastPod],
+    ['approval to recovered, finalized and verified', kubelet.healed],
     ...kubelet.steps.map(([id, ms]) => [`  of which ${id}`, ms] as const),
   ] as const;
   if (values.output === 'json') {
@@ -107,15 +112,15 @@ function print({ look, ...times }: ResumeTimes, kubelet: KubeletTimes): void {
     console.log(JSON.stringify({ milliseconds }, null, 2));
     return;
   }
-  console.log(`\n${'what'.padEnd(48)}${'seconds'.padStart(8)}${'looks'.padStart(8)}`);
+  console.log(`\n${'phase'.padEnd(48)}${'seconds'.padStart(8)}${'observations'.padStart(14)}`);
   for (const [what, ms] of rows) {
     const ratio = Number.isNaN(ms) ? '-' : (ms / look).toFixed(2);
-    console.log(`${what.padEnd(48)}${secondsOf(ms)}${ratio.padStart(8)}`);
+    console.log(`${what.padEnd(48)}${secondsOf(ms)}${ratio.padStart(14)}`);
   }
 }
 
 function printRunbook(shares: readonly Share[]): void {
-  // Without the soak, in which nobody does anything.
+  // Excludes the soak time, which is idle.
   const { others, own, bare = 0 } = total(shares);
   const ratio = (others + own) / bare;
   if (values.output === 'json') {
@@ -132,8 +137,8 @@ function printEtcd({ shares, look, lookAtDead }: EtcdTimes): void {
     return;
   }
   printShares(shares);
-  console.log(`${'one look, all healthy'.padEnd(32)}${secondsOf(look)}`);
-  console.log(`${'slowest look, a member dead'.padEnd(32)}${secondsOf(lookAtDead)}`);
+  console.log(`${'one observation, all healthy'.padEnd(32)}${secondsOf(look)}`);
+  console.log(`${'slowest, one member down'.padEnd(32)}${secondsOf(lookAtDead)}`);
 }
 
 function printQuorum(steps: QuorumTimes): void {
@@ -147,7 +152,7 @@ function printQuorum(steps: QuorumTimes): void {
   row('seconds', 'run', 'bare');
   for (const { step, run, bare } of steps) row(step, secondsOf(run), secondsOf(bare));
   row('from the snapshot to the API', secondsOf(sum('run')), secondsOf(sum('bare')));
-  console.log(`Until then the run took ${ratio.toFixed(1)} times as long as the script.`);
+  console.log(`Up to that point, the run took ${ratio.toFixed(1)} times as long as the script.`);
 }
 
 function printShares(shares: readonly Share[]): void {
@@ -166,15 +171,15 @@ function printChecks({ looks, bare, apiCalls, bytes, findings }: CheckRates): vo
     return;
   }
   console.log('');
-  row('', 'per second', 'processor, ms');
+  row('', 'per second', 'CPU time, ms');
   row('health check by one worker', looks.perSecond.toFixed(1), looks.processorMs.toFixed(0));
   row(`its ${apiCalls} API calls without the worker`, bare.perSecond.toFixed(1), bare.processorMs.toFixed(0));
   const ratios = [bare.perSecond / looks.perSecond, looks.processorMs / bare.processorMs];
   row('ratio', ...(ratios.map((ratio) => ratio.toFixed(1)) as [string, string]));
   console.log(`
-${(bytes / 1000).toFixed(0)} kB for each check.${findings.length === 0 ? '' : ` Not counted are checks that found ${findings.join(', ')}.`}
-Real: the worker and its activities, Temporal's dev server, TLS, a process for each node script. All share this machine.
-Not real: the clusters. One process answers for all API servers, and a ready answer stands in for ssh and the nodes.`);
+${(bytes / 1000).toFixed(0)} kB per check.${findings.length === 0 ? '' : ` Excludes checks that found ${findings.join(', ')}.`}
+Real: the worker and its activities, the Temporal dev server, TLS, one process per node script. All share this machine.
+Fake: the clusters. One process serves all API servers, and a canned response replaces ssh and the nodes.`);
 }
 
 function row(what: string, one: string, other: string): void {
@@ -184,7 +189,7 @@ function row(what: string, one: string, other: string): void {
 function total(shares: readonly Share[]): Share {
   const sum = (of: 'run' | 'others' | 'own' | 'bare') =>
     shares.reduce((all, share) => all + (share[of] ?? 0), 0);
-  return { phase: 'all of it', run: sum('run'), others: sum('others'), own: sum('own'), bare: sum('bare') };
+  return { phase: 'total', run: sum('run'), others: sum('others'), own: sum('own'), bare: sum('bare') };
 }
 
 function secondsOf(ms: number | undefined): string {

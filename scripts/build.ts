@@ -4,8 +4,8 @@ import { run } from '../lab/host/run.ts';
 import { workflowBundle } from '../worker/bundle.ts';
 
 /**
- * Makes `dist/` for the installed package, since Node runs no TypeScript below node_modules: the same tree in JavaScript, so
- * that the code finds the files beside it.
+ * Builds `dist/` for the installed package, because Node does not run TypeScript under node_modules. The output mirrors
+ * the source tree, so that the code finds the files next to it.
  */
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
@@ -17,7 +17,7 @@ const { code, stdout, stderr } = await run(
   [join(root, 'node_modules/.bin/tsc'), '-p', join(root, 'tsconfig.build.json')],
   { cwd: root },
 );
-if (code !== 0) throw new Error(`dist/ cannot be built. The compiler says:\n${stdout}${stderr}`);
+if (code !== 0) throw new Error(`Building dist/ failed. Compiler output:\n${stdout}${stderr}`);
 for (const folder of besideCode) {
   await cp(join(root, folder), join(dist, folder), { recursive: true, filter: isNoCode });
 }
@@ -30,9 +30,9 @@ function isNoCode(file: string): boolean {
 }
 
 /**
- * `npm install -g git+…` runs another global installation in its clone, which puts a link to the clone where npm is about to
- * unpack the package (npm/cli#6984). This replaces the link with an empty folder. npm has unpacked nothing else yet: packages
- * that bundle others come first.
+ * `npm install -g git+…` runs a second global install in its clone, which creates a link to the clone where npm is about
+ * to unpack the package (npm/cli#6984). This replaces the link with an empty folder. Nothing else is unpacked yet,
+ * because npm handles packages with bundled dependencies first.
  */
 async function makeRoomForNpm(): Promise<void> {
   const { npm_config_global: isGlobal, npm_config_global_prefix: prefix } = process.env;

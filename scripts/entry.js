@@ -1,5 +1,5 @@
-// Starts `npm run demo`, `npm test`, and the build when npm packs, and first installs missing dependencies. One of them is the
-// Node that runs .ts files, so this is plain JavaScript for Node 20 and newer.
+// Entry point for `npm run demo`, `npm test` and the build during `npm pack`. Installs missing dependencies first. One
+// of them is the Node that runs .ts files, so this file is plain JavaScript for Node 20 and newer.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -32,15 +32,13 @@ async function main([name, ...rest]) {
   process.exitCode = await handOver([node, join(root, script), ...fixed, ...rest]);
 }
 
-/**
- * npm also starts the build after `npm install` in a checkout, which runs from source and needs none.
- */
+/** npm also triggers the build after `npm install` in a checkout, which runs from source and does not need it. */
 function isInstallHere() {
   const { npm_command: command, npm_config_local_prefix: where } = process.env;
   return command !== 'pack' && command !== 'publish' && where === root;
 }
 
-/** Whether node_modules differs from package-lock.json, by content: a clone has new file times. */
+/** Whether node_modules differs from package-lock.json. Compares contents, because a clone has new file times. */
 function isStale() {
   const wanted = readLock(join(root, 'package-lock.json'));
   const installed = readLock(join(root, 'node_modules', '.package-lock.json'));
@@ -59,8 +57,8 @@ function readLock(path) {
 }
 
 /**
- * Not `npm ci`, which deletes everything first and takes half a minute after each change of the lock file. No package needs
- * its install script. Always installs here, even when a global installation builds the package.
+ * Avoids `npm ci`, which deletes everything first and takes 30 s after each lock file change. No package needs its
+ * install script. Always installs locally, even when a global install is building the package.
  */
 async function install() {
   // Most optional packages are for other systems.
@@ -76,7 +74,7 @@ async function install() {
       '--location=project',
       '--global=false',
       '--ignore-scripts',
-      // The project's Node is optional, and a person's own settings may exclude those.
+      // The project's Node is an optional dependency, which the user's npm config may exclude.
       '--include=optional',
       '--no-audit',
       '--no-fund',
@@ -90,21 +88,21 @@ async function install() {
   clearInterval(tick);
   if (code !== 0) {
     fail(
-      'npm install failed; its error is above. It needs the npm registry and about 0.7 GB of disk space. Then run the same command again.',
+      'npm install failed; see the error above. Check that the npm registry is reachable and about 0.7 GB of disk space is free, then run the same command again.',
       code,
     );
   }
   console.error(`✓ Installing npm packages, ${seconds(began)}`);
 }
 
-/** The project's own Node, or the one that runs this if it is new enough. */
+/** The project's Node, or the current one if it is new enough. */
 function projectNode() {
   for (const node of [localNode(), process.execPath]) {
     const { status, stdout } = spawnSync(node, ['--version'], { encoding: 'utf8' });
     if (status === 0 && !isOlder(stdout.trim().replace('v', ''), oldestNode)) return node;
   }
   return fail(
-    `Node ${oldestNode.join('.')} or newer is needed, and npm did not install it: ` +
+    `Node ${oldestNode.join('.')} or newer is needed, but npm did not install it: ` +
       'remove node_modules and run the same command again.',
   );
 }
@@ -113,15 +111,15 @@ function localNode() {
   return join(root, 'node_modules', '.bin', process.platform === 'win32' ? 'node.cmd' : 'node');
 }
 
-/** Runs a command in place of this one; it handles Ctrl-C itself. */
+/** Runs a command in the foreground. The child handles Ctrl-C. */
 function handOver([command, ...args], options = {}) {
   const child = spawn(command, args, { cwd: root, stdio: 'inherit', ...options });
-  // The terminal sends Ctrl-C to the child, too; stay until the child has cleaned up.
+  // The terminal also sends Ctrl-C to the child. Keep running until the child has cleaned up.
   const onTerminate = () => child.kill('SIGTERM');
   process.on('SIGINT', stay);
   process.on('SIGTERM', onTerminate);
   return new Promise((resolve) => {
-    child.on('error', (error) => fail(`${command} cannot be started: ${error.message}`));
+    child.on('error', (error) => fail(`Could not start ${command}: ${error.message}`));
     child.on('exit', (code, signal) => {
       process.off('SIGINT', stay);
       process.off('SIGTERM', onTerminate);

@@ -7,8 +7,8 @@ import { buildWorkerImage } from './image/build.ts';
 
 const usage = `Usage: npm run image [-- DIRECTORY]
 
-Writes control-plane-recovery-VERSION.tar, a container image of the worker, to the directory (the current one). Needs
-Linux, root, npm and a Debian mirror; no container engine.
+Builds the worker container image and writes control-plane-recovery-VERSION.tar to DIRECTORY (default: the
+current directory). Requires Linux, root, npm and a Debian mirror, but no container engine.
 `;
 
 process.exitCode = await main();
@@ -37,7 +37,7 @@ ${file}, ${Math.round(bytes / 1e6)} MB: ${name}
     docker load -i ${file}
     ctr -n k8s.io images import ${file}
 
-deploy/worker/README.md runs it in a cluster.`);
+To run the image in a cluster, see deploy/worker/README.md.`);
     return 0;
   } catch (error) {
     console.error(signal.aborted ? 'Interrupted; no image was written.' : (error as Error).message);
@@ -53,7 +53,7 @@ function readDirectory(): { directory: string } | 'help' | Error {
     const [into = '.', ...others] = positionals;
     if (others.length > 0) return new Error('Expected one directory.');
     if (statSync(into, { throwIfNoEntry: false })?.isDirectory()) return { directory: resolve(into) };
-    return new Error(`${into} is no directory.`);
+    return new Error(`${into} is not a directory.`);
   } catch (error) {
     return error as Error;
   }

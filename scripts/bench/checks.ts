@@ -5,37 +5,37 @@ import type { Call } from './checks/api.ts';
 import { type Api, CLUSTERS, openStage } from './checks/stage.ts';
 
 const AT_ONCE = 10;
-/** In turns, so that the machine's other work slows both equally. */
+/** The two measurements alternate, so that background load affects both equally. */
 const ROUNDS = 4;
 const IN_ROUND = 50;
 const MOST_MS = 10_000;
 
-/** Of things that were done several at once. */
+/** The throughput of concurrent operations. */
 export interface Rate {
   perSecond: number;
-  /** Milliseconds of processor time for each. NaN: not on Linux. */
+  /** CPU milliseconds per operation; NaN except on Linux. */
   processorMs: number;
 }
 
 export interface CheckRates {
-  /** Health checks that found the clusters healthy, by one worker with the processes that it starts. */
+  /** Health checks with a healthy result, for one worker and its child processes. */
   looks: Rate;
-  /** The API calls of one look, without the worker and on open connections. */
+  /** The API calls of one observation, without the worker and on open connections. */
   bare: Rate;
   apiCalls: number;
   bytes: number;
-  /** What the other checks found. A machine that is too busy makes a look fail. */
+  /** Findings from the remaining checks. Observations can fail on an overloaded machine. */
   findings: string[];
 }
 
-/** Measures one worker with its real activities, against clusters that are not real. */
+/** Measures one worker with its real activities against fake clusters. */
 export async function measureChecks(
   temporalBinary: string,
   { say, signal }: { say: (text: string) => void; signal: AbortSignal },
 ): Promise<CheckRates> {
   await using stage = await openStage(temporalBinary);
   const { look, worker, api } = stage;
-  say('one look at each cluster, which opens the connections');
+  say('checking each cluster once to open the connections');
   await inParallel(CLUSTERS, look);
   await api.calls();
   const { cost } = await look(0);
@@ -53,7 +53,9 @@ export async function measureChecks(
   const results = looked.flatMap(({ done }) => done);
   const findings = results.flatMap((result) => result.findings.map(({ code }) => code));
   if (!results.some(({ healthy }) => healthy))
-    throw new Error(`No check has found its cluster healthy, but ${findings[0]}. Is this machine too busy?`);
+    throw new Error(
+      `No health check passed; the first finding was ${findings[0]}. This machine may be overloaded.`,
+    );
   return {
     looks: rateOf(looked, results.filter(({ healthy }) => healthy).length),
     bare: rateOf(called, called.flatMap(({ done }) => done).length),
@@ -63,7 +65,7 @@ export async function measureChecks(
   };
 }
 
-/** Does `work` `times` times, `AT_ONCE` at once, and begins nothing more when the round has taken too long. */
+/** Runs `work` up to `times` times, `CONCURRENCY` at a time. Starts no new work once the round times out. */
 async function inParallel<T>(times: number, work: (number: number) => Promise<T>): Promise<T[]> {
   const until = performance.now() + MOST_MS;
   const done: T[] = [];
@@ -92,7 +94,7 @@ function rateOf(rounds: Round<unknown>[], count: number): Rate {
   return { perSecond: (count / sum('ms')) * 1000, processorMs: sum('processorMs') / count };
 }
 
-/** The same calls, all at once, by Node's own client. */
+/** Makes the same calls concurrently with Node's HTTPS client. */
 function bareLook({ url, ca }: Api, calls: readonly Call[]) {
   const agent = new Agent({ keepAlive: true, ca });
   const make = (call: Call) =>
@@ -109,7 +111,7 @@ function bareLook({ url, ca }: Api, calls: readonly Call[]) {
   };
 }
 
-/** In milliseconds, with that of its children that have ended: proc(5), fields 14 to 17, in hundredths of a second. */
+/** CPU milliseconds, including exited children. See proc(5), fields 14 to 17, in hundredths of a second. */
 async function processorTime(pid: number | undefined): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -4,31 +4,31 @@ import type { StepState } from '../../domain/run/run.ts';
 export interface Share {
   phase: string;
   run: number;
-  /** The part that etcd, the operator or the kubelet needed. */
+  /** The time spent by etcd, the operator or the kubelet. */
   others: number;
   own: number;
-  /** The same act in a script without any checks, where there is one. */
+  /** The time of the same action in a script without checks, if there is one. */
   bare?: number;
 }
 
-/** What a witness saw: times in ms since 1970, undefined if it never happened. */
+/** What the watcher observed. Times are Unix milliseconds; undefined if the event never happened. */
 export interface Seen {
-  /** When, after `since`, the member first was a voter that answers with a quorum. */
+  /** The first time after `since` that the member was a voter serving quorum reads. */
   voterAt: (since: number) => number | undefined;
-  /** From when to the end all members were such voters, with the operator settled. */
+  /** The time from which all members stayed such voters and the operator stayed settled. */
   wholeAt: () => number | undefined;
 }
 
 export interface RunTimes {
-  /** When the vote counted, and when the run had ended; ms since 1970. */
+  /** When the approval was accepted and when the run finished, in Unix milliseconds. */
   voted: number;
   ended: number;
   steps: Pick<StepState, 'id' | 'startedAt' | 'endedAt'>[];
 }
 
 /**
- * Divides the time from the vote to the end of a run. The others' share of an act is the time that the script needed for it;
- * of a wait, the time until the witness saw the result. The soak, in which nobody does anything, is separate.
+ * Splits the time from approval to completion into phases. For an action, the external share is the script's time; for
+ * a wait, it is the time until the watcher saw the result. The idle soak time is a separate row.
  */
 export function sharesOf(
   { voted, ended, steps }: RunTimes,
@@ -40,12 +40,12 @@ export function sharesOf(
   const rows: Share[] = [];
   for (const { id, startedAt = '', endedAt = '' } of steps) {
     const [began, done] = [Date.parse(startedAt), Date.parse(endedAt)];
-    if (rows.length === 0) rows.push(mine('vote to the first step', began - last));
+    if (rows.length === 0) rows.push(mine('approval to the first step', began - last));
     else between += began - last;
     last = done;
     rows.push(...rowsOf({ id, began, done }, bare, { seen, soakMs }));
   }
-  return [...rows, mine('between the steps, and the end', between + ended - last)];
+  return [...rows, mine('between and after the steps', between + ended - last)];
 }
 
 function rowsOf(
@@ -62,7 +62,7 @@ function rowsOf(
   };
   if (id === 'await-voter') return [row((seen.voterAt(began) ?? Number.NaN) - began)];
   if (id !== 'verify') return [row(script ?? 0)];
-  const soak = { phase: 'soak, as the policy says', run: soakMs, others: 0, own: 0 };
+  const soak = { phase: 'soak time (from the policy)', run: soakMs, others: 0, own: 0 };
   return [row((seen.wholeAt() ?? Number.NaN) - began, run - soakMs), soak];
 }
 

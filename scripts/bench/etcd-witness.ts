@@ -8,10 +8,10 @@ import { ETCD } from '../../lab/operator/own-status.ts';
 import type { Seen } from './etcd-shares.ts';
 import { sampling, wholeSince } from './sampling.ts';
 
-/** Watches the cluster with admin rights during a recovery, without the run's knowledge. */
+/** Watches the cluster with admin permissions during a recovery, independently of the run. */
 export interface Witness extends Seen, AsyncDisposable {}
 
-/** Reads the operator's status, and asks etcd through the node's own member and another one. */
+/** Reads the operator's status, and queries etcd through the node's own member and one other. */
 export function watchEtcd(lab: Lab, node: string): Witness {
   const ask = etcdAt(lab);
   const { samples, ...rest } = sampling(() => sample(lab, node, ask));
@@ -34,7 +34,7 @@ async function sample(
   return { voter, whole };
 }
 
-/** The voters, by a linearizable read, which needs a quorum; none if the member does not answer. */
+/** Lists the voters with a linearizable read, which requires quorum. Empty if the member does not respond. */
 async function votersThrough(etcd: EtcdClient): Promise<string[]> {
   const members = await etcd.members().catch(() => []);
   return members

@@ -23,7 +23,7 @@ import { activityTimes, votedAt } from './history.ts';
 const FAULT = 'etcd-data-lost';
 const NODE = 'master-1';
 const ENDS_WITHIN_MS = 25 * 60_000;
-/** In the policy of the tests; the default is a minute. */
+/** From the test policy; the default is one minute. */
 const SOAK_MS = 5_000;
 
 /** In milliseconds. */
@@ -31,7 +31,7 @@ export interface EtcdTimes {
   shares: Share[];
   /** One observation of three healthy masters. */
   look: number;
-  /** The slowest observation of the run: it waits for a dead member. */
+  /** The slowest observation of the run, which waits for a dead member. */
   lookAtDead: number;
 }
 
@@ -44,7 +44,7 @@ export async function measureEtcd(lab: Lab, say: (text: string) => void): Promis
   await using stage = await openEtcdStage({ seenFor: '20s' });
   await stage.startWorker();
   await requireSteady(lab);
-  say('one look at healthy members');
+  say('one observation of healthy members');
   const look = await measureLook(stage);
   say('the runbook replaces a member that has lost its data');
   return { look, ...(await measureRun(stage, bare)) };
@@ -79,7 +79,7 @@ async function measureBare(lab: Lab): Promise<Map<string, number>> {
 
 const BARE_SNAPSHOT = '/var/lib/bench-snapshot.db';
 
-/** By the ids of the runbook's steps. */
+/** Keyed by the runbook's step IDs. */
 function bareActs(lab: Lab, survivor: string): Record<string, () => Promise<unknown>> {
   const mine = peerUrlOf(lab.address(NODE));
   return {
@@ -89,7 +89,7 @@ function bareActs(lab: Lab, survivor: string): Record<string, () => Promise<unkn
       await lab.etcdctl(survivor, ['member', 'remove', member?.id ?? '']);
     },
     'await-voter': async () => {
-      await until('the operator has added and promoted it', 15, async () => {
+      await until('the operator has added and promoted the member', 15, async () => {
         const list = await lab.etcdctl(survivor, ['member', 'list']);
         return list.split('\n').some((line) => line.includes(mine) && line.endsWith('false')) || list;
       });

@@ -1,17 +1,17 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import { optionalTsToMs } from '@temporalio/common/lib/time.js';
 
-/** Of one activity in a run's history, in milliseconds since 1970. */
+/** The times of one activity in a run's history, in Unix milliseconds. */
 export interface ActivityTimes {
   name: string;
   scheduledAt: number;
-  /** Of the last attempt; the history has no others. */
+  /** The start of the last attempt. The history does not record earlier attempts. */
   startedAt: number;
   attempt: number;
   endedAt: number;
 }
 
-/** In the order of the history. */
+/** In history order. */
 export async function activityTimes(handle: WorkflowHandle): Promise<ActivityTimes[]> {
   const { events } = await handle.fetchHistory();
   const times = new Map<string, ActivityTimes>();
@@ -36,7 +36,7 @@ function note(times: Map<string, ActivityTimes>, event: HistoryEvent): void {
   if (done) done.endedAt = at;
 }
 
-/** When the run accepted the vote that opened its gate: its last accepted update. */
+/** When the run accepted the final approval, which is its last accepted update. */
 export async function votedAt(handle: WorkflowHandle): Promise<number> {
   const { events } = await handle.fetchHistory();
   const accepted = (events ?? []).findLast((event) => event.workflowExecutionUpdateAcceptedEventAttributes);

@@ -4,22 +4,22 @@ import { approvePending } from '../../lab/cluster/api/signing-requests.ts';
 import type { Lab } from '../../lab/lab.ts';
 import type { Runbook } from '../../test/temporal/support/recoveries.ts';
 
-/** What a runbook heals, and how a person in a hurry would heal it. */
+/** A fault that a runbook fixes, and the quickest manual fix for it. */
 export interface Incident {
   runbook: Runbook;
   fault: string;
-  /** The node that is broken; faults of the whole cluster ignore it. */
+  /** The node to break. Cluster-wide faults ignore it. */
   node: string;
-  /** Commands that do the same and check nothing, by the ids of the runbook's steps. */
+  /** Equivalent commands without any checks, keyed by the runbook's step IDs. */
   bare: (lab: Lab) => Record<string, () => Promise<unknown>>;
-  /** It is over. */
+  /** Whether the cluster has recovered. */
   isWhole: (lab: Lab) => Promise<boolean>;
 }
 
 const NODE = 'master-1';
 const WITHIN_MS = 5 * 60_000;
 
-/** By the argument of `npm run bench`. */
+/** Keyed by the argument to `npm run bench`. */
 export const incidents: Readonly<Record<string, Incident>> = {
   restart: {
     runbook: 'KubeletRestart',
@@ -72,10 +72,10 @@ const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
 async function asRoot(lab: Lab, node: string, command: string): Promise<void> {
   const { code, stderr } = await lab.ssh(node, ['sudo', command]);
-  if (code !== 0) throw new Error(`${node}: ${command} ended with exit code ${code}: ${stderr}`);
+  if (code !== 0) throw new Error(`${node}: ${command} exited with code ${code}: ${stderr}`);
 }
 
-/** Ready, which lags by 45 s, and the API reaches the kubelets, for which it must trust their serving certificates. */
+/** The nodes are Ready (which lags by 45 s), and the API server reaches their kubelets and trusts their certificates. */
 async function serve(lab: Lab, nodes: readonly string[]): Promise<boolean> {
   const ready = await readyNodes(lab.api).catch((): string[] => []);
   if (!nodes.every((node) => ready.includes(node))) return false;
@@ -83,7 +83,7 @@ async function serve(lab: Lab, nodes: readonly string[]): Promise<boolean> {
   return (await Promise.allSettled(asked)).every(({ status }) => status === 'fulfilled');
 }
 
-/** The newest request of each of these nodes, again and again. */
+/** Repeatedly approves the newest CSR of each of these nodes. */
 async function approveUntilServing(lab: Lab, nodes: readonly string[]): Promise<void> {
   await until(async () => {
     await approvePending(lab.api, { clientsOf: nodes });
@@ -98,7 +98,7 @@ async function takesWrites({ api }: Lab): Promise<boolean> {
     () => true,
     () => false,
   );
-  // Left over from a sample whose answer was lost, it would end all others.
+  // If a lost response left the ConfigMap behind, every later sample would fail.
   await api.send('DELETE', `${CONFIG_MAPS}/${name}`).catch(() => {});
   return written;
 }
@@ -106,7 +106,7 @@ async function takesWrites({ api }: Lab): Promise<boolean> {
 async function until(holds: () => Promise<boolean>): Promise<void> {
   const deadline = Date.now() + WITHIN_MS;
   while (!(await holds())) {
-    if (Date.now() > deadline) throw new Error('the script has not healed it within five minutes');
+    if (Date.now() > deadline) throw new Error('the script did not recover the cluster within five minutes');
     await sleep(200);
   }
 }

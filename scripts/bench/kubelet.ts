@@ -14,34 +14,34 @@ const options = { progress: silentProgress() };
 /** Exit code of `cpr diagnose` when it has findings. */
 const FINDINGS = 3;
 
-/** How long a master was missing, in milliseconds. */
+/** How long a master was unavailable, in milliseconds. */
 export interface KubeletTimes {
-  /** The whole command `cpr diagnose`. */
+  /** The full `cpr diagnose` command. */
   diagnosis: number;
   /** With a script of the incident's three commands, which leave a cluster-admin credential on the node. */
   bareReady: number;
   bareLastPod: number;
-  /** From the vote. */
+  /** Measured from the approval. */
   ready: number;
   lastPod: number;
-  /** With backup, checks, graduation and proof. */
+  /** Includes the backup, checks, credential finalization and verification. */
   healed: number;
   /** The time of each step of the plan. */
   steps: [id: string, ms: number][];
 }
 
-/** Ends the incident once with a script and once with the runbook. */
+/** Recovers from the incident once with a script and once with the runbook. */
 export async function measureKubelet(say: (text: string) => void): Promise<KubeletTimes> {
   await using stage = await openStage();
   const { lab } = stage;
-  say('the incident, ended by its three commands');
+  say('recovering with the three manual commands');
   const bare = await whileAway(lab, () => threeCommands(lab));
-  say('the incident, ended by the runbook');
+  say('recovering with the runbook');
   const ours = await whileAway(lab, () => byRunbook(stage));
   return { ...ours, bareReady: bare.ready, bareLastPod: bare.lastPod };
 }
 
-/** Waits until the Node is no longer Ready, so that its return can be measured. Always heals by force afterwards. */
+/** Waits until the Node is not Ready, so that its recovery can be measured. Always force-repairs it afterward. */
 async function whileAway<T>(lab: Lab, work: () => Promise<T>): Promise<T> {
   const fault = faultNamed('kubelet-anonymous');
   await requireHealthy(lab);
@@ -59,7 +59,7 @@ async function threeCommands(lab: Lab): Promise<Return> {
   const back = untilBack(lab, began);
   const commands = `sudo systemctl stop kubelet && sudo ${copy} && sudo systemctl start kubelet`;
   const { code, stderr } = await lab.ssh(node, ['sh', '-c', `'${commands}'`]);
-  if (code !== 0) throw new Error(`the three commands ended with exit code ${code}: ${stderr}`);
+  if (code !== 0) throw new Error(`the three commands exited with code ${code}: ${stderr}`);
   return back;
 }
 
@@ -73,7 +73,7 @@ async function byRunbook(stage: Stage): Promise<Omit<KubeletTimes, 'bareReady' |
   const back = untilBack(stage.lab, voted);
   const { outcome, state } = await ended(recovery);
   const healed = Date.now() - voted;
-  if (outcome.status !== 'healed') throw new Error(`not healed: ${outcome.sentence}`);
+  if (outcome.status !== 'healed') throw new Error(`not recovered: ${outcome.sentence}`);
   const steps = state.steps.map(({ id, startedAt = '', endedAt = '' }): [string, number] => [
     id,
     Date.parse(endedAt) - Date.parse(startedAt),
@@ -99,5 +99,5 @@ async function untilBack(lab: Lab, since: number): Promise<Return> {
       return { ready: back.ready, lastPod: back.lastPod };
     await sleep(100);
   }
-  throw new Error(`${node} did not come back: ${JSON.stringify(back)}`);
+  throw new Error(`${node} did not recover: ${JSON.stringify(back)}`);
 }

@@ -18,10 +18,10 @@ const SNAPSHOT = '/var/lib/survivor.db';
 /** Milliseconds; `bare` is absent where the script has no such step. */
 export type QuorumTimes = { step: string; run: number; bare?: number | undefined }[];
 
-/** Loses the quorum twice, and restores it from the survivor once with bare commands and once with the runbook. */
+/** Breaks quorum twice, and restores it from the survivor once with bare commands and once with the runbook. */
 export async function measureQuorum(lab: Lab, say: (text: string) => void): Promise<QuorumTimes> {
   const lose = async (by: string) => {
-    say(`etcd-quorum-lost, ended by ${by}`);
+    say(`etcd-quorum-lost, recovered by ${by}`);
     await faultNamed('etcd-quorum-lost').break(lab, SURVIVOR, { progress: silentProgress() });
   };
   await untilSettled(lab, 2, 15);
@@ -60,7 +60,7 @@ function bareSteps(lab: Lab): Record<string, () => Promise<unknown>> {
     },
     fence: () => Promise.all(lab.masters.map((node) => sh(node, stop))),
     restore: () => sh(SURVIVOR, `cd /var/lib/etcd; mv new/member .; rm -r new ${SNAPSHOT}; ${putBack}`),
-    api: () => until('the API answers', () => lab.api.get(`/api/v1/nodes/${SURVIVOR}`)),
+    api: () => until('the API responds', () => lab.api.get(`/api/v1/nodes/${SURVIVOR}`)),
     join: async () => {
       for (const node of lab.masters.filter((master) => master !== SURVIVOR)) {
         await sh(node, putBack);

@@ -11,19 +11,19 @@ const node = 'master-1';
 
 /** From the history of one recovery, in milliseconds; NaN where it could not be measured. */
 export interface ResumeTimes {
-  /** The observation of the control plane after the vote. Other times are compared with it. */
+  /** The control plane observation after the approval. The baseline for the other times. */
   look: number;
-  /** From the vote to the start of the first act, including the observation. */
+  /** From the approval to the start of the first action, including the observation. */
   voteToAct: number;
-  /** From `kill -9` during an act to its next attempt, by a new worker on the same host. */
+  /** From `kill -9` during an activity to its next attempt, on a new worker on the same host. */
   sameHost: number;
-  /** The same with a worker that already runs on another host, and shares only Temporal with the first. */
+  /** The same, with a worker already running on another host that shares only Temporal with the first. */
   anotherHost: number;
 }
 
 /**
- * Breaks a kubelet, approves its recovery, and kills the worker twice: during the backup, after which a new worker replaces
- * it, and during the installation of the credential, after which another host's worker continues.
+ * Breaks a kubelet, approves its recovery, and kills the worker twice: during the backup, when a new worker replaces
+ * it, and during credential installation, when a worker on another host continues.
  */
 export async function measureResume(say: (text: string) => void): Promise<ResumeTimes> {
   await using stage = await openStage();
@@ -46,24 +46,24 @@ async function recoverWithKills(
   say: (text: string) => void,
 ): Promise<ResumeTimes> {
   await stage.startWorker({ path: shim.directory });
-  say('one recovery: broken, observed, planned');
+  say('starting a recovery: break, observe, plan');
   shim.killAt({ script: 'back-up-kubelet', when: 'begun' });
   const recovery = await stage.recover();
   await approve(recovery);
   await until(() => shim.sprung());
   const firstDied = sprungAt(shim);
 
-  say('worker killed in the backup; another is started in its place');
+  say('worker killed during the backup; starting a replacement');
   shim.holdAt({ script: 'install-bootstrap', when: 'begun' });
   const second = await stage.startWorker({ path: shim.directory });
   await until(() => shim.sprung());
-  // Started only now, so that the worker that will be killed has the act.
+  // Started only now, so that the activity is on the worker that will be killed.
   await stage.startWorker({ env: { HOME: elsewhere, XDG_CACHE_HOME: elsewhere, TMPDIR: elsewhere } });
   const secondDied = Date.now();
   await second.kill();
   shim.release();
 
-  say('worker killed at the credential; another host goes on');
+  say('worker killed during credential installation; another host continues');
   await ended(recovery);
   const times = await activityTimes(recovery);
   const backup = the(times, 'backUpKubelet');

@@ -8,23 +8,23 @@ import { votedAt } from './history.ts';
 import type { Incident } from './incidents.ts';
 import { sampling, wholeSince } from './sampling.ts';
 
-/** In the policy of the stage; the default is a minute. */
+/** From the test policy; the default is one minute. */
 const SOAK_MS = 1_000;
 
-/** Breaks the same twice, and ends it once with bare commands and once with the runbook. */
+/** Injects the same fault twice, and recovers once with bare commands and once with the runbook. */
 export async function measureRunbook(
   incident: Incident,
   lab: Lab,
   say: (text: string) => void,
 ): Promise<Share[]> {
-  say(`${incident.fault}, ended by a bare script`);
+  say(`${incident.fault}, recovered by a bare script`);
   await requireHealthy(lab);
   const bare = await whileAlso(lab, incident.fault, incident.node, () => timesOf(incident.bare(lab)));
   const seconds = [...bare].map(([step, ms]) => `${step} ${(ms / 1000).toFixed(1)} s`);
   say(`the script took ${seconds.join(', ')}`);
   await using stage = await openStage();
   await stage.startWorker();
-  say(`${incident.fault}, ended by ${incident.runbook}`);
+  say(`${incident.fault}, recovered by ${incident.runbook}`);
   await requireHealthy(lab);
   const shares = await whileAlso(lab, incident.fault, incident.node, () => byRunbook(stage, incident, bare));
   await removeKept(lab);
@@ -50,7 +50,7 @@ async function byRunbook(
   await using watched = sampling(async () => ({ whole: await isWhole(lab) }));
   await approve(recovery);
   const { outcome, state } = await ended(recovery);
-  if (outcome.status !== 'healed') throw new Error(`not healed: ${outcome.sentence}`);
+  if (outcome.status !== 'healed') throw new Error(`not recovered: ${outcome.sentence}`);
   const run = { voted: await votedAt(recovery), ended: Date.parse(outcome.endedAt), steps: state.steps };
   const seen = { voterAt: () => undefined, wholeAt: () => wholeSince(watched.samples) };
   return sharesOf(run, bare, { seen, soakMs: SOAK_MS });

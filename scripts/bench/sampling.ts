@@ -3,12 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** Frequent enough for times in seconds, and rare enough not to slow the cluster. */
 const EVERY_MS = 400;
 
-/** What was seen, oldest first; until it is disposed of. */
+/** Samples, oldest first. Collection continues until disposal. */
 export interface Sampling<T> extends AsyncDisposable {
   samples: readonly (T & { at: number })[];
 }
 
-/** Asks again and again, without the run's knowledge. `ask` must not throw. */
+/** Polls independently of the run. `probe` must not throw. */
 export function sampling<T extends object>(ask: () => Promise<T>): Sampling<T> {
   const samples: (T & { at: number })[] = [];
   const stop = new AbortController();
@@ -28,7 +28,7 @@ export function sampling<T extends object>(ask: () => Promise<T>): Sampling<T> {
   };
 }
 
-/** From when to the last sample everything was well; undefined if it was not in the end. */
+/** The time from which every sample was healthy; undefined if the last one was not. */
 export function wholeSince(samples: readonly { at: number; whole: boolean }[]): number | undefined {
   return samples[samples.findLastIndex(({ whole }) => !whole) + 1]?.at;
 }

@@ -9,13 +9,13 @@ const rounds = 5;
 const startsInRound = 10;
 
 export interface StartCosts {
-  /** Milliseconds of processor time for `cpr --help` in an installed package. */
+  /** CPU milliseconds for `cpr --help` in an installed package. */
   help: number;
   /** The same for Node alone. */
   bareNode: number;
 }
 
-/** Measures processor time, since the clock would also measure the machine's other work. */
+/** Measures CPU time, because wall-clock time would include background load. */
 export async function measureStart(): Promise<StartCosts> {
   await mustRun([process.execPath, join(root, 'scripts/build.ts')]);
   const place = await mkdtemp(join(tmpdir(), 'cpr-start-'));
@@ -29,7 +29,7 @@ export async function measureStart(): Promise<StartCosts> {
     // The first start fills the compile cache.
     await mustRun(cpr);
     const costs = { help: 0, bareNode: 0 };
-    // In turns, so that the machine's other work slows both equally.
+    // Alternate, so that background load affects both equally.
     for (let round = 0; round < rounds; round++) {
       costs.help += (await processorTime(cpr)) / rounds;
       costs.bareNode += (await processorTime(node)) / rounds;
@@ -40,7 +40,7 @@ export async function measureStart(): Promise<StartCosts> {
   }
 }
 
-/** Of one start, as the shell counts it. */
+/** The CPU time of one start, as measured by the shell. */
 async function processorTime(argv: readonly string[]): Promise<number> {
   const loop = `i=0; while [ $i -lt ${startsInRound} ]; do "$@" >/dev/null || exit 1; i=$((i + 1)); done; times`;
   const { stdout } = await mustRun(['sh', '-c', loop, 'sh', ...argv]);

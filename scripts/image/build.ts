@@ -27,13 +27,13 @@ interface BuildOptions {
 }
 
 const COMMANDS = [
-  { command: 'apt-get', package: 'apt', why: "to fetch the image's Debian" },
-  { command: 'perl', package: 'perl', why: "for mmdebstrap, which builds the image's Debian" },
-  { command: 'unshare', package: 'util-linux', why: 'to keep what that mounts apart' },
+  { command: 'apt-get', package: 'apt', why: "to download the image's Debian packages" },
+  { command: 'perl', package: 'perl', why: 'for mmdebstrap, which builds the Debian base system' },
+  { command: 'unshare', package: 'util-linux', why: 'to isolate the mounts of mmdebstrap' },
   { command: 'tar', package: 'tar', why: 'to pack the image' },
 ];
 
-/** Belongs to nobody on any machine. */
+/** An ID that no host account uses. */
 const USER = '65532:65532';
 
 /** Where the inventory and its files are mounted. */
@@ -42,7 +42,7 @@ const CONFIG = 'etc/cpr';
 /** Needs root, to install Debian packages, but no container engine. */
 export async function buildWorkerImage({ into, progress, signal }: BuildOptions): Promise<WorkerImage> {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) {
-    throw new Error('Run it as root on Linux: installing Debian packages needs that.');
+    throw new Error('Run this command as root on Linux, which is required to install Debian packages.');
   }
   await ensureCommands(COMMANDS, progress, signal);
   const { name: project, version, description, license } = await manifest();
@@ -92,13 +92,13 @@ export async function buildWorkerImage({ into, progress, signal }: BuildOptions)
     await requireSpace(what, work, 1_500_000_000);
     try {
       await assemble();
-      const digest = await during(progress, 'Packing it', pack, { usually: '30 s' });
+      const digest = await during(progress, 'Packing the image', pack, { usually: '30 s' });
       await rename(unfinished, file);
       return { file, name, digest, bytes: (await stat(file)).size };
     } catch (error) {
       if (!isDiskFull(error)) throw error;
       throw new Error(
-        `The disk filled up while making ${what}. Free some space at ${into} and ${cacheDir()}, and run the same command again.`,
+        `The disk filled up while building ${what}. Free some space at ${into} and ${cacheDir()}, and run the same command again.`,
         { cause: error },
       );
     } finally {

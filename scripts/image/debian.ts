@@ -7,18 +7,18 @@ import { buildOnce, cacheDir, keyOf } from '../../lab/host/cache.ts';
 import { during, type Progress, type Step } from '../../lab/host/progress.ts';
 
 /**
- * ssh and ssh-keygen for the worker, TLS authorities, Node's libraries, an init process that reaps ended ssh connections, and
- * names for user ids that the cluster chooses.
+ * ssh and ssh-keygen for the worker, CA certificates, Node's libraries, an init process that reaps exited SSH
+ * connections, and names for the user IDs that the cluster assigns.
  */
 const PACKAGES = ['openssh-client', 'ca-certificates', 'libstdc++6', 'tini', 'libnss-extrausers'];
-/** A fixed date: accounts record when they were made. */
+/** A fixed date, because accounts record their creation time. */
 const SELECTION = { variant: 'essential', packages: PACKAGES, env: { SOURCE_DATE_EPOCH: '0' } } as const;
 /** Unused at run time, or specific to the time and place of the build. */
 const EMPTIED = ['dev', 'run', 'var/cache', 'var/log', 'var/lib/apt', 'etc/apt'];
 const REMOVED = ['etc/hostname', 'etc/resolv.conf', 'var/lib/dpkg/status-old'];
 /** Where `start.sh` writes the name of the user that it runs as. */
 const USERS = { path: 'var/lib/extrausers/passwd', at: '/tmp/passwd' };
-/** Raise it when the steps below change. */
+/** Increment when the steps below change. */
 const LAYOUT = 'layout-1';
 
 interface DebianOptions {
@@ -26,12 +26,12 @@ interface DebianOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** Built again every day, for the newest security fixes. */
+/** Rebuilt daily to pick up security fixes. */
 export async function imageDebian({ progress, signal }: DebianOptions): Promise<string> {
   const directory = join(cacheDir(), 'worker-image');
   const today = new Date().toISOString().slice(0, 10);
   const name = `${SUITE}-${today}-${keyOf(LAYOUT, JSON.stringify([SELECTION, EXCLUDED, EMPTIED, REMOVED, USERS]))}`;
-  const what = `the image's Debian ${SUITE}`;
+  const what = `the Debian ${SUITE} base system`;
   const build = async (root: string) => {
     await during(progress, `Installing ${what}`, (step) => install(root, step, signal), { usually: '1 min' });
     await removeOlder(directory, today);
@@ -40,7 +40,7 @@ export async function imageDebian({ progress, signal }: DebianOptions): Promise<
 }
 
 async function install(root: string, step: Step, signal?: AbortSignal): Promise<void> {
-  // Beside the root, where the next build removes what an interrupted one has left.
+  // Next to the root, where the next build cleans up after an interrupted one.
   const work = `${root}.work`;
   try {
     step.update('reading the package lists');

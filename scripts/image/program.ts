@@ -7,8 +7,8 @@ const root = join(import.meta.dirname, '../..');
 const NOT_RUN = ['**/*.map', '**/*.d.ts', '**/*.d.mts', '**/*.d.cts', 'node-linux-*/{include,share}'];
 
 /**
- * Installs the packed project into `into`, without development dependencies and without install scripts. The lock file makes
- * every package the version that was tested.
+ * Installs the packed project into `into`, without development dependencies or install scripts. The lock file pins
+ * every package to the tested version.
  */
 export async function installProgram(into: string, work: string, signal?: AbortSignal): Promise<void> {
   await mkdir(into, { recursive: true });

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { servingCertificate } from '../../../test/activities/support/certificates.ts';
 import { objectAt } from './false-cluster.ts';
 
-/** One call of a look, to be made again without the worker. */
+/** One API call of an observation, to be replayed without the worker. */
 export interface Call {
   method: string;
   url: string;
@@ -13,8 +13,8 @@ export interface Call {
 }
 
 /**
- * The API servers of all false clusters, in a process of their own. Tells its parent where it serves; asked by any message, it
- * names the calls that have come since the last one.
+ * A separate process that serves the API of all fake clusters. Sends its URL to the parent, and replies to any message
+ * with the calls received since the previous message.
  */
 const { pem, key } = await servingCertificate('bench');
 let calls: Call[] = [];
@@ -35,7 +35,7 @@ process.on('message', () => {
   process.send?.(calls);
   calls = [];
 });
-// The parent has ended, however it died.
+// Exit when the parent does, even if it was killed.
 process.on('disconnect', () => process.exit());
 
 const reviewed = { status: { userInfo: { username: 'cpr' }, allowed: true } };

@@ -18,7 +18,7 @@ export const masters: Record<string, { address: string }> = {
 const names = Object.keys(masters);
 const addresses = Object.values(masters).map(({ address }) => address);
 
-/** As on a real master: its pods are 80 kB, its Node 12 kB. The worker reads past what fills them up. */
+/** Sized like a real master: 80 kB of pods and a 12 kB Node. The worker ignores the filler. */
 const pods = Array.from({ length: 40 }, (_, number) => ({
   metadata: { name: `pod-${number}`, namespace: 'openshift-any', filler: 'x'.repeat(1900) },
 }));
@@ -27,7 +27,7 @@ const filler = 'x'.repeat(12_000);
 const kinds =
   /^\/(?:api|apis\/[^/]+)\/[^/]+\/(?:namespaces\/(?<place>[^/]+)\/)?(?<kind>[^/]+)(?:\/(?<name>.+))?$/;
 
-/** What the API of a healthy OpenShift cluster answers to a GET. Undefined: there is no such object. */
+/** The response of a healthy OpenShift cluster to a GET; undefined if the object does not exist. */
 export function objectAt(url: string): object | undefined {
   const { pathname, searchParams } = new URL(url, 'https://false.test');
   const { place = '', kind = '', name } = kinds.exec(pathname)?.groups ?? {};
@@ -51,7 +51,7 @@ const others: Record<string, object> = {
 const namespace = 'openshift-etcd';
 const configHash = 'c0ffee';
 
-/** Of the static pod that `wordsOf` names. */
+/** The mirror of the static pod in `kubeletScriptOutput`. */
 function mirrorPodOn(node: string): object {
   return {
     metadata: { name: `etcd-${node}`, namespace, annotations: { 'kubernetes.io/config.mirror': configHash } },
@@ -85,7 +85,7 @@ const objects: Record<string, (name: string) => object | undefined> = {
   clusterversions: versionObject,
 };
 
-/** What `observe-kubelet.sh` says on a master whose kubelet has a certificate of its own. */
+/** The output of `observe-kubelet.sh` on a master whose kubelet has its own certificate. */
 export async function wordsOf(node: string): Promise<Record<string, string>> {
   const username = `system:node:${node}`;
   const notAfter = new Date(Date.now() + 30 * 86_400_000);

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Stands in for ssh: a process for each script, as in reality, but all of its answer except the time is ready in a file beside this one.
+# A fake ssh. Each script still costs one process, but the response, except for the time, comes from a file next to this.
 while [ "$1" != -- ]; do shift; done
 eval "$(sed -n '/^CPR_\(RUN\|STEP\|NONCE\)=/p')"
 printf '@@cpr-begin %s %s %s\n@@cpr-result %s %s %s ok ' \

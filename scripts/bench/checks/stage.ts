@@ -12,7 +12,7 @@ import { masters, wordsOf } from './false-cluster.ts';
 
 export const CLUSTERS = 20;
 
-/** A Temporal server, one worker, and the API server of all clusters, each in a process of its own on loopback. */
+/** Starts a Temporal server, one worker and the fake API server, each in its own process on loopback. */
 export async function openStage(binary: string) {
   const directory = await mkdtemp(join(tmpdir(), 'cpr-checks-'));
   await using opened = new AsyncDisposableStack();
@@ -72,7 +72,7 @@ async function startApi(): Promise<Api> {
 async function answer(child: ChildProcess): Promise<unknown> {
   const ended = new AbortController();
   const failed = once(child, 'exit', { signal: ended.signal }).then(([code]) => {
-    throw new Error(`${child.spawnargs.at(2)} has ended with exit code ${code}`);
+    throw new Error(`${child.spawnargs.at(2)} exited with code ${code}`);
   });
   const message = once(child, 'message', { signal: ended.signal });
   try {
@@ -91,7 +91,7 @@ async function end(child: ChildProcess): Promise<void> {
   await ended;
 }
 
-/** The inventory, with a kubeconfig for each cluster, and what a healthy master answers to the program that stands in for ssh. */
+/** Writes the inventory, a kubeconfig per cluster, and the healthy responses for the fake ssh. */
 async function writeClusters(directory: string, { url, ca }: Api): Promise<string> {
   const ssh = join(directory, 'ssh.sh');
   await cp(join(import.meta.dirname, 'ssh.sh'), ssh);

@@ -5,7 +5,7 @@ import { loadInventory, realClusters } from '../../../worker/config/inventory.ts
 import { createLogger } from '../../../worker/logger.ts';
 import { runWorker } from '../../../worker/process.ts';
 
-/** The product's worker with its own activities, except that another program stands in for `ssh`: `worker.ts ADDRESS INVENTORY SSH`. */
+/** The real worker and activities with a fake `ssh`. Usage: `worker.ts ADDRESS INVENTORY SSH`. */
 const [address = '', file = '', ssh = ''] = process.argv.slice(2);
 const inventory = await loadInventory(file);
 const clusters = realClusters(inventory);
