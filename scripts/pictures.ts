@@ -11,7 +11,7 @@ import { ensureCommands } from '../lab/host/requirements.ts';
 import { launchBrowser } from '../test/lab/support/browser.ts';
 import { BROWSER } from './test/tiers.ts';
 
-/** Renews the README's picture of a run at its gate, and its terminal session, with the practice cluster. */
+/** Uses the practice cluster to regenerate the README's terminal session and screenshot of a run awaiting approval. */
 const root = join(import.meta.dirname, '..');
 const pictures = join(root, 'docs', 'pictures');
 const readme = join(root, 'README.md');
@@ -27,9 +27,9 @@ await onSimulatedStage({ progress, signal: io.signal }, async (stage) => {
   const approved = await typed(stage, `approve ${cluster} --digest ${digest} --wait`);
   await writeSession([...looked, approved].join('\n'));
 });
-progress.say(`Written: ${pictures}/run.png and the session in README.md.`);
+progress.say(`Wrote ${pictures}/run.png and the session in README.md.`);
 
-/** A command with its output on a terminal of 80 columns. */
+/** Returns a command and its output on an 80-column terminal. */
 async function typed({ temporal, inventory }: Stage, line: string): Promise<string> {
   let shown = `$ cpr ${line}\n`;
   const env = { ...io.env, TEMPORAL_ADDRESS: temporal.address, CPR_CONFIG: inventory, CPR_USER: 'oncall' };
@@ -39,13 +39,13 @@ async function typed({ temporal, inventory }: Stage, line: string): Promise<stri
   return shown;
 }
 
-/** Takes the picture of the plan at its gate; returns the plan's short digest. */
+/** Takes a screenshot of the plan awaiting approval, and returns the plan's short digest. */
 async function photograph({ temporal, cluster }: Stage): Promise<string> {
   const gateway = await openGateway({ address: temporal.address, env: io.env });
   try {
     const run = await gateway.newestRun(cluster);
     const { digest } = run ? await gateway.state(run) : {};
-    if (!run || digest === undefined) throw new Error(`No plan of ${cluster} waits for approval.`);
+    if (!run || digest === undefined) throw new Error(`No plan for ${cluster} is waiting for approval.`);
     await mkdir(pictures, { recursive: true });
     await using browser = await launchBrowser(temporal.uiUrl, pictures);
     const page = await browser.openRun(run.workflowId, run.runId);
@@ -60,6 +60,6 @@ async function photograph({ temporal, cluster }: Stage): Promise<string> {
 async function writeSession(session: string): Promise<void> {
   const [before, rest] = (await readFile(readme, 'utf8')).split(begin);
   const [, after] = rest?.split(end) ?? [];
-  if (after === undefined) throw new Error('README.md has no place for the session.');
+  if (after === undefined) throw new Error('README.md is missing the session markers.');
   await writeFile(readme, `${before}${begin}\n\`\`\`console\n${session.trimEnd()}\n\`\`\`\n\n${end}${after}`);
 }

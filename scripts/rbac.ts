@@ -10,7 +10,7 @@ function namesIn(list: string): string[] {
   return list.split(',').filter((name) => name !== '');
 }
 
-/** Prints the roles of deploy/rbac/ with a cluster's own names, ready for `kubectl apply -f`. */
+/** Prints the roles in deploy/rbac/ with a cluster's own resource names, ready for `kubectl apply -f`. */
 try {
   const { values } = parseArgs({
     options: { masters: option, 'machine-health-checks': option, 'node-health-checks': option },

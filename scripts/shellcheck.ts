@@ -11,7 +11,7 @@ import { mustRun, run } from '../lab/host/run.ts';
 const EXCLUDED = [
   // Unused variables and functions: no script uses all of a library.
   'SC2034,SC2317,SC2329',
-  // `test && test || action` is meant as it is written.
+  // `test && test || action` is intentional.
   'SC2015',
   // Programs for jq, awk and other shells are in single quotes on purpose.
   'SC2016',
@@ -37,7 +37,7 @@ for (const name of nodeScripts) {
 for (const problem of problems) console.error(problem);
 process.exitCode = problems.size > 0 ? 1 : 0;
 
-/** Replaces a position in the assembled script with the one in its source file. */
+/** Maps a line in the assembled script to its source file and line. */
 async function locate(name: NodeScriptName, problem: string): Promise<string> {
   const [, position, message] = /^-:(\d+):(.*)/.exec(problem) ?? [];
   let line = Number(position);
