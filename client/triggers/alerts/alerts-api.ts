@@ -17,8 +17,8 @@ const notification = z.object({
 const repeatable: readonly Problem[] = ['TooSlow', 'TooMany', 'Unavailable'];
 
 /**
- * The Alertmanager webhook. An alert does not identify the fault, so it only requests a health check, which proposes the
- * recovery. The response is sent once Temporal has the check; after that, nothing depends on this server.
+ * The Alertmanager webhook. An alert does not identify the fault, so it only requests a health check, which proposes
+ * the recovery. The response is sent once Temporal has the check; after that, nothing depends on this server.
  */
 export const alertsApi: Api = {
   owns: (path) => /^\/v1\/alerts\/?$/.test(path),
