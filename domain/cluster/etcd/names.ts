@@ -29,7 +29,7 @@ export function signerTrigger(node: string): string {
   return `etcd-serving-${node}.key`;
 }
 
-/** Where the etcd pod archives a removed member's data. Avoids `*`, which a report would escape, breaking copy-paste. */
+/** Where the etcd pod archives a removed member's data. Avoids `*`, which reports escape, breaking copy-paste. */
 export const archiveDirectories = '/var/lib/etcd/member-removed-archive-20??-??-??-??????';
 
 export function snapshotDirectory(runId: string): string {

@@ -134,7 +134,7 @@ export type EtcdLogSign =
   | 'dataCorrupt'
   /** `Expected node IP to be <new> got <old>`, `expected NODE_x_IP to be <new>, got <old>`. */
   | 'addressRefused'
-  /** Key pair does not load: `tls: private key does not match public key`, `no such file or directory` for a certificate. */
+  /** Unloadable key pair: `tls: private key does not match public key`, or `no such file or directory`. */
   | 'certificateUnusable'
   /** `bad certificate`, `certificate has expired`, `certificate is valid for …, not …`. */
   | 'certificateRejected'
