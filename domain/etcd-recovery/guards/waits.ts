@@ -90,7 +90,7 @@ export function joiningWait(assessment: Assessment, policy: EtcdPolicy): Wait | 
 /** After this time, the kubelet's restart backoff is long enough for an observation to see a crash loop. */
 const loopShowsWithinMs = 2 * 60_000;
 
-/** A member that just failed, with a cause on disk or in its log, may be crash-looping. Later observations will show. */
+/** A member that just failed, with a cause on disk or in its log, may be crash-looping. Later checks will show. */
 export function failingWait(assessment: Assessment, fault: Fault): Wait | undefined {
   const isExplained = fault.signals.some(({ origin }) => origin !== 'etcd');
   if (fault.cause !== 'transient' || !isExplained || seenMs(assessment) >= loopShowsWithinMs)
