@@ -4,8 +4,8 @@ import { shownRecipient } from '../snapshots/copies.ts';
 import { type EtcdStep, removal } from '../stage.ts';
 
 /**
- * Reading, writing or sending a full database takes minutes and loads the healthy members, so attempts are few and leave
- * time for a leader election. If all fail quickly, the step blocks after three minutes.
+ * Reading, writing or sending a full database takes minutes and loads the healthy members, so attempts are few and
+ * leave time for a leader election. If all fail quickly, the step blocks after three minutes.
  */
 const retry = { initialInterval: '10s', maximumInterval: '1m', maximumAttempts: 5 } as const;
 const snapshotTakes: Takes = { startToCloseTimeout: '20m', scheduleToCloseTimeout: '1h', retry };

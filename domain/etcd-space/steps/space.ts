@@ -4,7 +4,7 @@ import { spaceScripts } from '../scripts.ts';
 import type { SpaceStage, SpaceStep } from '../stage.ts';
 import { abortMeans } from './history.ts';
 
-/** A member is unresponsive while it copies its database: six seconds for 2 GB on a fast disk, minutes on a slow one. */
+/** A member is unresponsive while it copies its database: 6 s for 2 GB on a fast disk, minutes on a slow one. */
 const defragmentTakes: Takes = { startToCloseTimeout: '35m', scheduleToCloseTimeout: '2h' };
 const settleMs = 5 * 60_000;
 /** The final hash comparison makes every member read all of its data. */
