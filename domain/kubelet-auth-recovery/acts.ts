@@ -3,7 +3,7 @@ import type { ActResult, NodeRef, RunRef } from '../run/acts.ts';
 import type { PinnedFile } from './plan/pins.ts';
 import type { Means } from './rungs/rung.ts';
 
-/** What KubeletAuthRecovery changes. Each act changes one thing, and looks first, so that repeating it is safe. */
+/** KubeletAuthRecovery's activities. Each changes one thing and checks the current state first, so it is idempotent. */
 export interface KubeletActs {
   /**
    * Copies the kubelet's credentials to `/var/lib/kubelet-recovery/<runId>/`, with a manifest of hashes. Never
@@ -11,74 +11,69 @@ export interface KubeletActs {
    */
   backUpKubelet(input: RunRef): Promise<ActResult & { directory: string; manifestSha256: string }>;
   /**
-   * Makes a token of node-bootstrapper, valid for one hour, and writes a bootstrap file with it to the node. Server and
-   * CA come from the node's own kubeconfig, and are verified first. The token goes only to the node.
+   * Creates a one-hour node-bootstrapper token and writes a bootstrap kubeconfig with it to the node. The server and CA
+   * come from the node's own kubeconfig and are verified first. The token is sent only to the node.
    */
   installBootstrapCredential(
     /** `expectedBootstrapSha256`: hash of the file that may be replaced, or `missing`. */
     input: RunRef & { expectedBootstrapSha256: string; server: string; caSha256: string; source?: string },
   ): Promise<ActResult & { sha256: string; expiresAt: string }>;
-  /** UIDs of the node's present client CSRs, to tell them from the one that follows the restart. */
+  /** Returns the UIDs of the node's existing client CSRs, to distinguish them from the one created after the restart. */
   recordCsrs(input: NodeRef): Promise<{ uids: string[]; at: string }>;
   /**
-   * Moves an unusable client certificate aside and restarts the kubelet, once for each `attempt`. `unusable`: hash of a
-   * readable certificate that the kubelet must not start with. `means`: the credential that it will start with. It is
-   * checked on the node directly before; if the API server does not accept it, this throws `PreconditionFailed`.
-   * Absent: it was checked when it was installed.
+   * Quarantines an unusable client certificate and restarts the kubelet, once per `attempt`. `unusable` is the hash of
+   * a readable certificate that the kubelet must not start with. `means` is the credential it will start with, checked
+   * on the node immediately before; throws `PreconditionFailed` if the API server rejects it. Without `means`, the
+   * credential was checked when it was installed.
    */
   restartKubelet(
     input: RunRef & { attempt: number; unusable?: string; means?: Means },
   ): Promise<ActResult & { startedAt: string }>;
   /**
-   * Waits for exactly one new CSR that matches the approval, approves it, and waits for its certificate. If the node
-   * has a valid certificate already, nothing is changed, and name and uid are empty.
+   * Waits for exactly one new CSR that matches the approved criteria, approves it, and waits for the certificate. If
+   * the node already has a valid certificate, changes nothing and returns an empty name and UID.
    */
   approveKubeletCsr(input: ApproveCsrInput): Promise<ActResult & { name: string; uid: string }>;
   /**
-   * Writes a durable bootstrap file with the token of the secret node-bootstrapper-token, and checks that it works. It
-   * replaces a file of this run, or the one of `expectedBootstrapSha256`. `source`: the kubeconfig on the node that
-   * names server and CA, if not the kubelet's own.
+   * Writes a long-lived bootstrap kubeconfig with the token from secret node-bootstrapper-token, and verifies it. It
+   * replaces only a file written by this run or one that matches `expectedBootstrapSha256`. `source` is the kubeconfig
+   * on the node that supplies the server and CA, if not the kubelet's own.
    */
   installDurableBootstrap(
     input: RunRef & { server: string; caSha256: string; source?: string; expectedBootstrapSha256?: string },
   ): Promise<ActResult & { sha256: string }>;
-  /** Puts the bootstrap file of the backup back, and records that on the node. Only before the restart. */
+  /** Restores the bootstrap kubeconfig from the backup and records that on the node. Only before the restart. */
   restoreKubeletBackup(input: RunRef): Promise<ActResult>;
   /**
-   * Records on the node how the run ended, and removes its unfinished files. Its backup stays. Throws
-   * `PreconditionFailed` while its temporary credential is still in place.
+   * Records the run's outcome on the node and removes its unfinished files, keeping the backup. Throws
+   * `PreconditionFailed` while the run's temporary credential is still installed.
    */
   concludeRun(input: RunRef & { how: Conclusion }): Promise<ActResult>;
   /**
-   * R0: finds the request that the running kubelet waits for. `before`: UIDs of the others. `startedAt`: the kubelet's
-   * start by the node's clock, ISO 8601. Throws `CsrNotYetThere` when there is none since that start, and
-   * `TwoMatchingCsrs` when there are several.
+   * R0: finds the CSR that the running kubelet is waiting for. Returns the UIDs of the other CSRs (`before`) and the
+   * kubelet's start on the node's clock (`startedAt`, ISO 8601). Throws `CsrNotYetThere` if there is no CSR since that
+   * start, and `TwoMatchingCsrs` if there are several.
    */
   noteWaitingRequest(
     input: NodeRef & { csr: CsrPredicate },
   ): Promise<{ before: string[]; startedAt: string }>;
   /**
-   * Links the kubelet's client certificate to this file, if its hash is unchanged and the API server accepts it for
-   * this node.
+   * Points the kubelet's client certificate symlink at this file, if its hash is unchanged and the API server accepts
+   * it for this node.
    */
   relinkCertificate(input: RunRef & { kept: PinnedFile }): Promise<ActResult>;
-  /** Makes a key that never leaves the node. The hash is that of its public half in PEM. */
+  /** Generates a private key that never leaves the node. Returns the hash of the public key in PEM form. */
   makeKubeletKey(input: RunRef): Promise<ActResult & { publicKeySha256: string }>;
-  /**
-   * Files a request with that key, under a name of this run. If there is one of that name, it must be the same request.
-   */
+  /** Submits a CSR for that key, named after this run. An existing CSR with that name must be identical. */
   fileKubeletRequest(input: OwnRequestInput): Promise<ActResult & { name: string; uid: string }>;
-  /** Approves exactly this request, if its public key is that of the node's key, and waits for its certificate. */
+  /** Approves exactly this CSR if its public key matches the node's key, and waits for the certificate. */
   approveOwnRequest(input: OwnRequestInput & { uid: string }): Promise<ActResult>;
-  /**
-   * Installs the request's certificate for the kubelet, with the key on the node, once the API server accepts it for
-   * this node.
-   */
+  /** Installs the issued certificate with the key on the node, once the API server accepts it for this node. */
   installKubeletCertificate(input: OwnRequestInput & { uid: string }): Promise<ActResult>;
   /**
-   * Removes cluster-admin from the kubelet's kubeconfig and client certificates, but not from the bootstrap file.
-   * `means`: the credential that the kubelet will use instead. If the API server does not accept it directly before,
-   * this throws `PreconditionFailed`.
+   * Removes cluster-admin from the kubelet's kubeconfig and client certificates, but not from the bootstrap kubeconfig.
+   * `means` is the credential the kubelet will use instead, checked immediately before; throws `PreconditionFailed` if
+   * the API server rejects it.
    */
   withdrawAdmin(input: RunRef & { means: Means }): Promise<ActResult>;
   /** Break-glass: gives the kubelet a copy of an admin kubeconfig that is on this master. */
@@ -86,18 +81,18 @@ export interface KubeletActs {
     input: RunRef & {
       admin: PinnedFile;
       place: 'bootstrap' | 'kubeconfig';
-      /** Hash of the bootstrap file that may be replaced, or `missing`. */
+      /** Hash of the bootstrap kubeconfig that may be replaced, or `missing`. */
       expectedBootstrapSha256: string;
     },
   ): Promise<ActResult>;
 }
 
-/** How a run ended, as it is recorded on the node. */
+/** A run's outcome, as recorded on the node. */
 export type Conclusion = 'healed' | 'left owing' | 'put back' | 'cleaned up';
 
-/** What a vote approves: the properties of a request that does not exist yet. */
+/** The approved criteria for a CSR that does not exist yet. */
 export interface ApproveCsrInput extends NodeRef {
-  /** UIDs of the requests from before the restart. */
+  /** UIDs of the CSRs that existed before the restart. */
   before: string[];
   requester: string;
   commonName: string;

@@ -4,14 +4,14 @@ import { valueOf } from '../cluster/reading.ts';
 import { manifestObjection, othersObjection, signerObjection } from '../run/guards/masters.ts';
 import type { Rung } from './rungs/rung.ts';
 
-/** With these the kubelet gets its certificate only after the restart. */
+/** With these strategies, the kubelet gets its certificate only after the restart. */
 function needsSigner(rung: Rung): boolean {
   return rung === 'R2a' || rung === 'R2b' || rung === 'R4a';
 }
 
 /**
- * Why the kubelet on `node` must not be restarted just now, or undefined. Asked before every restart, because a step may have
- * been blocked for hours, and another master may have failed meanwhile. The node itself is being mended, so of that only its
+ * Why the kubelet on `node` must not be restarted now, or undefined. Checked before every restart, because a step may
+ * have been blocked for hours and another master may have failed in the meantime. On the node under repair, only the
  * manifests are checked.
  */
 export function objectionToRestart(
@@ -30,24 +30,24 @@ export function objectionToRestart(
 }
 
 /**
- * Why `node` must not be lent cluster-admin just now, or undefined. Asked directly before that, because the plan may be hours
- * old: the kubelet may have recovered by itself, or certificates may be signed again, so that a safer rung fits.
+ * Why `node` must not be given cluster-admin now, or undefined. Checked immediately before, because the plan may be
+ * hours old: the kubelet may have recovered, or the signer may be back so that a safer strategy applies.
  */
 export function objectionToLend(observation: Observation, node: string, rung: Rung): string | undefined {
   const target = seenMaster(observation, node);
   if (typeof target === 'string') return target;
   const { standing, sentence } = classify(target, observation);
-  if (standing !== 'lost') return `it is not needed any more: ${sentence}`;
+  if (standing !== 'lost') return `cluster-admin is no longer needed: ${sentence}`;
   const signer = valueOf(observation.signer);
-  if (rung === 'R4b' && !signer) return 'whether anybody can sign a certificate could not be learnt';
+  if (rung === 'R4b' && !signer) return 'could not determine whether the certificate signer is running';
   if (rung === 'R4b' && signer?.alive)
-    return 'somebody can sign again, so that nobody has to run as cluster-admin';
+    return 'the certificate signer is running again, so the kubelet does not need to run as cluster-admin';
   return objectionToRestart(observation, node, rung);
 }
 
-/** The master, or why it cannot be judged. */
+/** The master, or the reason it cannot be assessed. */
 function seenMaster({ masters }: Observation, node: string): MasterObservation | string {
   const target = masters.find(({ name }) => name === node);
-  if (!target) return `${node} is not among the masters that were looked at`;
-  return target.kubelet.known ? target : `${node} could not be looked at: ${target.kubelet.why}`;
+  if (!target) return `${node} is not one of the inspected masters`;
+  return target.kubelet.known ? target : `${node} could not be inspected: ${target.kubelet.why}`;
 }

@@ -4,16 +4,16 @@ import type { Observation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
 import { signerObjection } from '../run/guards/masters.ts';
 
-/** What is still to be done or watched on a node after its recovery, by the newest look. */
+/** The follow-up a node still needs after its recovery, based on the latest observation. */
 export interface Debt {
   /**
-   * `waiting`: nothing can be done or learnt just now. `owed`: the node has cluster-admin, which can be taken away now.
-   * `watching`: it has its own certificate, and has not renewed it yet. `paid`: it has, and there is nothing more to watch.
+   * `waiting`: nothing can be done or determined now. `owed`: the node has cluster-admin, which can be removed now.
+   * `watching`: it has its own certificate but has not rotated it yet. `paid`: it has, and the follow-up is complete.
    */
   state: 'waiting' | 'owed' | 'watching' | 'paid';
   /** One sentence. */
   because: string;
-  /** Its certificate, once it is its own. */
+  /** Set once the node has its own certificate. */
   certificate?: Watched;
   /** No renewal is expected before this, ISO 8601. */
   notBefore?: string;
@@ -25,14 +25,14 @@ export interface Watched {
   notAfter: string;
 }
 
-/** A kubelet renews at a random point between 70 and 90 % of the life of its certificate. */
+/** A kubelet rotates its certificate at a random point between 70% and 90% of its lifetime. */
 const renewsAfter = 0.7;
 
-/** `first`: the first certificate of its own that the node was seen with; another one means that it was renewed. */
+/** `first` is the first certificate observed with the node's own identity; a different one indicates rotation. */
 export function judgeDebt(observation: Observation, node: string, first?: Watched): Debt {
   const master = observation.masters.find(({ name }) => name === node);
   const kubelet = master && valueOf(master.kubelet);
-  if (!kubelet) return { state: 'waiting', because: `${node} could not be looked at` };
+  if (!kubelet) return { state: 'waiting', because: `${node} could not be inspected` };
   const { standing, class: kind, sentence } = classify(master, observation);
   if (kind === 'C7') {
     const why =
@@ -57,17 +57,17 @@ function judgeRenewal(
   const certificate = { serial, notAfter };
   const watching = (what: string): Debt => ({
     state: 'watching',
-    because: `${node} ${what}; its first renewal has not been seen yet`,
+    because: `${node} ${what}; its first certificate rotation has not been observed yet`,
     certificate,
     notBefore: renewsFrom(notBefore, notAfter),
   });
-  if (first === undefined || first.serial === serial) return watching('is itself');
+  if (first === undefined || first.serial === serial) return watching('has its own identity');
   if (!(Date.parse(notBefore) < Date.parse(first.notAfter)))
-    return watching('has another certificate, which it got after the one before had ended');
-  // With a canonical kubeconfig and no other credential on the node, only the kubelet itself can have asked for it.
+    return watching('has a new certificate, but it was issued after the previous one expired');
+  // With a canonical kubeconfig and no other credential on the node, only the kubelet can have requested it.
   return {
     state: 'paid',
-    because: `${node} has renewed its certificate by itself: serial ${serial}`,
+    because: `${node} rotated its certificate automatically: serial ${serial}`,
     certificate,
   };
 }
@@ -77,17 +77,17 @@ function renewsFrom(notBefore: string, notAfter: string): string {
   return new Date(begin + (Date.parse(notAfter) - begin) * renewsAfter).toISOString();
 }
 
-/** Only one master is recovered at a time, so one that still works waits. */
+/** Masters are recovered one at a time, so a master that still works goes last. */
 function lostOthers(observation: Observation, node: string): string | undefined {
   const lost = observation.masters
     .filter(({ name }) => name !== node)
     .map((master) => classify(master, observation))
     .filter(({ standing }) => standing === 'lost');
   if (lost.length === 0) return undefined;
-  return `${lost.map((one) => one.node).join(' and ')} cannot authenticate at all, and come${lost.length === 1 ? 's' : ''} first`;
+  return `${lost.map((one) => one.node).join(' and ')} cannot authenticate at all and must be recovered first`;
 }
 
-/** There is one for each node, also after several recoveries. */
+/** One follow-up workflow per node, even after several recoveries. */
 export function followUpWorkflowId(cluster: string, node: string): string {
   return `follow-up/${cluster}/${node}`;
 }

@@ -1,5 +1,6 @@
 import { isDurable } from '../cluster/kubelet/bootstrap.ts';
 import type { Classification } from '../cluster/kubelet/classification/classes.ts';
+import { kubeletClassNames } from '../cluster/kubelet/classification/classes.ts';
 import { classify } from '../cluster/kubelet/classification/classify.ts';
 import { bootstrapPath, isRemovable, kubeconfigPath } from '../cluster/kubelet/names.ts';
 import { apiAheadMs } from '../cluster/kubelet/own-requests.ts';
@@ -32,29 +33,29 @@ import { type RungInput, rungs } from './rungs/rung.ts';
 import { kubeletSteps } from './steps/index.ts';
 import { chooseTargets, type Chosen, masterRefusal, reachRefusal, standingRefusal } from './target.ts';
 
-/** What its policy says about approvals is not used here: the workflow obeys it (`ApprovalsNotConfigured`). */
+/** The policy's approval mode is not checked here; the workflow enforces it (`ApprovalsNotConfigured`). */
 export type KubeletDecision = Question;
 
 /**
- * May this master's kubelet be brought back, and how? Proceeds only if all of this is true, checked in this order; the first that
- * is not gives the refusal:
+ * Decides whether and how to recover a master's kubelet. The first failed check determines the refusal:
  *
- * 1. The look is recent (`EvidenceIncomplete`), the API answers (`ApiUnreachable`) and can say whom it takes a kubelet for.
- * 2. The named node is one of the inventory (`UnknownNode`); or none is named and a master is affected (`NodeHealthy`). Of
- *    several that are lost the first that can be mended is: one run mends one master, and the next run the next.
- * 3. It is a master (`NotAMaster`), and ssh reaches it (`NodeUnreachable`).
- * 4. It is not healthy (`NodeHealthy`), its kubelet runs (`KubeletStopped`), and what is wrong is known (`EvidenceIncomplete`)
- *    and is authentication (`NotAnAuthenticationFault`).
- * 5. Every other master carries its etcd and its API server (`OtherMasterUnhealthy`, `OtherMasterUnknown`); the requests, and
- *    what else might reboot a master, could be read (`EvidenceIncomplete`). An API server that is starting is waited for, and a
- *    request that is being issued.
- * 6. A rung of the ladder fits; else the most useful reason why none does (`EvidenceIncomplete`, `TwoMatchingCsrs`, `SignerDown`,
- *    `PowersMissing`, `BootstrapSecretMissing`, `ClassNotSupported`).
- * 7. What runs is what the manifests say (`ManifestChanged`), server and CA are beyond doubt (`EndpointMismatch`), there is room
- *    for the backup (`NoRoomForBackup`), no admin credential is in the way (`ClassNotSupported`), and the worker names the code
- *    that it would run (`EvidenceIncomplete`).
+ * 1. The observation is recent (`EvidenceIncomplete`), and the API server responds (`ApiUnreachable`) and can report a
+ *    kubelet's authenticated identity.
+ * 2. The named node is in the inventory (`UnknownNode`), or none is named and a master is affected (`NodeHealthy`). If
+ *    several cannot authenticate, the first recoverable one is chosen: each run recovers one master.
+ * 3. The node is a master (`NotAMaster`) and is reachable over SSH (`NodeUnreachable`).
+ * 4. It is unhealthy (`NodeHealthy`), its kubelet is running (`KubeletStopped`), and the fault is known
+ *    (`EvidenceIncomplete`) and is an authentication fault (`NotAnAuthenticationFault`).
+ * 5. etcd and the API server are healthy on every other master (`OtherMasterUnhealthy`, `OtherMasterUnknown`), and the
+ *    CSRs and remediators are readable (`EvidenceIncomplete`). The run waits for an API server that is starting or a
+ *    CSR that is being issued.
+ * 6. A strategy applies. If none does, the most useful reason is reported (`EvidenceIncomplete`, `TwoMatchingCsrs`,
+ *    `SignerDown`, `PowersMissing`, `BootstrapSecretMissing`, `ClassNotSupported`).
+ * 7. The static pods match their manifests (`ManifestChanged`), the server and CA are unambiguous (`EndpointMismatch`),
+ *    there is space for the backup (`NoRoomForBackup`), no unremovable admin credential exists (`ClassNotSupported`),
+ *    and the worker reports the hashes of its scripts (`EvidenceIncomplete`).
  *
- * The workflow adds `ApprovalsNotConfigured` before it acts. Never throws; `digestOf` is SHA-256 of the canonical JSON.
+ * The workflow adds `ApprovalsNotConfigured` before any change. Never throws; `digestOf` is SHA-256 of canonical JSON.
  */
 export function decideKubeletAuthRecovery(
   decision: KubeletDecision,
@@ -96,7 +97,7 @@ function judgeTarget(
   return adminRefusal(rungInput) ?? proceed(rungInput, choice, decision, digestOf);
 }
 
-/** An API server that was only just started is no fault of another master, and is ready a minute later. */
+/** An API server that just started is not a fault on the other master; it is ready within a minute. */
 function waitForStart(
   { observation, target }: Situation,
   { reason, because, evidence }: KubeletObjection,
@@ -105,21 +106,21 @@ function waitForStart(
   return isPassing ? wait('ApiServerStarting', because, evidence) : undefined;
 }
 
-function noRung(
-  { class: kind, sentence, evidence }: Classification,
-  none: [string, KubeletObjection][],
-): Refuse {
-  const why = none.map(([rung, { because }]) => ({ fact: `rung ${rung}: ${because}`, source: 'the ladder' }));
+function noRung(seen: Classification, none: [Choice['rung'], KubeletObjection][]): Refuse {
+  const { evidence } = seen;
+  const why = none.map(([rung, { because }]) => ({
+    fact: notApplicable(rung, because),
+    source: strategySource,
+  }));
   const useful = mostUsefulReason(none.map(([, objection]) => objection));
   if (useful) return refuse(useful.reason, useful.because, [...useful.evidence, ...evidence, ...why]);
-  return refuse(
-    'ClassNotSupported',
-    `${sentence} (class ${kind ?? 'unknown'}), and no rung of the ladder fits`,
-    [...evidence, ...why],
-  );
+  return refuse('ClassNotSupported', `${withFaultClass(seen)}, and no recovery strategy applies`, [
+    ...evidence,
+    ...why,
+  ]);
 }
 
-/** While a signer is running, an approved request is issued within seconds; an older one never will be. */
+/** A running signer issues an approved CSR within seconds; a CSR older than this will never be issued. */
 const issuingTakesMs = 2 * 60_000;
 
 function waitForIssuing(
@@ -138,13 +139,13 @@ function isBeingIssued(observation: Observation, now: string): boolean {
   );
 }
 
-/** We remove an admin credential only where the kubelet keeps its own. Anywhere else it would make the last check fail. */
+/** Admin credentials are removed only from the kubelet's own paths. One elsewhere would fail the final check. */
 function adminRefusal({ kubelet: { adminCredentials }, seen }: RungInput): Refuse | undefined {
   const elsewhere = adminCredentials.filter((path) => !isRemovable(path));
   if (elsewhere.length === 0) return undefined;
   return refuse(
     'ClassNotSupported',
-    `${seen.sentence} (class ${seen.class ?? 'unknown'}): a certificate of system:masters, or one that cannot be read, lies on the node (${elsewhere.join(', ')}); it has to go first`,
+    `${withFaultClass(seen)}: the node has a system:masters certificate or an unreadable certificate (${elsewhere.join(', ')}); remove it first`,
     seen.evidence,
   );
 }
@@ -165,20 +166,20 @@ function proceed(
   if (unnamed) return refuseFor(unnamed);
   const pins = pinsFor(found, choice.rung, endpoint, { runId, scripts });
   if (!pins)
-    return refuse('EvidenceIncomplete', 'the plan cannot be pinned to what is on the node', seen.evidence);
+    return refuse('EvidenceIncomplete', 'the plan cannot be bound to the files on the node', seen.evidence);
   const because = becauseOf(found, choice);
   const plan = planRecovery({ cluster: observation.cluster, node: target.name, because, kubelet, pins });
   return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence: evidenceOf(seen, choice) };
 }
 
-/** Nothing may be taken from a kubelet, or lent to it, if it cannot get a durable bootstrap file in the end. */
+/** A kubelet's credentials must not be removed or elevated unless it can end up with a long-lived bootstrap file. */
 function owedRefusal(found: RungInput, { rung }: Choice, { server, source }: Endpoint): Refuse | undefined {
   if (isDurable(found.kubelet, server)) return undefined;
-  // A bootstrap file that holds cluster-admin has to be replaced before anything is called done.
+  // A bootstrap kubeconfig with cluster-admin must be replaced before the run can finish.
   const lendsAdmin = found.kubelet.adminCredentials.includes(bootstrapPath);
   const mayOwe = (rung === 'R1' || rung === 'R3') && source === kubeconfigPath && !lendsAdmin;
   const objection = secretObjection(found);
-  // If the secret could not be read, the run looks again and does not leave the node without such a file.
+  // If the secret was only unreadable, the run rechecks instead of leaving the node without the file.
   return objection && !(mayOwe && objection.reason !== 'EvidenceIncomplete')
     ? refuseFor(objection)
     : undefined;
@@ -189,10 +190,23 @@ function becauseOf({ seen, target, classes }: RungInput, { rung }: Choice): stri
   const several =
     others.length === 0
       ? ''
-      : ` ${sentenceCase(others.map(({ node }) => node).join(' and '))} lost theirs too (class C9): this run mends ${target.name} alone, and the next run the next.`;
-  return `${sentenceCase(seen.sentence)} (class ${seen.class ?? 'unknown'}). Rung ${rung}: ${rungs[rung]}.${several}`;
+      : ` ${sentenceCase(others.map(({ node }) => node).join(' and '))} cannot authenticate either. This run recovers only ${target.name}; each master needs its own run.`;
+  const { name, description } = rungs[rung];
+  return `${sentenceCase(withFaultClass(seen))}. Strategy "${name}": ${description}.${several}`;
 }
 
 function evidenceOf({ evidence }: Classification, { passedOver }: Choice) {
-  return [...evidence, ...passedOver.map((fact) => ({ fact: `safer rung ${fact}`, source: 'the ladder' }))];
+  const facts = passedOver.map(([rung, { because }]) => notApplicable(rung, because));
+  return [...evidence, ...facts.map((fact) => ({ fact, source: strategySource }))];
+}
+
+const strategySource = 'strategy selection';
+
+function notApplicable(rung: Choice['rung'], because: string): string {
+  return `"${rungs[rung].name}" does not apply: ${because}`;
+}
+
+/** The plan summary strips this suffix by pattern; keep the two in sync. */
+function withFaultClass({ sentence, class: kind }: Classification): string {
+  return `${sentence} (fault class: ${kind === undefined ? 'unknown' : kubeletClassNames[kind]})`;
 }

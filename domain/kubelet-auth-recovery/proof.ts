@@ -7,26 +7,26 @@ import { carryingClaims, type ProofSeen, type Restarted, runningClaims } from '.
 
 export interface ProofExpected extends Restarted {
   node: string;
-  /** The server that the plan was pinned to. */
+  /** The API server that the plan is bound to. */
   server: string;
 }
 
 export interface GraduationExpected extends ProofExpected {
-  /** No durable bootstrap file can be made now, so it is not checked. */
+  /** A long-lived bootstrap kubeconfig cannot be created now, so it is not checked. */
   bootstrapOwed?: boolean;
 }
 
-/** The node has its own identity and a canonical kubeconfig, and it serves. */
+/** The node has its own identity and a canonical kubeconfig, and is serving. */
 export function proveRecovered(seen: ProofSeen, expected: ProofExpected): Proved {
   return prove(recoveredClaims(seen, expected));
 }
 
-/** The node serves, on cluster-admin that it was lent until certificates can be signed. */
+/** The node is serving with temporary cluster-admin, until certificates can be signed. */
 export function proveServing(seen: ProofSeen, expected: ProofExpected): Proved {
   return prove(servingClaims(seen, expected));
 }
 
-/** It has recovered, can help itself the next time, and nothing of ours is left behind. */
+/** The node is recovered, can bootstrap unaided next time, and has no leftovers from cpr. */
 export function proveGraduated(seen: ProofSeen, expected: GraduationExpected): Proved {
   const bootstrap = expected.bootstrapOwed ? [] : bootstrapClaims(seen.kubelet, expected);
   return prove([...recoveredClaims(seen, expected), ...bootstrap, ...leftClaims(seen.kubelet)]);
@@ -39,15 +39,15 @@ function recoveredClaims(seen: ProofSeen, expected: ProofExpected): Claim[] {
   return [
     runs,
     {
-      claim: `its client certificate is its own: O=system:nodes, CN=${nodeCommonName(name)}`,
+      claim: `the client certificate has the node's identity: O=system:nodes, CN=${nodeCommonName(name)}`,
       fault: certificateFault(kubelet.clientCertificate, name, kubelet.nodeTime),
     },
     {
-      claim: `the API server takes it for ${nodeCommonName(name)}, asked with its own kubeconfig`,
+      claim: `the API server authenticates the kubelet's kubeconfig as ${nodeCommonName(name)}`,
       fault: identityFault(kubelet.identity, name),
     },
     {
-      claim: `its kubeconfig is canonical and points at ${server}`,
+      claim: `the kubeconfig is canonical and points to ${server}`,
       fault: kubeconfigFault(kubelet.kubeconfig, server),
     },
     ...others,
@@ -64,21 +64,21 @@ function bootstrapClaims(
 ): Claim[] {
   return [
     {
-      claim: `its bootstrap file is for ${server} and is accepted`,
+      claim: `the bootstrap kubeconfig points to ${server} and is accepted`,
       fault: bootstrapFault(kubelet.bootstrap, server),
     },
-    { claim: 'the credential in its bootstrap file does not expire', fault: lastingFault(kubelet) },
+    { claim: 'the bootstrap credential does not expire', fault: lastingFault(kubelet) },
   ];
 }
 
 function leftClaims({ adminCredentials, temporaryCredentials }: KubeletEvidence): Claim[] {
   return [
     {
-      claim: 'no certificate of system:masters is under the kubelet’s directories or in our backups',
+      claim: 'no system:masters certificate is in the kubelet’s directories or in cpr’s backups',
       fault: adminCredentials.length === 0 ? undefined : `found in ${adminCredentials.join(', ')}`,
     },
     {
-      claim: 'no temporary credential is left',
+      claim: 'no temporary credential remains',
       fault: temporaryCredentials.length === 0 ? undefined : `found in ${temporaryCredentials.join(', ')}`,
     },
   ];
@@ -86,15 +86,15 @@ function leftClaims({ adminCredentials, temporaryCredentials }: KubeletEvidence)
 
 function lastingFault(kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>): string | undefined {
   const { file, tokenExpiresAt } = kubelet.bootstrap;
-  // The other claim reports a missing file.
+  // The other postcondition reports a missing file.
   if (file.state === 'present' && bootstrapOwner(kubelet.bootstrap) === undefined)
-    return 'it holds neither a token nor a certificate of node-bootstrapper';
+    return 'it has no node-bootstrapper token or certificate';
   if (isLongLived(kubelet)) return undefined;
   const ends = file.state === 'present' ? file.embeddedNotAfter : undefined;
-  return `it expires at ${tokenExpiresAt ?? ends ?? 'some time'}`;
+  return `it expires at ${tokenExpiresAt ?? ends ?? 'an unknown time'}`;
 }
 
-/** Why this is not a certificate of the node that can be used and renewed; undefined when it is. */
+/** Why the node cannot use and rotate this certificate; undefined if it can. */
 export function certificateFault(
   certificate: ClientCertificate,
   node: string,
@@ -102,40 +102,41 @@ export function certificateFault(
 ): string | undefined {
   if (certificate.state !== 'present') return `it is ${certificate.state}`;
   const { commonName, organizations, isSymlink, notBefore, notAfter } = certificate;
-  if (!isOwnSubject(certificate, node)) return `it is O=${organizations.join('+')}, CN=${commonName}`;
-  // With a regular file the kubelet starts, but no renewal can ever be stored.
-  if (!isSymlink) return 'kubelet-client-current.pem is a regular file, not a link';
+  if (!isOwnSubject(certificate, node))
+    return `its subject is O=${organizations.join('+')}, CN=${commonName}`;
+  // With a regular file the kubelet starts, but can never store a rotated certificate.
+  if (!isSymlink) return 'kubelet-client-current.pem is a regular file, not a symlink';
   const valid = Date.parse(notBefore) <= Date.parse(nodeTime) && Date.parse(nodeTime) < Date.parse(notAfter);
   return valid
     ? undefined
-    : `it is valid from ${notBefore} to ${notAfter}, and it is ${nodeTime} on the node`;
+    : `it is valid from ${notBefore} to ${notAfter}, but the node's time is ${nodeTime}`;
 }
 
-/** What the API server says, since the file alone proves nothing. */
+/** Relies on the API server's response, because the file alone does not show that it is accepted. */
 function identityFault(
   { accepted, detail, username = '' }: KubeletEvidence['identity'],
   node: string,
 ): string | undefined {
   if (accepted !== 'yes') return `${accepted} (${detail})`;
-  return username === nodeCommonName(node) ? undefined : `it takes it for ${username}`;
+  return username === nodeCommonName(node) ? undefined : `authenticated as ${username}`;
 }
 
 function kubeconfigFault(kubeconfig: Kubeconfig, server: string): string | undefined {
   if (kubeconfig.state !== 'present') return `it is ${kubeconfig.state}`;
   const { credential, certificatePath, keyPath } = kubeconfig;
-  if (kubeconfig.server !== server) return `it points at ${kubeconfig.server}`;
+  if (kubeconfig.server !== server) return `it points to ${kubeconfig.server}`;
   if (credential !== 'client-certificate-file') return `its credential is ${credential}`;
   const strange = [certificatePath, keyPath].find((path) => path !== clientCertificatePath);
   return certificatePath === clientCertificatePath && keyPath === clientCertificatePath
     ? undefined
-    : `it names ${strange ?? 'no file'}`;
+    : `it references ${strange ?? 'no file'}`;
 }
 
 function bootstrapFault(bootstrap: KubeletEvidence['bootstrap'], server: string): string | undefined {
   const { file, accepted, detail } = bootstrap;
   if (file.state !== 'present') return `it is ${file.state}`;
-  if (file.server !== server) return `it points at ${file.server}`;
+  if (file.server !== server) return `it points to ${file.server}`;
   const owner = bootstrapOwner(bootstrap);
-  if (owner !== undefined && owner !== bootstrapRequester) return `its credential is that of ${owner}`;
+  if (owner !== undefined && owner !== bootstrapRequester) return `its credential belongs to ${owner}`;
   return accepted === 'yes' ? undefined : `${accepted} (${detail})`;
 }

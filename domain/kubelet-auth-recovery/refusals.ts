@@ -1,27 +1,26 @@
 import { commonRefusals, type Objection, type Refusal, refusing } from '../run/refusals.ts';
 
-/** Why no kubelet is recovered. */
 export const kubeletRefusals = {
   ...commonRefusals,
   NodeHealthy: {
-    handOver: 'Nothing to do here; if something is wrong all the same, `cpr diagnose` says what.',
+    handOver: 'Nothing to do. If you still see a problem, run `cpr diagnose`.',
   },
   NotAMaster: {
     handOver:
-      'Run `cpr recover` without `--runbook`: other runbooks also repair workers. This one needs a master.',
+      'This runbook only recovers masters. Run `cpr recover` without `--runbook`: other runbooks also repair worker nodes.',
   },
   KubeletStopped: {
-    handOver: 'Run `cpr recover` without `--runbook`: it starts the kubelet, if nothing speaks against it.',
+    handOver: 'Run `cpr recover` without `--runbook`: it starts the kubelet if the preflight checks pass.',
   },
   NotAnAuthenticationFault: {
     handOver:
-      'Leave its certificates alone. `cpr diagnose` names the fault; if the kubelet hangs, `cpr recover` restarts it.',
-    // Of a kubelet that somebody has just repaired: its mirror pods come some seconds after its certificate.
+      "Do not change the kubelet's certificates. `cpr diagnose` identifies the fault; if the kubelet is hung, `cpr recover` restarts it.",
+    // After a manual repair, the mirror pods appear a few seconds after the certificate.
     lookAgain: 'was-shown',
   },
   PowersMissing: {
     handOver:
-      'Grant the worker’s account what deploy/rbac/20-kubelet-auth-recovery.yaml lists, then start again; or, if that cannot be had, `cpr recover --break-glass`.',
+      'Grant the cpr worker’s account the permissions in deploy/rbac/20-kubelet-auth-recovery.yaml, then try again. If that is not possible, use `cpr recover --break-glass`.',
   },
 } satisfies Record<string, Refusal>;
 

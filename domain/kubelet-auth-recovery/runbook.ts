@@ -7,38 +7,38 @@ import { kubeletRefusals } from './refusals.ts';
 import { kubeletSteps } from './steps/index.ts';
 
 /**
- * Recovers a master's kubelet that cannot authenticate, by the safest rung of the ladder that fits. In the end the kubelet has
- * its own identity again, and a bootstrap file with which it can help itself the next time.
+ * Recovers a master's kubelet that cannot authenticate, using the safest strategy that applies. Afterwards the kubelet
+ * has its own identity again, and a bootstrap kubeconfig that lets it recover automatically next time.
  */
 export const kubeletAuthRecovery = {
   name: 'KubeletAuthRecovery',
   command: 'recover',
   title: 'Recover kubelet authentication',
-  does: 'gives the kubelet a valid certificate again, and restarts it if needed. Running containers are not touched',
+  does: 'gives the kubelet a valid certificate and restarts it if needed. Running containers are not affected',
   refusals: kubeletRefusals,
   healthy: 'NodeHealthy',
   decide: decideKubeletAuthRecovery,
   steps: kubeletSteps,
   summary: summaryOfKubeletPlan,
   achieved,
-  // A kubelet that cannot authenticate restarts by itself every five minutes.
+  // A kubelet that cannot authenticate restarts automatically every five minutes.
   afterUndo:
-    'The bootstrap file is again the one that was found. If the kubelet started by itself while the new credential was in place, it may have filed a certificate request: "cpr diagnose" shows how the node stands, and "kubectl get csr" what waits.',
+    'The original bootstrap kubeconfig is restored. If the kubelet restarted on its own while the new credential was installed, it may have submitted a CSR. Check the node with "cpr diagnose" and pending CSRs with "kubectl get csr".',
   whyNoAbort: (target: string) =>
-    `The kubelet of ${target} has been restarted: putting the rejected credential back would only bring the outage back.`,
+    `The kubelet on ${target} has already been restarted. Restoring the rejected credential would only bring the outage back.`,
   changedPins,
-  // No certificate can be requested while etcd takes no writes.
+  // CSRs cannot be created while etcd rejects writes.
   notBeside: ['EtcdOutOfSpace'],
 } satisfies Runbook;
 
 function achieved({ cluster, target, pins }: KubeletPlan): Achieved {
   if (pins.rung === 'R4b') return servingOnly(cluster, target);
-  const sentence = `The kubelet on ${target} speaks for its node again and can renew itself.`;
+  const sentence = `The kubelet on ${target} is authenticated and can rotate its certificate.`;
   if (!pins.bootstrapOwed) return { sentence };
-  const what = `a durable bootstrap file on ${target}, without which it cannot help itself after the next loss`;
+  const what = `install a long-lived bootstrap kubeconfig on ${target}; without it, the node cannot recover automatically if it loses its certificate again`;
   return {
-    sentence: `${sentence} Its bootstrap file is still owed: recover again when the secret is back.`,
-    owed: { what, keptBy: `nobody but you: "cpr recover ${cluster} --node ${target}"` },
+    sentence: `${sentence} It still needs a long-lived bootstrap kubeconfig: run the recovery again once the secret is restored.`,
+    owed: { what, keptBy: `you, with "cpr recover ${cluster} --node ${target}"` },
   };
 }
 
@@ -46,19 +46,19 @@ function servingOnly(cluster: string, node: string): Achieved {
   const keeper = `workflow ${followUpWorkflowId(cluster, node)}`;
   return {
     serving: true,
-    sentence: `The kubelet on ${node} works again, but as cluster-admin (system:masters), which it was only lent: its graduation is still to be done.`,
+    sentence: `The kubelet on ${node} is working again, but with temporary cluster-admin (system:masters). Its credentials must still be finalized.`,
     owed: {
-      what: `the graduation of ${node}: its kubelet runs as cluster-admin, which no authorizer restrains, until it has a certificate of its own`,
+      what: `finalize the credentials of ${node}: its kubelet runs as cluster-admin, bypassing authorization, until it has its own certificate`,
       keptBy: keeper,
     },
-    handOver: `Bring the kube-controller-manager back, which signs certificates. Then ${keeper} starts the graduation, which asks for approval. Until then "cpr diagnose ${cluster}" reports AdminCredentialOnNode.`,
+    handOver: `Restore the kube-controller-manager, which signs certificates. Then ${keeper} starts a run to finalize the credentials, which requires approval. Until then, "cpr diagnose ${cluster}" reports AdminCredentialOnNode.`,
   };
 }
 
 function changedPins({ pins: before }: KubeletPlan, { pins: after }: KubeletPlan): string[] {
   return [
-    ...(before.server === after.server ? [] : [`the API's address is ${after.server}`]),
-    ...(before.caSha256 === after.caSha256 ? [] : ['the certificate authority is another one']),
-    ...(before.bootstrapSha256 === after.bootstrapSha256 ? [] : ['the bootstrap file is another one']),
+    ...(before.server === after.server ? [] : [`the API server address changed to ${after.server}`]),
+    ...(before.caSha256 === after.caSha256 ? [] : ['the CA changed']),
+    ...(before.bootstrapSha256 === after.bootstrapSha256 ? [] : ['the bootstrap kubeconfig changed']),
   ];
 }

@@ -8,32 +8,32 @@ import type { KubeletPlan } from './plan/pins.ts';
 
 export type KubeletStep = Step<KubeletCase, KubeletStage>;
 
-/** All that a step of KubeletAuthRecovery may do. */
+/** The operations available to KubeletAuthRecovery steps. */
 export interface KubeletStage extends Stage<KubeletPlan, KubeletActs & RemediatorActs> {
   memory: KubeletMemory;
   /**
-   * The approval may be hours old, so the other masters are checked once more before a kubelet is restarted, or lent
-   * cluster-admin (`lending`). Blocks the step if they are not healthy.
+   * Rechecks the other masters before a kubelet is restarted or given cluster-admin (`lending`), because the approval
+   * may be hours old. Blocks the step if they are unhealthy.
    */
   proveOthersWell(lending?: 'lending'): Promise<void>;
-  /** Waits until it is proved, and stays so for the soak time. */
+  /** Waits until the postconditions are met and have held for the soak time. */
   prove(what: 'recovered' | 'graduated' | 'serving'): Promise<ActResult>;
   provePlatform(): Promise<ActResult>;
-  /** Notes on the node how this run has ended. */
+  /** Records this run's outcome on the node. */
   conclude(how: Conclusion): Promise<unknown>;
-  /** Starts the workflow that watches the node without the cluster's lock. */
+  /** Starts the workflow that watches the node without holding the cluster lock. */
   openFollowUp(): Promise<ActResult & { workflowId: string }>;
 }
 
-/** What later steps must know of earlier ones. */
+/** State that steps pass to later steps. */
 export interface KubeletMemory {
-  /** Counts the restarts, so that each happens only once, however often its activity runs. */
+  /** Numbers the restarts, so that each happens only once even if its activity is retried. */
   attempt: number;
-  /** UIDs of the requests that were there before the newest restart. */
+  /** UIDs of the CSRs that existed before the latest restart. */
   before: string[];
-  /** When this run first restarted the kubelet, ISO 8601: anything older proves nothing about the recovery. */
+  /** When this run first restarted the kubelet, ISO 8601. Older evidence does not verify the recovery. */
   since?: string;
-  /** Of the key that was made on the node, and of its request. */
+  /** The key generated on the node, and its CSR. */
   own: { publicKeySha256: string; uid: string };
 }
 
@@ -41,8 +41,8 @@ export function newMemory(): KubeletMemory {
   return { attempt: 0, before: [], own: { publicKeySha256: '', uid: '' } };
 }
 
-/** Every plan with such a step pins it. Throws rather than guess. */
+/** Every plan with such a step has the parameter. Throws rather than guessing. */
 export function pinned<T>(value: T | undefined): T {
-  if (value === undefined) throw new TypeError('the plan does not say which');
+  if (value === undefined) throw new TypeError('the plan is missing a required parameter');
   return value;
 }

@@ -12,7 +12,7 @@ import { adminFor } from '../rungs/break-glass.ts';
 import type { Rung, RungInput } from '../rungs/rung.ts';
 import type { KubeletPins } from './pins.ts';
 
-/** Undefined when the evidence lacks something that the acts need. */
+/** Undefined if the evidence lacks something that the activities need. */
 export function pinsFor(
   found: RungInput,
   rung: Rung,
@@ -21,7 +21,7 @@ export function pinsFor(
 ): KubeletPins | undefined {
   const { kubelet, target, observation } = found;
   const { file } = kubelet.bootstrap;
-  // A file that cannot be parsed has no hash in the evidence, so nothing could be pinned to it.
+  // An unparsable file has no hash in the evidence, so the plan cannot be bound to it.
   if (file.state === 'unreadable') return undefined;
   const requester = rung === 'R3' ? valueOf(observation.powers)?.username : undefined;
   const owed = (rung === 'R1' || rung === 'R3') && !isDurable(kubelet, server) && secretObjection(found);
@@ -40,7 +40,7 @@ export function pinsFor(
   return withMeans(found, rung, pins);
 }
 
-/** While other masters or an etcd member are not healthy, the operators complain whatever happens to this one. */
+/** While another master or an etcd member is unhealthy, operators stay degraded regardless of this recovery. */
 function surroundings({
   observation,
   classes,
@@ -83,15 +83,13 @@ function withAdmin(found: RungInput, rung: Rung, pins: KubeletPins): KubeletPins
   const admin = adminFor(found);
   if (!admin) return undefined;
   const lent = { ...pins, admin: { path: admin.path, sha256: admin.sha256 } };
-  // The loan replaces the bootstrap file, so the graduation must read the CA from the admin kubeconfig.
+  // The admin copy replaces the bootstrap kubeconfig, so finalizing must read the CA from the admin kubeconfig.
   return rung === 'R4a' && pins.source === bootstrapPath
     ? { ...lent, source: admin.path, caSha256: admin.caSha256 }
     : lent;
 }
 
-/**
- * A certificate that can be read but must not be used: another node's, one of an unknown authority, or one that is not a link.
- */
+/** A readable certificate that must not be used: another node's, from an unknown CA, or not a symlink. */
 function unusableFile({ kubelet, target }: RungInput): Pick<KubeletPins, 'unusable'> {
   const { clientCertificate: certificate, clientFiles } = kubelet;
   if (certificate.state !== 'present') return {};

@@ -6,32 +6,32 @@ import type { Rung } from '../rungs/rung.ts';
 
 export type KubeletPlan = Plan<'KubeletAuthRecovery', KubeletPins>;
 
-/** The facts to which the steps of KubeletAuthRecovery are pinned. */
+/** The plan parameters of KubeletAuthRecovery. */
 export interface KubeletPins extends RunPins, PriorFaults {
-  /** Server and certificate authority of both bootstrap files: those of the node's own kubeconfig. */
+  /** Server and CA for both bootstrap kubeconfigs, taken from the node's own kubeconfig. */
   server: string;
   caSha256: string;
-  /** Hash of the bootstrap file to be replaced, or `missing`. */
+  /** Hash of the bootstrap kubeconfig to replace, or `missing`. */
   bootstrapSha256: string;
-  /** The one request that may be approved. */
+  /** Criteria for the single CSR that may be approved. */
   csr: CsrPredicate;
-  /** Absent in old plans: R2b, which was the only one then. */
+  /** The strategy. Absent in old plans, where it is always R2b. */
   rung?: Rung;
-  /** The file on the node with the server and the CA; absent: the kubelet's own kubeconfig. */
+  /** The file on the node that supplies the server and CA. Defaults to the kubelet's own kubeconfig. */
   source?: string;
-  /** R1: the file that the link will lead to. */
+  /** R1: the new target of the symlink. */
   kept?: PinnedFile;
-  /** SHA-256 of a client certificate file that the restart moves aside although it can be read. */
+  /** SHA-256 of a readable client certificate file that the restart quarantines. */
   unusable?: string;
   /** R4a, R4b: the admin kubeconfig. */
   admin?: PinnedFile;
-  /** Paused meanwhile, because they might act on the master. */
+  /** Paused during the run, because they might remediate the master. */
   remediators?: RemediatorPin[];
-  /** The cluster has operators, and the run waits until they accept the node. */
+  /** The cluster has operators, and the run waits until they report the node healthy. */
   platform?: true;
-  /** ClusterOperators that were unwell before the node was, and are not waited for. */
+  /** ClusterOperators that were unhealthy before the node failed. The run does not wait for them. */
   unwellBefore?: string[];
-  /** No durable bootstrap file can be made now; it is still owed after the run. */
+  /** A long-lived bootstrap kubeconfig cannot be created now, so follow-up is required. */
   bootstrapOwed?: true;
 }
 

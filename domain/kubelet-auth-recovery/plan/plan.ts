@@ -21,19 +21,21 @@ export function planRecovery(found: KubeletCase): KubeletPlan {
 
 function proofOf({ pins }: KubeletCase): string[] {
   const serves = [
-    'a fresh lease, and the Node Ready',
-    "a mirror pod for every manifest, with the manifest's hash and a status newer than the restart",
-    'etcd and API server on this master healthy',
+    'the Lease is fresh and the Node is Ready',
+    'every manifest has a mirror pod with a matching hash and a status newer than the restart',
+    'etcd and the API server are healthy on this master',
   ];
   if (pins.rung === 'R4b') return serves;
   return [
-    `the kubelet's own certificate: O=system:nodes, CN=${pins.csr.commonName}, and the API server takes it for that`,
-    `a canonical kubeconfig that points at ${pins.server}`,
+    `the kubelet has its own certificate (O=system:nodes, CN=${pins.csr.commonName}), and the API server authenticates it as that identity`,
+    `the kubeconfig is canonical and points to ${pins.server}`,
     ...serves,
-    ...(pins.bootstrapOwed ? [] : ['a bootstrap file that is accepted and whose credential does not expire']),
-    'no temporary credential and no certificate of system:masters left behind',
+    ...(pins.bootstrapOwed
+      ? []
+      : ['the bootstrap kubeconfig is accepted and its credential does not expire']),
+    'no temporary credential or system:masters certificate remains',
     ...(pins.platform
-      ? ['the operators settled: guards ready, revisions equal, nothing degraded, metal3 available']
+      ? ['the operators are stable: guard pods ready, revisions equal, nothing degraded, metal3 available']
       : []),
   ];
 }
@@ -42,32 +44,32 @@ function residualRiskOf(input: KubeletCase): string[] {
   const { node, pins } = input;
   return [
     ...ofRung(input),
-    `The backup ${backupDirectory(pins.runId)} stays on ${node} until a person deletes it.`,
-    `What removed the certificate of ${node} is not known to this run: find out, or it happens again.`,
-    'The kubelet renews its certificate by itself at 70 to 90 % of its life; the first renewal has not been seen yet, and the workflow KubeletFollowUp looks for it where the certificate is new.',
-    `On OpenShift the machine-config-daemon marks ${node} as accessed by ssh: that was this run.`,
+    `The backup ${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
+    `This run did not determine what removed the certificate on ${node}. Find the cause, or the fault will recur.`,
+    'The kubelet rotates its certificate at 70–90% of its lifetime. The first rotation has not been observed yet; if the certificate is new, the KubeletFollowUp workflow watches for it.',
+    `On OpenShift, the machine-config-daemon marks ${node} as accessed over SSH because of this run.`,
   ];
 }
 
 function ofRung({ node, pins }: KubeletCase): string[] {
   const owed = pins.bootstrapOwed
     ? [
-        `No durable bootstrap file can be made now, since its secret is not usable: after the next loss ${node} cannot help itself. Restore the secret, then recover again.`,
+        `A long-lived bootstrap kubeconfig cannot be created because its secret is unusable, so ${node} cannot recover automatically if it loses its certificate again. Restore the secret, then run the recovery again.`,
       ]
     : [];
   switch (pins.rung ?? 'R2b') {
     case 'R2b':
       return [
-        `The token minted for this stays valid for up to one hour after it was made, though no file on ${node} holds it any more. It can do nothing but file certificate requests that nobody approves by itself.`,
+        `The temporary token stays valid for up to one hour after it was created, although no file on ${node} contains it anymore. It can only create CSRs, and those are not approved automatically.`,
       ];
     case 'R4a':
       return [
-        `Between the restart and step graduate ${node} holds cluster-admin (${mastersGroup}) in its bootstrap file; whoever reads that file then is cluster-admin. The audit log shows what was done as system:admin meanwhile.`,
+        `From the restart until the long-lived bootstrap kubeconfig is installed, the bootstrap kubeconfig on ${node} grants cluster-admin (${mastersGroup}) to anyone who reads it. The audit log shows what was done as system:admin during that time.`,
       ];
     case 'R4b':
       return [
-        `${node} runs as cluster-admin (${mastersGroup}) until it is graduated: no authorizer restrains it, no flow control slows it, and whatever mounts /var/lib/kubelet is cluster-admin too. This is owed, and KubeletFollowUp keeps asking for it.`,
-        'The certificate in that kubeconfig is never renewed there: when it ends, the outage comes back.',
+        `${node} runs as cluster-admin (${mastersGroup}) until its credentials are finalized. It bypasses authorization and flow control, and anything that mounts /var/lib/kubelet also gets cluster-admin. Follow-up is required; KubeletFollowUp sends reminders until it is done.`,
+        'The certificate in that kubeconfig is never rotated on the node. When it expires, the outage returns.',
       ];
     case 'R0':
     case 'R1':

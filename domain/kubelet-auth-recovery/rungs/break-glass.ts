@@ -8,31 +8,33 @@ import { deniedUnfit } from './request.ts';
 import { type RungInput, type RungRule, unfit } from './rung.ts';
 
 /**
- * Lends cluster-admin to a kubelet, for as short a time as possible. Only if a person asked for it, or if several masters are
- * lost and the signer may depend on them; and only if it can be taken back: without the secret no durable bootstrap file could
- * replace it.
+ * Strategies that give a kubelet cluster-admin for as short a time as possible. They apply only if the user requested
+ * them, or if several masters cannot authenticate and the signer may depend on them. Cluster-admin must also be
+ * removable afterwards, which requires the secret for a long-lived bootstrap kubeconfig.
  */
 export const breakGlassRungs = {
   R4a: (found) => {
-    if (signerObjection(found)) return unfit('nobody can sign, so that it would get no certificate');
-    // Certificates can be signed, so nothing depends on this rung: it is taken only if a person asked for it.
-    if (found.request.breakGlass !== true) return unfit('break-glass was not asked for (--break-glass)');
+    if (signerObjection(found))
+      return unfit('no certificate signer is available, so the kubelet would not get a certificate');
+    // The signer is running, so nothing depends on this strategy. It is used only on request.
+    if (found.request.breakGlass !== true) return unfit('break-glass was not requested (--break-glass)');
     return deniedUnfit(found) ?? csrObjection(found) ?? commonObjection(found);
   },
   R4b: (found) => {
     const signer = valueOf(found.observation.signer);
     if (!signer) return signerObjection(found);
-    if (signer.alive) return unfit('somebody can sign, so that nobody has to run as cluster-admin');
+    if (signer.alive)
+      return unfit('the certificate signer is running, so the kubelet does not need to run as cluster-admin');
     return commonObjection(found);
   },
 } satisfies Record<string, RungRule>;
 
 function commonObjection(found: RungInput): KubeletObjection | undefined {
   if (found.seen.standing !== 'lost') return unfit('the kubelet still works');
-  if (!isAskedFor(found)) return unfit('break-glass was not asked for (--break-glass)');
+  if (!isAskedFor(found)) return unfit('break-glass was not requested (--break-glass)');
   if (!adminFor(found))
     return unfit(
-      `no node-local admin kubeconfig that has not ended and is for the right server was seen on ${found.target.name}`,
+      `no unexpired node-local admin kubeconfig for the correct server was found on ${found.target.name}`,
     );
   return secretObjection(found);
 }
@@ -44,9 +46,9 @@ function isAskedFor({ request, classes }: RungInput): boolean {
 }
 
 /**
- * The one for the address that every kubelet uses: with one for localhost the node would depend on its own API server, and its
- * kubeconfig would keep that address. Whether the API server accepts it is checked only by the step that lends it: a look never
- * acts as cluster-admin.
+ * Finds the admin kubeconfig for the address that all kubelets use. One for localhost would make the node depend on its
+ * own API server, and its kubeconfig would keep that address. Only the step that installs the file checks that the API
+ * server accepts it, because observation never uses cluster-admin.
  */
 export function adminFor({
   kubelet,

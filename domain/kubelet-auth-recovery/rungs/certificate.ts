@@ -1,20 +1,20 @@
 import { clientFileFault, reusableFiles } from '../../cluster/kubelet/certificate.ts';
 import { type RungRule, unfit } from './rung.ts';
 
-/** Rungs that use a certificate which is there already, so nobody has to issue one. */
+/** Strategies that use an existing certificate, so none has to be issued. */
 export const certificateRungs = {
   R1: ({ kubelet, target }) => {
     const kept = reusableFiles(kubelet, target.name);
     if (kept.length === 0)
-      return unfit('no certificate of this node that is valid and accepted lies in its directory');
+      return unfit('the certificate directory has no valid, accepted certificate for this node');
     return clientFileFault(kubelet) === undefined && kept.some(({ isCurrent }) => isCurrent)
-      ? unfit('its certificate is in its place')
+      ? unfit('the certificate is already linked')
       : undefined;
   },
   G: ({ seen, kubelet, target }) => {
-    if (seen.class !== 'C7') return unfit('it has no identity but its own');
+    if (seen.class !== 'C7') return unfit('the kubelet has no admin credential');
     return reusableFiles(kubelet, target.name).some(({ isCurrent }) => isCurrent)
       ? undefined
-      : unfit('it has no accepted certificate of its own yet');
+      : unfit('the kubelet has no accepted certificate of its own yet');
   },
 } satisfies Record<string, RungRule>;

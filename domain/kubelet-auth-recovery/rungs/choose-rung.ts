@@ -6,13 +6,13 @@ import type { Rung, RungInput, RungRule } from './rung.ts';
 
 export interface Choice {
   rung: Rung;
-  /** The safer ones, and why each does not fit. */
-  passedOver: string[];
+  /** The safer strategies, each with the reason it does not apply. */
+  passedOver: [Rung, KubeletObjection][];
 }
 
 const rules: Record<Rung, RungRule> = { ...certificateRungs, ...requestRungs, ...breakGlassRungs };
 
-/** A kubelet that still works first gets a new certificate, if possible, before it is restarted. */
+/** A kubelet that still works gets a new certificate before it is restarted, if possible. */
 function order({ seen }: RungInput): Rung[] {
   return seen.standing === 'latent'
     ? ['R1', 'G', 'R3', 'R2a', 'R2b']
@@ -20,22 +20,21 @@ function order({ seen }: RungInput): Rung[] {
 }
 
 /**
- * The safest rung that fits; or, if none does, why each does not. A rung that cannot be judged ends the search: missing evidence
- * is no reason to choose a riskier one.
+ * Returns the safest strategy that applies or, if none does, the reason for each. The search stops at a strategy that
+ * cannot be evaluated: missing evidence does not justify a riskier one.
  */
 export function chooseRung(found: RungInput): Choice | { none: [Rung, KubeletObjection][] } {
   const passed: [Rung, KubeletObjection][] = [];
   for (const rung of order(found)) {
     const objection = rules[rung](found);
-    if (!objection)
-      return { rung, passedOver: passed.map(([name, { because }]) => `${name} does not fit: ${because}`) };
+    if (!objection) return { rung, passedOver: passed };
     passed.push([rung, objection]);
     if (objection.reason === 'EvidenceIncomplete') break;
   }
   return { none: passed };
 }
 
-/** First what a person can mend. */
+/** The most actionable reasons first. */
 const mostUsefulFirst = [
   'EvidenceIncomplete',
   'TwoMatchingCsrs',

@@ -9,15 +9,15 @@ import { csrObjection, secretObjection, signerObjection } from '../../run/guards
 import type { KubeletObjection } from '../refusals.ts';
 import { powersObjection, type RungInput, type RungRule, seenOf, unfit } from './rung.ts';
 
-/** Rungs that request a certificate: it must be possible to sign it, and we must be allowed to approve it. */
+/** Strategies that need a CSR: the signer must be running, and cpr must have permission to approve it. */
 export const requestRungs = {
   R0: (found) => {
-    if (found.seen.class !== 'C1') return unfit('no request of the running kubelet waits for approval');
+    if (found.seen.class !== 'C1') return unfit('the running kubelet has no pending CSR');
     const waiting = ownRequests(seenOf(found)).filter(({ state }) => state === 'Pending').length;
     if (waiting !== 1)
-      return unfit('several requests wait, and only the newest of the running kubelet would be of use');
+      return unfit('several CSRs are pending, and the running kubelet can only use its newest');
     if (found.kubelet.adminCredentials.some(isRemovable))
-      return unfit('cluster-admin is to be taken away as well, which takes a restart');
+      return unfit('cluster-admin must also be removed, which requires a restart');
     return credentialUnfit(found) ?? issuingObjection(found);
   },
   R2a: (found) => deniedUnfit(found) ?? credentialUnfit(found) ?? issuingObjection(found),
@@ -33,9 +33,9 @@ export const requestRungs = {
     const denied = deniedUnfit(found);
     if (denied) return denied;
     const powers = valueOf(found.observation.powers);
-    if (!powers?.fileRequests) return unfit('our own credential is not known to be allowed to file requests');
+    if (!powers?.fileRequests) return unfit('could not confirm that cpr has permission to create CSRs');
     if (found.kubelet.bootstrap.file.state === 'unreadable')
-      return unfit('the bootstrap file cannot be parsed, so nothing can be pinned to it');
+      return unfit('the bootstrap kubeconfig cannot be parsed, so the plan cannot be bound to it');
     const rivals = found.kubelet.bootstrap.accepted === 'yes' ? undefined : csrObjection(found);
     return rivals ?? issuingObjection(found);
   },
@@ -45,13 +45,15 @@ function issuingObjection(found: RungInput): KubeletObjection | undefined {
   return signerObjection(found) ?? powersObjection(found, 'approveRequests');
 }
 
-/** A person or the signer has refused the request, so another one like it is not the answer. */
+/** A user or the signer rejected the CSR, so submitting the same request again would not help. */
 export function deniedUnfit(found: RungInput): KubeletObjection | undefined {
   if (found.seen.class !== 'C2') return undefined;
   const closed = ownRequests(seenOf(found)).find(({ state }) => state === 'Denied' || state === 'Failed');
   return (
     closed &&
-    unfit(`its request was ${closed.state === 'Denied' ? 'denied' : 'failed'}: ask who or what did that`)
+    unfit(
+      `the kubelet's CSR ${closed.state === 'Denied' ? 'was denied' : 'failed'}: find out who or what caused that`,
+    )
   );
 }
 
@@ -62,22 +64,23 @@ function credentialUnfit({
   observation,
 }: RungInput): KubeletObjection | undefined {
   const { accepted, file } = bootstrap;
-  if (accepted !== 'yes') return unfit('its bootstrap credential is not accepted');
-  if (isTemporary(bootstrap)) return unfit('its bootstrap credential is a temporary one, left by a run');
+  if (accepted !== 'yes') return unfit('the bootstrap credential is not accepted');
+  if (isTemporary(bootstrap))
+    return unfit('the bootstrap credential is a temporary one left by an earlier run');
   if (bootstrapOwner(bootstrap) !== bootstrapRequester)
-    return unfit('its bootstrap credential is not known to be that of node-bootstrapper');
+    return unfit('could not confirm that the bootstrap credential belongs to node-bootstrapper');
   return file.state === 'present' && isUsable(file, { observation, target })
     ? undefined
-    : unfit('its bootstrap file is for another server than the kubelets of the other masters use');
+    : unfit('the bootstrap kubeconfig points to a different server than the kubelets on the other masters');
 }
 
-/** Why a new token would not help, or the plan could not be pinned to the file. */
+/** Why a new token would not help, or why the plan cannot be bound to the file. */
 function replaceUnfit({ file, accepted, tokenSubject }: BootstrapFile): KubeletObjection | undefined {
   if (file.state === 'unreadable')
-    return unfit('the bootstrap file cannot be parsed, so nothing can be pinned to it');
+    return unfit('the bootstrap kubeconfig cannot be parsed, so the plan cannot be bound to it');
   return accepted === 'forbidden' && tokenSubject === bootstrapRequester
     ? unfit(
-        'node-bootstrapper itself may not file requests, and a new token of it would be refused alike; see ClusterRoleBinding system-bootstrap-node-bootstrapper',
+        'node-bootstrapper is not allowed to create CSRs, so a new token would be refused too; check ClusterRoleBinding system-bootstrap-node-bootstrapper',
       )
     : undefined;
 }

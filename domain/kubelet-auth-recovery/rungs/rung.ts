@@ -6,24 +6,54 @@ import { objection } from '../../run/refusals.ts';
 import type { RecoveryRequest } from '../../run/run.ts';
 import type { KubeletObjection } from '../refusals.ts';
 
-/** The ways back to the node's own identity, safest first; docs/runbooks/kubelet-auth-recovery.md has the table. */
+/**
+ * The strategies for restoring a node's identity, safest first; see the table in
+ * docs/runbooks/kubelet-auth-recovery.md. The codes are stored, but users see only the names. A description must not
+ * contain a period, because the plan summary strips it by pattern.
+ */
 export const rungs = {
-  R0: 'approve the request that the running kubelet waits for',
-  R1: 'link the certificate that still lies there, and restart',
-  G: 'take cluster-admin away from a kubelet that has its own certificate, and restart',
-  R2a: 'restart with the bootstrap credential, which is good, and approve the one request that follows',
-  R2b: 'a new bootstrap credential for one hour, a restart, and the one request that follows',
-  R3: 'a request made for the node, matched to the key that was made on it, and its certificate put in place',
-  R4a: 'break-glass: an admin kubeconfig of the node as its bootstrap file, until it has a certificate',
-  R4b: 'break-glass: an admin kubeconfig of the node as the kubelet’s own, until somebody can sign again',
+  R0: {
+    name: 'approve the pending CSR',
+    description: 'approve the CSR that the running kubelet is waiting for',
+  },
+  R1: {
+    name: 'relink the certificate',
+    description: 'link the valid certificate that is still on the node, then restart',
+  },
+  G: {
+    name: 'remove cluster-admin',
+    description: 'remove cluster-admin from a kubelet that has its own certificate, then restart',
+  },
+  R2a: {
+    name: 'reuse the bootstrap token',
+    description: 'restart with the existing, valid bootstrap credential and approve the resulting CSR',
+  },
+  R2b: {
+    name: 'new bootstrap token',
+    description: 'install a one-hour bootstrap credential, restart, and approve the resulting CSR',
+  },
+  R3: {
+    name: 'manual CSR',
+    description: 'submit a CSR for a key generated on the node, and install the certificate',
+  },
+  R4a: {
+    name: 'admin bootstrap',
+    description:
+      'as a break-glass measure, bootstrap with a node-local admin kubeconfig until the kubelet has a certificate',
+  },
+  R4b: {
+    name: 'admin kubeconfig',
+    description:
+      'as a break-glass measure, run the kubelet with a node-local admin kubeconfig until certificates can be signed again',
+  },
 } as const;
 
 export type Rung = keyof typeof rungs;
 
-/** What the kubelet authenticates with next: its own certificate, or its bootstrap credential, to request one. */
+/** The credential the kubelet uses next: its own certificate, or its bootstrap credential to request one. */
 export type Means = 'certificate' | 'bootstrap';
 
-/** What the API server must accept directly before the kubelet loses everything else; undefined: nothing is checked then. */
+/** The credential that the API server must accept just before the kubelet loses its others. Undefined: no check. */
 export function meansOf(rung: Rung): Means | undefined {
   switch (rung) {
     case 'R1':
@@ -40,38 +70,38 @@ export function meansOf(rung: Rung): Means | undefined {
   }
 }
 
-/** What decides whether a rung fits. */
+/** The input for deciding whether a strategy applies. */
 export interface RungInput extends Situation {
   seen: Classification;
   kubelet: KubeletEvidence;
   request: RecoveryRequest;
 }
 
-/** Why a rung is not taken; undefined: it fits. */
+/** Returns why a strategy does not apply, or undefined if it does. */
 export type RungRule = (found: RungInput) => KubeletObjection | undefined;
 
 export function seenOf({ target, kubelet, observation }: RungInput): Seen {
   return { master: target, kubelet, observation };
 }
 
-/** The rung is for another case, which nobody can change. */
+/** The strategy is meant for a different situation; there is nothing for the user to fix. */
 export function unfit(because: string): KubeletObjection {
   return objection('ClassNotSupported', because, []);
 }
 
 const powerWords = {
-  mintBootstrapToken: 'mint a token of node-bootstrapper',
-  approveRequests: 'approve requests of kubelets',
+  mintBootstrapToken: 'create a node-bootstrapper token',
+  approveRequests: 'approve kubelet CSRs',
 } as const;
 
-/** Only if it is known to be forbidden: if that could not be read, a riskier rung must not be chosen for it. */
+/** Fails only on a confirmed denial: unreadable permissions must not lead to a riskier strategy. */
 export function powersObjection(
   { observation: { powers } }: Pick<RungInput, 'observation'>,
   power: keyof typeof powerWords,
 ): KubeletObjection | undefined {
   const ours = valueOf(powers);
   if (ours?.[power] !== false) return undefined;
-  return objection('PowersMissing', `our own credential may not ${powerWords[power]}`, [
-    { fact: `${ours.username} may not ${powerWords[power]}`, source: powers.source },
+  return objection('PowersMissing', `cpr does not have permission to ${powerWords[power]}`, [
+    { fact: `${ours.username} does not have permission to ${powerWords[power]}`, source: powers.source },
   ]);
 }

@@ -7,26 +7,26 @@ import { type KubeletStage, type KubeletStep, pinned } from '../stage.ts';
 import { restoreBackup, runOn } from './backup.ts';
 import { foundBootstrap } from './bootstrap.ts';
 
-/** Lends cluster-admin to a kubelet where nothing safer fits, and takes it away. */
+/** Steps that give a kubelet temporary cluster-admin when nothing safer applies, and remove it. */
 
-const warning = `${mastersGroup}, which no authorizer restrains: it can read every Secret and change every object of the cluster`;
+const warning = `${mastersGroup}, which bypasses authorization and can read every Secret and modify every object in the cluster`;
 
-/** No copy of an admin credential is kept: whoever finds one is cluster-admin. The platform keeps the original. */
+/** The admin credential is not backed up, because any copy grants cluster-admin. The platform keeps the original. */
 export const withdrawAdmin: KubeletStep = {
   id: 'withdraw-admin',
-  title: 'Take cluster-admin away from the kubelet',
+  title: 'Remove cluster-admin from the kubelet',
   needed: withdrawsAdmin,
   text: ({ node, kubelet }) => ({
-    sentence: `Take cluster-admin away from where the kubelet on ${node} keeps its own credentials`,
+    sentence: `Remove cluster-admin from the kubelet's credential files on ${node}`,
     changes: kubelet.adminCredentials
       .filter((path) => isRemovable(path) && path !== bootstrapPath)
       .map((what) => ({
         what,
-        from: `holds a certificate of ${mastersGroup}`,
-        to: what === kubeconfigPath ? 'removed; the kubelet writes its own anew' : 'removed',
+        from: `contains a ${mastersGroup} certificate`,
+        to: what === kubeconfigPath ? 'removed; the kubelet regenerates it' : 'removed',
       })),
     risk: 'irreversible',
-    proof: `directly before, the API server accepts what the kubelet goes on with, asked from the node; afterwards no certificate of ${mastersGroup} is left in these places`,
+    proof: `immediately before, the API server accepts the kubelet's remaining credential from the node; afterwards, no ${mastersGroup} certificate remains at these paths`,
     pointOfNoReturn: true,
   }),
   script: 'withdraw-admin.sh',
@@ -41,12 +41,17 @@ export const withdrawAdmin: KubeletStep = {
 
 export const adminBootstrap: KubeletStep = {
   id: 'admin-bootstrap',
-  title: 'Lend the kubelet cluster-admin for its certificate request',
+  title: 'Bootstrap the kubelet as cluster-admin',
   needed: (found) => rungOf(found) === 'R4a',
   text: (found) => ({
-    ...loan(found, bootstrapPath, foundBootstrap(found.pins.bootstrapSha256), 'until step graduate'),
-    sentence: `BREAK-GLASS: let the kubelet on ${found.node} ask for its certificate as ${warning}`,
-    undo: 'the bootstrap file is put back from the backup',
+    ...loan(
+      found,
+      bootstrapPath,
+      foundBootstrap(found.pins.bootstrapSha256),
+      'until the long-lived bootstrap kubeconfig is installed',
+    ),
+    sentence: `Bootstrap the kubelet as cluster-admin on ${found.node} (BREAK-GLASS): it requests its certificate as ${warning}`,
+    undo: 'the bootstrap kubeconfig is restored from the backup',
   }),
   script: 'install-admin.sh',
   act: (stage) => lend(stage, 'bootstrap'),
@@ -55,12 +60,17 @@ export const adminBootstrap: KubeletStep = {
 
 export const adminKubeconfig: KubeletStep = {
   id: 'admin-kubeconfig',
-  title: 'Let the kubelet run as cluster-admin',
+  title: 'Run the kubelet as cluster-admin',
   needed: (found) => rungOf(found) === 'R4b',
   text: (found) => ({
-    ...loan(found, kubeconfigPath, 'as it is', 'until somebody can sign and the node is graduated'),
-    sentence: `BREAK-GLASS: let the kubelet on ${found.node} run as ${warning}`,
-    undo: 'the kubeconfig is put back from the backup',
+    ...loan(
+      found,
+      kubeconfigPath,
+      'current file',
+      'until certificates can be signed and the credentials are finalized',
+    ),
+    sentence: `Run the kubelet as cluster-admin on ${found.node} (BREAK-GLASS): it authenticates as ${warning}`,
+    undo: 'the kubeconfig is restored from the backup',
   }),
   script: 'install-admin.sh',
   act: (stage) => lend(stage, 'kubeconfig'),
@@ -77,7 +87,7 @@ function loan(
   return {
     changes: [{ what, from, to }],
     risk: 'break-glass',
-    proof: 'the API server accepts the file, asked from the node',
+    proof: 'the API server accepts the kubeconfig from the node',
   };
 }
 

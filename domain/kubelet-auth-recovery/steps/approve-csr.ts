@@ -6,24 +6,24 @@ import { backToCredential } from './restart.ts';
 
 export const approveCsr: KubeletStep = {
   id: 'approve-csr',
-  title: 'Approve its certificate request',
+  title: 'Approve the kubelet CSR',
   needed: (found) => ['R0', 'R2a', 'R2b'].includes(rungOf(found)),
   text: ({ node, pins: { csr, rung } }) => {
     const isWaiting = rung === 'R0';
     const which = isWaiting
-      ? 'the only one that is younger than the start of the kubelet which runs'
-      : 'not among the requests there before the restart';
+      ? 'the only one created since the running kubelet started'
+      : 'not present before the restart';
     return {
       sentence: isWaiting
-        ? `Approve the one certificate request that the running kubelet on ${node} waits for`
-        : `Approve the one certificate request that the restarted kubelet on ${node} files`,
+        ? `Approve the kubelet CSR for ${node}: the single pending one from the running kubelet`
+        : `Approve the kubelet CSR for ${node}: the single one submitted after the restart`,
       changes: {
-        what: `CertificateSigningRequest for ${clientSigner}: requester ${csr.requester}, O=${csr.organizations.join('+')}, CN=${csr.commonName}, usages no others than ${csr.usages.join(', ')}, no alternative names, ${which}`,
+        what: `CertificateSigningRequest for ${clientSigner}: requester ${csr.requester}, O=${csr.organizations.join('+')}, CN=${csr.commonName}, usages limited to ${csr.usages.join(', ')}, no subject alternative names, ${which}`,
         from: 'Pending',
-        to: 'Approved, and issued by the signer; two such requests: none is approved',
+        to: 'Approved and issued by the signer; if two CSRs match, neither is approved',
       },
       risk: 'irreversible',
-      proof: 'the request carries a certificate',
+      proof: 'the CSR has an issued certificate',
     };
   },
   act: async (stage) => {
@@ -38,23 +38,23 @@ export const approveCsr: KubeletStep = {
   advice: ({ target }, errorType) => {
     switch (errorType) {
       case 'TwoMatchingCsrs':
-        return 'Two requests match, so neither is approved. Find out who filed the other one. A retry notes all requests that are there now, restarts the kubelet once more, and approves the one that comes then.';
+        return 'Two CSRs match, so neither was approved. Find out who submitted the other one. A retry records all existing CSRs, restarts the kubelet again, and approves the new CSR.';
       case 'CsrDenied':
-        return 'Somebody denied the request: ask who. A retry restarts the kubelet once more, so that it files another.';
+        return 'The CSR was denied. Find out who denied it. A retry restarts the kubelet again so that it submits a new CSR.';
       case 'CsrNotYetThere':
-        return `See why the kubelet on ${target} files no request (journalctl -u kubelet). A retry renews the bootstrap credential if it has expired, and restarts the kubelet once more.`;
+        return `Check why the kubelet on ${target} is not submitting a CSR (journalctl -u kubelet). A retry renews the bootstrap credential if it has expired, and restarts the kubelet again.`;
       default:
         return undefined;
     }
   },
 };
 
-/** R0 restarts nothing, so the requests before its own are those that are older than the start of the running kubelet. */
+/** R0 does not restart, so the CSRs to ignore are those created before the running kubelet started. */
 async function noteWaiting({ plan, do: acts, memory }: KubeletStage): Promise<void> {
   const { cluster, target: node, pins } = plan;
   const noted = await acts.noteWaitingRequest(
     { cluster, node, csr: pins.csr },
-    { ...patient, note: "note which request is the running kubelet's" },
+    { ...patient, note: "find the running kubelet's CSR" },
   );
   memory.before = noted.before;
   memory.since ??= noted.startedAt;

@@ -7,7 +7,7 @@ export const backup: KubeletStep = {
   title: "Back up the kubelet's credentials",
   text: ({ node, kubelet, pins }) => {
     const copied = [
-      `bootstrap file (${formOf(kubelet.bootstrap.file)})`,
+      `bootstrap kubeconfig (${formOf(kubelet.bootstrap.file)})`,
       `kubeconfig (${formOf(kubelet.kubeconfig)})`,
       'client certificates',
     ];
@@ -16,15 +16,15 @@ export const backup: KubeletStep = {
       changes: {
         what: backupDirectory(pins.runId),
         from: 'absent',
-        to: `copies of: ${copied.join(', ')}; mode 0700, with a manifest of hashes; nothing that holds cluster-admin`,
+        to: `copies of: ${copied.join(', ')}; mode 0700, with a manifest of hashes; cluster-admin credentials are excluded`,
       },
-      undo: 'the directory is marked as put back; the copies harm nothing, and are never overwritten',
+      undo: 'the directory is marked as rolled back; the copies are harmless and are never overwritten',
       proof: 'the copies match their manifest of hashes',
     };
   },
   script: 'back-up-kubelet.sh',
   act: (stage) => stage.do.backUpKubelet(runOn(stage)),
-  // There is nothing to put back yet, but it notes on the node that this run is over.
+  // Nothing needs restoring yet, but this records on the node that the run finished.
   undo: restoreBackup,
   alsoRuns: ['restore-kubelet.sh'],
 };
@@ -33,12 +33,12 @@ function formOf(file: Kubeconfig): string {
   return file.state === 'present' ? `SHA-256 ${file.sha256}` : file.state;
 }
 
-/** With the scripts that were approved: a worker that was upgraded since must not run others. */
+/** Includes the approved script hashes, so that a worker upgraded since then cannot run different scripts. */
 export function runOn({ plan: { cluster, target: node, pins } }: KubeletStage) {
   return { cluster, node, runId: pins.runId, scripts: pins.scripts };
 }
 
-/** Several steps share this undo: the first that finds a credential of this run puts back the one from before. */
+/** Shared by several steps: the first rollback that finds this run's credential restores the previous one. */
 export function restoreBackup(stage: KubeletStage) {
   return stage.do.restoreKubeletBackup(runOn(stage));
 }

@@ -17,17 +17,17 @@ import { restoreBackup, runOn } from './backup.ts';
 
 export const bootstrap: KubeletStep = {
   id: 'bootstrap',
-  title: 'Install a bootstrap credential that is valid for one hour',
+  title: 'Install a one-hour bootstrap credential',
   needed: (found) => rungOf(found) === 'R2b',
   text: ({ node, pins }) => ({
-    sentence: `Give ${node} a new bootstrap credential that is valid for one hour`,
+    sentence: `Install a one-hour bootstrap credential on ${node}`,
     changes: {
       what: bootstrapPath,
       from: foundBootstrap(pins.bootstrapSha256),
-      to: `token of ${bootstrapRequester} valid 1 h, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
+      to: `one-hour token for ${bootstrapRequester}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
     },
-    undo: 'the bootstrap file is put back from the backup',
-    proof: 'the API server accepts the new file, asked from the node',
+    undo: 'the bootstrap kubeconfig is restored from the backup',
+    proof: 'the API server accepts the new kubeconfig from the node',
   }),
   script: 'install-bootstrap.sh',
   act: (stage) => stage.do.installBootstrapCredential(bootstrapFile(stage)),
@@ -36,21 +36,21 @@ export const bootstrap: KubeletStep = {
 
 const graduation: KubeletStep = {
   id: 'graduate',
-  title: 'Install the permanent bootstrap file',
+  title: 'Install a long-lived bootstrap kubeconfig',
   text: (found) => {
     const { node, pins } = found;
     const isBeforeReturn = graduatesFirst(found) || !(restarts(found) || withdrawsAdmin(found));
     return {
-      sentence: `Give ${node} a durable bootstrap file, so that it can help itself the next time`,
+      sentence: `Install a long-lived bootstrap kubeconfig on ${node}, so that it can recover automatically next time`,
       changes: {
         what: bootstrapPath,
         from: temporaryForm(found),
-        to: `token of the secret ${bootstrapNamespace}/${bootstrapSecretName}, which does not expire, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
+        to: `non-expiring token from secret ${bootstrapNamespace}/${bootstrapSecretName}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
       },
       undo: isBeforeReturn
-        ? 'the bootstrap file is put back from the backup'
+        ? 'the bootstrap kubeconfig is restored from the backup'
         : 'not needed: the running kubelet does not read this file',
-      proof: 'the API server accepts the new file, asked from the node, and its token has no expiry',
+      proof: 'the API server accepts the new kubeconfig from the node, and its token does not expire',
     };
   },
   script: 'install-bootstrap.sh',
@@ -71,7 +71,7 @@ export function foundBootstrap(sha256: string): string {
 
 function temporaryForm(found: KubeletCase): string {
   const rung = rungOf(found);
-  if (rung === 'R2b') return `token of ${bootstrapRequester} valid 1 h`;
+  if (rung === 'R2b') return `one-hour token for ${bootstrapRequester}`;
   return rung === 'R4a' ? 'cluster-admin' : foundBootstrap(found.pins.bootstrapSha256);
 }
 

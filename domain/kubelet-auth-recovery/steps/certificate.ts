@@ -8,37 +8,38 @@ import { type KubeletCase, rungOf } from '../plan/case.ts';
 import { type KubeletStage, type KubeletStep, pinned } from '../stage.ts';
 import { restoreBackup, runOn } from './backup.ts';
 
-/** Installs a certificate that is there already (R1), or requests one with a new key that is made on the node (R3). */
+/** Steps that relink an existing certificate (R1), or request one for a new key generated on the node (R3). */
 
 const isOwnRequest = (found: KubeletCase) => rungOf(found) === 'R3';
 
 /**
- * Kubernetes deletes a request that waits after a day, and any other after an hour. A step may be blocked for longer, so a retry
- * files the request again if it is gone.
+ * Kubernetes deletes a pending CSR after a day, and any other after an hour. A step may be blocked for longer, so a
+ * retry resubmits the CSR if it is gone.
  */
 const backToRequest = { from: ['file-request'], patch: 'request-filed-again' } as const;
 
 const requestAdvice: KubeletStep['advice'] = ({ target, pins }, errorType) =>
   errorType === 'CsrDenied'
-    ? `Somebody denied the request, or it has failed: find out why. Then delete it (kubectl delete csr ${ownRequestName(pins.runId, target)}), or wait for an hour until Kubernetes does, and retry: the same request is filed again.`
-    : 'Mend what the error names, then retry. If Kubernetes has deleted the request meanwhile, as it does after an hour, it is filed again.';
+    ? `The CSR was denied or failed. Find out why, then delete it (kubectl delete csr ${ownRequestName(pins.runId, target)}) or wait an hour for Kubernetes to delete it. Then retry to resubmit the same CSR.`
+    : 'Fix the reported error, then retry. If Kubernetes has deleted the CSR in the meantime (it does after an hour), the CSR is resubmitted.';
 
 const certificateIsItsOwn =
-  "not needed: the certificate is the node's own, and only a start of the kubelet reads the link";
+  "not needed: the certificate is the node's own, and the kubelet reads the symlink only at startup";
 
 export const relink: KubeletStep = {
   id: 'relink',
-  title: 'Link the valid certificate that is still there',
+  title: 'Relink the valid certificate',
   needed: (found) => rungOf(found) === 'R1',
   text: ({ node, pins }) => ({
-    sentence: `Link the valid certificate that still lies on ${node}`,
+    sentence: `Relink the valid certificate that is still on ${node}`,
     changes: {
       what: clientCertificatePath,
-      from: 'as it is',
-      to: `a link to ${pins.kept?.path ?? ''} (SHA-256 ${pins.kept?.sha256 ?? ''}); what was there is moved into ${backupDirectory(pins.runId)}`,
+      from: 'current state',
+      to: `a symlink to ${pins.kept?.path ?? ''} (SHA-256 ${pins.kept?.sha256 ?? ''}); any existing file is moved to ${backupDirectory(pins.runId)}`,
     },
     undo: certificateIsItsOwn,
-    proof: 'asked with it from the node, the API server takes it for the node; the link leads to it',
+    proof:
+      'from the node, the API server authenticates the certificate as the node; the symlink points to it',
   }),
   script: 'relink-certificate.sh',
   act: (stage) => stage.do.relinkCertificate({ ...runOn(stage), kept: pinned(stage.plan.pins.kept) }),
@@ -46,17 +47,17 @@ export const relink: KubeletStep = {
 
 export const makeKey: KubeletStep = {
   id: 'make-key',
-  title: 'Make a new key on the node',
+  title: 'Generate a private key',
   needed: isOwnRequest,
   text: ({ node, pins }) => ({
-    sentence: `Make a key on ${node}, which it never leaves`,
+    sentence: `Generate a private key on ${node}; the key never leaves the node`,
     changes: {
       what: `${backupDirectory(pins.runId)}/own`,
       from: 'absent',
-      to: 'a private key, mode 0600, and the request that is signed with it',
+      to: 'a private key, mode 0600, and a CSR signed with it',
     },
     undo: 'the key is removed from the node',
-    proof: 'the request carries the public half of that key',
+    proof: 'the CSR contains the matching public key',
   }),
   script: 'make-kubelet-key.sh',
   act: async (stage) => {
@@ -69,17 +70,17 @@ export const makeKey: KubeletStep = {
 
 export const fileRequest: KubeletStep = {
   id: 'file-request',
-  title: 'Request a certificate with that key',
+  title: 'Submit a CSR',
   needed: isOwnRequest,
   text: ({ node, pins: { csr, runId } }) => ({
-    sentence: `File a certificate request for ${node}, with the key that was made on it`,
+    sentence: `Submit a CSR for ${node}, using the key generated there`,
     changes: {
       what: `CertificateSigningRequest ${ownRequestName(runId, node)} for ${clientSigner}`,
       from: 'absent',
       to: `requester ${csr.requester}, O=${csr.organizations.join('+')}, CN=${csr.commonName}`,
     },
-    undo: 'it is left unapproved, and removed by the cluster within a day',
-    proof: 'the request is there, with exactly the public key that is on the node',
+    undo: 'the CSR is left unapproved, and Kubernetes deletes it within a day',
+    proof: 'the CSR exists, and its public key matches the key on the node',
   }),
   act: async (stage) => {
     const report = await stage.do.fileKubeletRequest(ownRequest(stage));
@@ -90,17 +91,17 @@ export const fileRequest: KubeletStep = {
 
 export const approveRequest: KubeletStep = {
   id: 'approve-request',
-  title: 'Approve that request',
+  title: 'Approve the CSR',
   needed: isOwnRequest,
   text: ({ node, pins: { csr, runId } }) => ({
-    sentence: `Approve that request, matched to the key on ${node}`,
+    sentence: `Approve the CSR that matches the key on ${node}`,
     changes: {
-      what: `CertificateSigningRequest ${ownRequestName(runId, node)}: by UID, requester ${csr.requester}, O=${csr.organizations.join('+')}, CN=${csr.commonName}, usages no others than ${csr.usages.join(', ')}, no alternative names, public key as on the node`,
+      what: `CertificateSigningRequest ${ownRequestName(runId, node)}: by UID, requester ${csr.requester}, O=${csr.organizations.join('+')}, CN=${csr.commonName}, usages limited to ${csr.usages.join(', ')}, no subject alternative names, public key matching the key on the node`,
       from: 'Pending',
-      to: 'Approved, and issued by the signer',
+      to: 'Approved and issued by the signer',
     },
     risk: 'irreversible',
-    proof: 'the request carries a certificate',
+    proof: 'the CSR has an issued certificate',
   }),
   act: (stage) => stage.do.approveOwnRequest(ownRequest(stage), patient),
   startsOver: backToRequest,
@@ -112,15 +113,15 @@ export const installCertificate: KubeletStep = {
   title: 'Install the certificate',
   needed: isOwnRequest,
   text: ({ node, pins }) => ({
-    sentence: `Put the certificate and its key in the kubelet's place on ${node}`,
+    sentence: `Install the certificate and its key for the kubelet on ${node}`,
     changes: {
       what: clientCertificatePath,
-      from: 'as it is',
-      to: `a link to a new file with the certificate and its key; what was there is moved into ${backupDirectory(pins.runId)}`,
+      from: 'current state',
+      to: `a symlink to a new file with the certificate and its key; any existing file is moved to ${backupDirectory(pins.runId)}`,
     },
     undo: certificateIsItsOwn,
     proof:
-      'asked with it from the node, the API server takes it for the node; the link leads to it, with the key that was made there',
+      'from the node, the API server authenticates the certificate as the node; the symlink points to it and to the key generated there',
   }),
   script: 'install-certificate.sh',
   act: (stage) => stage.do.installKubeletCertificate(ownRequest(stage)),
@@ -128,7 +129,7 @@ export const installCertificate: KubeletStep = {
   advice: requestAdvice,
 };
 
-/** Each attempt waits for half a minute by itself, so with the usual ten a person would hear of a failure too late. */
+/** Each attempt already waits 30 seconds, so the default of ten attempts would report a failure too late. */
 export const patient = { retry: { maximumAttempts: 4 } };
 
 function ownRequest(stage: KubeletStage) {

@@ -1,42 +1,41 @@
 import { rungOf } from '../plan/case.ts';
 import type { KubeletStage, KubeletStep } from '../stage.ts';
 
-/** Started before anything is lent, so that the loan is known even if the run is killed. */
+/** Starts before cluster-admin is installed, so that the credential is tracked even if the run is killed. */
 export const watchLoan: KubeletStep = {
   id: 'follow-up',
   title: ({ pins }) =>
     pins.rung === 'R4b'
-      ? 'Open the watch that takes cluster-admin back'
-      : 'Open a watch for the first renewal of the certificate',
+      ? 'Start a follow-up to remove cluster-admin'
+      : 'Start a follow-up to watch certificate rotation',
   needed: (found) => rungOf(found) === 'R4b',
   text: ({ node }) => ({
-    sentence: `Keep watch over the debt of ${node}: cluster-admin has to go as soon as somebody can sign`,
+    sentence: `Start a follow-up to remove cluster-admin from ${node} as soon as certificates can be signed`,
     changes: {
       what: `workflow KubeletFollowUp for ${node}`,
       from: 'absent',
-      to: 'open, without the lock of the cluster; it starts the graduation, which asks for its own approval, and reminds until it is done',
+      to: 'running, without the cluster lock; it starts a run to finalize the credentials, which needs its own approval, and sends reminders until that is done',
     },
-    undo: 'not needed: it only looks and reminds',
-    proof: 'the workflow is open',
+    undo: 'not needed: the workflow only observes and sends reminders',
+    proof: 'the workflow is running',
   }),
   act: openFollowUp,
 };
 
-/** Only where the certificate is new: the kubelet has yet to show that it can renew it. */
+/** Only for a new certificate: the kubelet has not yet shown that it can rotate it. */
 export const watchRenewal: KubeletStep = {
   ...watchLoan,
   needed: (found) => ['R0', 'R2a', 'R2b', 'R3', 'R4a'].includes(rungOf(found)),
   text: ({ node }) => ({
-    sentence: `Watch over ${node} until its kubelet has renewed its certificate by itself`,
+    sentence: `Start a follow-up to watch certificate rotation on ${node}, until the kubelet has rotated once`,
     changes: {
       what: `workflow KubeletFollowUp for ${node}`,
-      from: 'as it is',
-      to: 'open, without the lock of the cluster; it looks about once a day, changes nothing, and ends with the first renewal',
+      from: 'current state',
+      to: 'running, without the cluster lock; it checks about once a day, changes nothing, and finishes after the first rotation',
     },
-    undo: 'not needed: it only looks',
-    proof: 'the workflow is open',
-    skipMeans:
-      'nobody watches for the first renewal: if it fails, that shows when the certificate has ended.',
+    undo: 'not needed: the workflow is read-only',
+    proof: 'the workflow is running',
+    skipMeans: 'the first rotation is not monitored: a failure would only show when the certificate expires.',
   }),
 };
 
@@ -44,7 +43,7 @@ async function openFollowUp(stage: KubeletStage) {
   const { workflowId, ...report } = await stage.openFollowUp();
   stage.keep(
     'follow-up',
-    `Workflow ${workflowId}: it watches ${stage.plan.target}, and ends when its kubelet has renewed its certificate by itself. To end it earlier: temporal workflow cancel --workflow-id ${workflowId}`,
+    `Workflow ${workflowId} watches ${stage.plan.target} and finishes when the kubelet has rotated its certificate. To stop it earlier: temporal workflow cancel --workflow-id ${workflowId}`,
   );
   return report;
 }

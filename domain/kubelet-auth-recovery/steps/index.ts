@@ -11,21 +11,21 @@ import { restart } from './restart.ts';
 import { verify, verifyGraduated, verifyPlatform, verifyServing } from './verify.ts';
 
 const { pauseRemediators, resumeRemediators } = pausingSteps<KubeletCase>({
-  paused: 'paused, in the name of this run',
+  paused: 'paused by this run',
   pause: ({ node }) => ({
-    sentence: `Pause what might reboot or replace ${node} meanwhile`,
-    undo: 'each is resumed',
-    proof: 'each says that it is paused, and by whom',
+    sentence: `Pause health checks that might reboot or replace ${node} during the run`,
+    undo: 'the health checks are resumed',
+    proof: 'each health check is marked as paused, and by whom',
   }),
   resume: ({ node }) => ({
-    sentence: `Let them go on with ${node}`,
-    undo: 'not needed: it only takes back what this run has put there',
-    proof: 'none of them bears the name of this run',
-    skipMeans: 'nothing watches over the health of the masters until a person resumes what the plan names.',
+    sentence: `Resume health checks for ${node}`,
+    undo: "not needed: the step only removes this run's pauses",
+    proof: 'no health check references this run',
+    skipMeans: 'the masters have no health monitoring until you resume the health checks listed in the plan.',
   }),
 });
 
-/** KubeletAuthRecovery, from top to bottom. Each rung of the ladder has some of these. */
+/** All KubeletAuthRecovery steps, in order. Each strategy uses a subset. */
 export const kubeletSteps: readonly KubeletStep[] = [
   backup,
   pauseRemediators,
