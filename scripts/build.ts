@@ -30,9 +30,9 @@ function isNoCode(file: string): boolean {
 }
 
 /**
- * `npm install -g git+…` runs a second global install in its clone, which creates a link to the clone where npm is about
- * to unpack the package (npm/cli#6984). This replaces the link with an empty folder. Nothing else is unpacked yet,
- * because npm handles packages with bundled dependencies first.
+ * `npm install -g git+…` runs a second global install in its clone, which creates a link to the clone where npm is
+ * about to unpack the package (npm/cli#6984). This replaces the link with an empty folder. Nothing else is unpacked
+ * yet, because npm handles packages with bundled dependencies first.
  */
 async function makeRoomForNpm(): Promise<void> {
   const { npm_config_global: isGlobal, npm_config_global_prefix: prefix } = process.env;

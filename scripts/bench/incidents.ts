@@ -75,7 +75,7 @@ async function asRoot(lab: Lab, node: string, command: string): Promise<void> {
   if (code !== 0) throw new Error(`${node}: ${command} exited with code ${code}: ${stderr}`);
 }
 
-/** The nodes are Ready (which lags by 45 s), and the API server reaches their kubelets and trusts their certificates. */
+/** The nodes are Ready (which lags by 45 s), and the API server reaches and trusts their kubelets. */
 async function serve(lab: Lab, nodes: readonly string[]): Promise<boolean> {
   const ready = await readyNodes(lab.api).catch((): string[] => []);
   if (!nodes.every((node) => ready.includes(node))) return false;
