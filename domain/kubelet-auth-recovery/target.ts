@@ -12,8 +12,8 @@ export interface Chosen {
 }
 
 /**
- * The named node, or those that are affected, in the inventory's order. If several cannot authenticate (C9), the caller takes the
- * first that can be mended: never two in one run.
+ * Returns the named node, or the affected masters in inventory order. If several cannot authenticate (C9), the caller
+ * takes the first recoverable one; a run never recovers two.
  */
 export function chooseTargets(
   { cluster, masters }: Observation,
@@ -22,7 +22,11 @@ export function chooseTargets(
 ): Chosen[] | Refuse {
   const names = request.node === undefined ? affectedMasters(masters, classes) : [request.node];
   if (names.length === 0) {
-    return refuse('NodeHealthy', `no master of ${cluster} has a kubelet to recover`, classes.map(summaryOf));
+    return refuse(
+      'NodeHealthy',
+      `no master of ${cluster} has a kubelet that needs recovery`,
+      classes.map(summaryOf),
+    );
   }
   const chosen = names.flatMap((name) => {
     const target = masters.find((master) => master.name === name);
@@ -31,12 +35,12 @@ export function chooseTargets(
   });
   if (chosen.length > 0) return chosen;
   const fact = `masters of ${cluster}: ${masters.map((master) => master.name).join(', ') || 'none'}`;
-  return refuse('UnknownNode', `${names.join()} is not among the masters of ${cluster}`, [
+  return refuse('UnknownNode', `${names.join()} is not a master of ${cluster}`, [
     { fact, source: 'clusters.yaml' },
   ]);
 }
 
-/** Those that cannot authenticate; otherwise only the worst, whose refusal is then shown: first one that is not Ready. */
+/** The masters that cannot authenticate. If none, only the worst one (not Ready first), whose refusal is shown. */
 function affectedMasters(masters: MasterObservation[], classes: Classification[]): string[] {
   const lost = classes.filter(({ standing }) => standing === 'lost').map(({ node }) => node);
   if (lost.length > 0) return lost;
@@ -50,13 +54,13 @@ function affectedMasters(masters: MasterObservation[], classes: Classification[]
 }
 
 function summaryOf({ node, sentence }: Classification): Evidence {
-  return { fact: sentence, source: `the look at ${node}` };
+  return { fact: sentence, source: `observation of ${node}` };
 }
 
 export function masterRefusal({ name, node }: MasterObservation): Refuse | undefined {
   if (!node.known || node.value.isMaster) return undefined;
   return refuse('NotAMaster', `${name} is not a master`, [
-    { fact: `Node ${name} has neither the role master nor control-plane`, source: node.source },
+    { fact: `Node ${name} has neither the master nor the control-plane role`, source: node.source },
   ]);
 }
 

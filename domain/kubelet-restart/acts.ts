@@ -2,21 +2,21 @@ import type { ActResult, RunRef } from '../run/acts.ts';
 import type { PriorFaults } from '../run/proof/kubelet.ts';
 
 /**
- * What KubeletRestart changes, on masters and workers. Each act looks first, so that repeating it is safe. `attempt`: the time at which the step
- * began, in milliseconds; another one means that a person has asked for another restart.
+ * KubeletRestart's activities, for masters and worker nodes. Each checks the current state first, so it is idempotent.
+ * `attempt` is the step's start time in milliseconds; a new value means that a user requested another restart.
  */
 export interface KubeletRestartActs {
-  /** Copies the kubelet's journal, and what /proc shows of its process, into the run's directory on the node. Never overwrites. */
+  /** Copies the kubelet's journal and /proc state to the run directory on the node. Never overwrites. */
   keepKubeletTraces(input: RunRef): Promise<ActResult & { directory: string }>;
-  /** Restarts the container runtime. Changes nothing if it answers again. */
+  /** Restarts the container runtime, unless it is responding again. */
   restartRuntime(input: RunRef & { attempt: number }): Promise<ActResult>;
   /**
-   * Starts a kubelet that is stopped. One that hangs first writes all its stacks to the journal (SIGQUIT), which ends it. Once for each
-   * `attempt`. Changes nothing if it answers again: somebody has done the same by hand, or it came back with its runtime. Throws
-   * `PreconditionFailed` if it is masked, or would not reach the API server.
+   * Starts a stopped kubelet, once per `attempt`. A hung kubelet first gets SIGQUIT, which dumps its stacks to the
+   * journal and terminates it. Changes nothing if the kubelet is responding again, after a manual restart or together
+   * with its runtime. Throws `PreconditionFailed` if it is masked or could not reach the API server.
    */
   restartStalledKubelet(input: RunRef & { attempt: number }): Promise<ActResult & { startedAt: string }>;
-  /** Waits until the kubelet has answered, renewed its lease and been Ready for `soakMs`; notes on the node that the run is over. */
+  /** Waits until the kubelet is responsive, renewing its Lease and Ready for `soakMs`, then records the outcome. */
   proveKubeletServes(
     input: RunRef & PriorFaults & { soakMs: number; timeoutMs: number },
   ): Promise<ActResult & { proofs: string[] }>;

@@ -8,13 +8,13 @@ import { stallOf } from './stall.ts';
 
 interface Asked {
   cluster: string;
-  /** The node that somebody has named. */
+  /** The node that the user specified. */
   node?: string;
 }
 
 /**
- * The named node; or all whose kubelet or runtime is stalled, masters first, of which the caller takes the first that can be mended. One that
- * is cordoned was taken out by somebody, or by an update that is just restarting it, so it must be named.
+ * Returns the named node, or all nodes with a stalled kubelet or runtime, masters first; the caller takes the first
+ * recoverable one. A cordoned node must be named, since a user or an ongoing update took it out of service.
  */
 export function chooseNodes(
   { nodes, notExamined }: KubeletsExamined,
@@ -22,20 +22,20 @@ export function chooseNodes(
 ): ExaminedNode[] | Refuse {
   if (node !== undefined) {
     const named = nodes.filter(({ name }) => name === node);
-    return named.length === 1 ? named : refuse('UnknownNode', `${node} is no node of ${cluster}`, []);
+    return named.length === 1 ? named : refuse('UnknownNode', `${node} is not a node of ${cluster}`, []);
   }
   const stalled = nodes.filter((one) => isStalled(one)).toSorted(mastersFirst);
   const inService = stalled.filter(({ cordoned }) => !cordoned);
   if (inService.length > 0) return inService;
   if (stalled.length > 0) return cordonedRefusal(stalled);
-  // Nobody may call a cluster healthy while a node is not Ready and was not seen.
+  // The cluster must not be reported healthy while a node is not Ready and was not inspected.
   const unseen = nodes.filter(
     ({ kubelet, ready, cordoned }) => !kubelet.known && ready !== 'True' && !cordoned,
   );
   if (unseen.length > 0) return unseen;
   return notExamined > 0
     ? refuse('EvidenceIncomplete', tooMany(notExamined), [])
-    : refuse('NodeHealthy', `no kubelet of ${cluster} is stopped or hangs`, factsOf(nodes));
+    : refuse('NodeHealthy', `no kubelet in ${cluster} is stopped or hung`, factsOf(nodes));
 }
 
 function isStalled(node: ExaminedNode): boolean {
@@ -49,12 +49,12 @@ function mastersFirst(left: ExaminedNode, right: ExaminedNode): number {
 
 function cordonedRefusal(stalled: ExaminedNode[]): Refuse {
   const names = stalled.map(({ name }) => name);
-  const because = `${listOf(names)} ${names.length === 1 ? 'is' : 'are'} cordoned, so the stalled kubelet may be meant`;
+  const because = `${listOf(names)} ${names.length === 1 ? 'is' : 'are'} cordoned, so the stalled kubelet may be intentional`;
   return refuse('NodeCordoned', because, factsOf(stalled));
 }
 
 function tooMany(notExamined: number): string {
-  return `${notExamined} workers that are not Ready were not examined, since they are too many for one look; name one with --node`;
+  return `${notExamined} worker nodes that are not Ready were not inspected, because there are too many to check at once; select one with --node`;
 }
 
 function factsOf(nodes: ExaminedNode[]): Evidence[] {

@@ -33,20 +33,20 @@ export interface KubeletRestartDecision extends Question {
 }
 
 /**
- * May this node's kubelet, or its container runtime, be restarted, and would that help? Proceeds only if all of this is true, checked in this
- * order; the first that is not gives the refusal:
+ * Decides whether restarting a node's kubelet or container runtime is safe and would help. The first failed check
+ * determines the refusal:
  *
- * 1. The look is recent and complete (`EvidenceIncomplete`), and the API answers (`ApiUnreachable`).
- * 2. The named node is one of the cluster (`UnknownNode`); or none is named and one is stalled (`NodeHealthy`, `NodeCordoned`).
- *    Of several the first that can be mended is: one run mends one node, and the next run the next.
- * 3. It could be examined (`NodeUnreachable`), and is stalled (`NodeHealthy`).
- * 4. Its unit may be started (`KubeletMasked`, `KubeletNotInstalled`) and is not starting anyhow (`KubeletStarting`).
- * 5. After that it would serve: its certificate is good (`CertificateUnusable`), the API server answers it (`NodeCutOff`), and its disk has
- *    room (`NoRoomForBackup`) and can be written (`DiskReadOnly`).
- * 6. It can be ended at all (`StuckInKernel`).
- * 7. For a master: the others carry the control plane (`OtherMasterUnhealthy`, `OtherMasterUnknown`; one that is only starting is waited
- *    for), and what runs there is what its manifests say (`ManifestChanged`).
- * 8. The worker names the code that it would run (`EvidenceIncomplete`).
+ * 1. The observation is recent and complete (`EvidenceIncomplete`), and the API server responds (`ApiUnreachable`).
+ * 2. The named node is in the cluster (`UnknownNode`), or none is named and one is stalled (`NodeHealthy`,
+ *    `NodeCordoned`). If several are, the first recoverable one is chosen: each run recovers one node.
+ * 3. The node could be inspected (`NodeUnreachable`) and is stalled (`NodeHealthy`).
+ * 4. Its unit can be started (`KubeletMasked`, `KubeletNotInstalled`) and is not already starting (`KubeletStarting`).
+ * 5. The kubelet would work afterwards: its certificate is valid (`CertificateUnusable`), it can reach the API server
+ *    (`NodeCutOff`), and its disk has space (`NoRoomForBackup`) and is writable (`DiskReadOnly`).
+ * 6. The process can be killed (`StuckInKernel`).
+ * 7. For a master: the other masters are healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`; the run waits for one
+ *    that is starting), and its static pods match their manifests (`ManifestChanged`).
+ * 8. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
  *
  * Never throws; `digestOf` is SHA-256 of the canonical JSON.
  */
@@ -57,7 +57,7 @@ export function decideKubeletRestart(
   const { observation, closer, request, now } = question;
   const early = ageObjection(observation, now) ?? apiObjection(observation);
   if (early) return refuseFor(early);
-  if (!closer) return refuse('EvidenceIncomplete', 'nobody has looked at the kubelets themselves', []);
+  if (!closer) return refuse('EvidenceIncomplete', 'the kubelets were not inspected', []);
   const chosen = chooseNodes(closer, request);
   if ('kind' in chosen) return chosen;
   const verdicts = chosen.map((node) => judgeNode(node, question, digestOf));
@@ -74,7 +74,11 @@ function judgeNode(
   const seen = kubelet.value;
   const stall = stallOf(node, seen);
   if (!stall)
-    return refuse('NodeHealthy', `kubelet and container runtime on ${name} answer`, evidenceOf(node));
+    return refuse(
+      'NodeHealthy',
+      `the kubelet and container runtime on ${name} are responding`,
+      evidenceOf(node),
+    );
   const found: Stalled = { node, seen, stall };
   const objection =
     firstObjection(found, onTheNode) ?? (isMaster ? masterObjection(found, question) : undefined);
@@ -102,9 +106,9 @@ const onTheNode = [unitObjection, certificateObjection, wayObjection, diskObject
 function unseenRefusal(node: ExaminedNode): Refuse {
   const { kubelet, name } = node;
   const { why = '', cause = 'NodeUnreachable' } = kubelet.known ? {} : kubelet;
-  // With any other cause ssh works: a script that failed did run.
+  // Any other cause means that SSH works: a failed script did run.
   const reason = cause === 'NodeUnreachable' || cause === 'UnknownNode' ? cause : 'EvidenceIncomplete';
-  return refuse(reason, `${name} could not be examined: ${why}`, evidenceOf(node));
+  return refuse(reason, `${name} could not be inspected: ${why}`, evidenceOf(node));
 }
 
 function masterObjection(
@@ -114,7 +118,7 @@ function masterObjection(
   const { name } = found.node;
   const target = observation.masters.find((master) => master.name === name);
   if (!target) {
-    const because = `${name} is a master that clusters.yaml does not name`;
+    const because = `${name} is a master but is not listed in clusters.yaml`;
     return { reason: 'UnknownNode', because, evidence: [] };
   }
   const classes = observation.masters.map((master) => classify(master, observation));

@@ -1,12 +1,12 @@
 import { sizeOf } from '../text.ts';
 import type { ExaminedNode, KubeletExamined } from './look.ts';
 
-/** What a look saw of one node, a line each. It changes from look to look, so it is evidence and no part of a plan. */
+/** Observed facts about one node. They vary between observations, so they are evidence and not part of the plan. */
 export function nodeFacts({ name, ready, cordoned, kubelet }: ExaminedNode): string[] {
   const node = `Node ${name}: Ready=${ready}${cordoned ? ', cordoned' : ''}`;
   return kubelet.known
     ? [node, ...kubeletFacts(name, kubelet.value)]
-    : [`${node}; not examined: ${kubelet.why}`];
+    : [`${node}; not inspected: ${kubelet.why}`];
 }
 
 function kubeletFacts(
@@ -18,7 +18,7 @@ function kubeletFacts(
   return [
     `kubelet on ${node}: ${activeState} (${subState}), result ${result}, started ${startedAt}; ${running}`,
     `port 10248: ${healthz}; ${runtime.unit}: ${runtime.state}`,
-    `the API server accepts its certificate, asked from ${node}: ${api.accepted}`,
-    `${disk.path}: ${sizeOf(disk.freeBytes)} free${disk.writable ? '' : ', cannot be written'}`,
+    `kubelet certificate accepted by the API server (checked from ${node}): ${api.accepted}`,
+    `${disk.path}: ${sizeOf(disk.freeBytes)} free${disk.writable ? '' : ', not writable'}`,
   ];
 }

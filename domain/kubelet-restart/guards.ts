@@ -6,7 +6,7 @@ import type { ExaminedNode, KubeletExamined } from './look.ts';
 import type { KubeletRestartObjection } from './refusals.ts';
 import type { Stall } from './stall.ts';
 
-/** What speaks on the node itself against a restart, or makes it useless. */
+/** Preflight checks for conditions on the node that make a restart unsafe or useless. */
 
 export interface Stalled {
   node: ExaminedNode;
@@ -38,16 +38,16 @@ export function unitObjection(found: Stalled): Answer {
     return object(
       found,
       'KubeletNotInstalled',
-      `${node.name} has no usable unit kubelet.service (it is ${loadState})`,
+      `${node.name} has no usable kubelet.service unit (it is ${loadState})`,
     );
   if (stall.runtime?.unit === '')
     return object(
       found,
       'EvidenceIncomplete',
-      `which unit is the container runtime of ${node.name} is not certain`,
+      `could not identify the container runtime unit on ${node.name}`,
     );
   if (stall.kubelet !== 'starting') return undefined;
-  return object(found, 'KubeletStarting', `the kubelet on ${node.name} is starting, or ends again and again`);
+  return object(found, 'KubeletStarting', `the kubelet on ${node.name} is starting or crash-looping`);
 }
 
 export function certificateObjection(found: Stalled): Answer {
@@ -63,35 +63,35 @@ export function certificateObjection(found: Stalled): Answer {
 }
 
 const inTheWay: Record<keyof ApiFaults, string> = {
-  dns: 'its name cannot be resolved there, so see the DNS server of the node',
-  refused: 'the connection is refused, so see the load balancer and the endpoint behind it',
-  timedOut: 'it does not answer in time, so see the network, firewall and load balancer between them',
-  unroutable: 'there is no route to it, so see the network of the node',
-  certificate: 'the node does not trust the certificate that it shows, so see what answers at that address',
-  deadConnection: 'the connection ends at once, so see what is between them',
+  dns: 'DNS resolution fails; check the DNS server that the node uses',
+  refused: 'the connection is refused; check the load balancer and its backends',
+  timedOut: 'requests time out; check the network, firewall and load balancer between them',
+  unroutable: "there is no route to the server; check the node's network",
+  certificate: 'the node does not trust the server certificate; check what is listening at that address',
+  deadConnection: 'the connection closes immediately; check the network path between them',
 };
 
-/** A kubelet that starts again without the API serves no better than one that hangs. */
+/** A restarted kubelet that cannot reach the API server is no more useful than a hung one. */
 export function wayObjection(found: Stalled): Answer {
   const { node, seen } = found;
   if (seen.api.accepted !== 'unknown') return undefined;
   const { fault, detail } = seen.api;
-  const why = fault === undefined ? 'the evidence says how it failed' : inTheWay[fault];
-  return object(found, 'NodeCutOff', `${node.name} does not reach the API server: ${why}`, [
-    `asked from ${node.name}: ${detail}`,
+  const why = fault === undefined ? 'see the evidence for the error' : inTheWay[fault];
+  return object(found, 'NodeCutOff', `${node.name} cannot reach the API server: ${why}`, [
+    `checked from ${node.name}: ${detail}`,
   ]);
 }
 
-/** For the journal, to which a kubelet that hangs writes its stacks, and for the copies. */
+/** Space for the stack dump that a hung kubelet writes to the journal, and for the saved diagnostics. */
 const roomAtLeast = 64 * 1024 * 1024;
 
 export function diskObjection(found: Stalled): Answer {
   const { node, seen } = found;
   const { path, freeBytes, writable } = seen.disk;
-  if (!writable) return object(found, 'DiskReadOnly', `${path} on ${node.name} cannot be written`);
+  if (!writable) return object(found, 'DiskReadOnly', `${path} on ${node.name} is not writable`);
   if (freeBytes >= roomAtLeast) return undefined;
   return object(found, 'NoRoomForBackup', `${path} on ${node.name} is full`, [
-    `${sizeOf(roomAtLeast)} are needed`,
+    `${sizeOf(roomAtLeast)} of free space is required`,
   ]);
 }
 
@@ -99,6 +99,6 @@ export function kernelObjection(found: Stalled): Answer {
   const { node, seen } = found;
   const stuckIn = [...new Set(seen.process?.stuckIn)];
   if (stuckIn.length === 0) return undefined;
-  const because = `the kubelet on ${node.name} waits in the kernel, where no signal reaches it`;
-  return object(found, 'StuckInKernel', because, [`threads in state D wait in ${listOf(stuckIn)}`]);
+  const because = `the kubelet on ${node.name} is in uninterruptible sleep and cannot be killed`;
+  return object(found, 'StuckInKernel', because, [`threads in state D are blocked in ${listOf(stuckIn)}`]);
 }

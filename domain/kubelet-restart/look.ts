@@ -2,12 +2,12 @@ import type { ApiFaults, KubeletUnit } from '../cluster/kubelet-evidence.ts';
 import type { Reading } from '../cluster/reading.ts';
 
 /**
- * What a look from the nodes themselves shows of kubelets that may be stopped or hang: the named node's; or those of every master, and of
- * workers that are not Ready.
+ * A detailed observation of kubelets that may be stopped or hung, collected on the nodes. Covers the named node, or
+ * all masters plus the worker nodes that are not Ready.
  */
 export interface KubeletsExamined {
   nodes: ExaminedNode[];
-  /** Workers that are not Ready and were not looked at, since they are too many for one look. */
+  /** Worker nodes that are not Ready and were skipped because there are too many for one observation. */
   notExamined: number;
 }
 
@@ -17,7 +17,7 @@ export interface ExaminedNode {
   /** `spec.unschedulable` */
   cordoned: boolean;
   ready: 'True' | 'False' | 'Unknown';
-  /** Unknown: no address, no ssh, an unknown host key. */
+  /** Unknown if the node has no address, SSH fails, or the host key is unknown. */
   kubelet: Reading<KubeletExamined>;
 }
 
@@ -26,18 +26,18 @@ export interface KubeletExamined {
   nodeTime: string;
   /** `loadState`: `masked`, `loaded`, `not-found`. */
   unit: KubeletUnit & { loadState: string };
-  /** Port 10248, asked twice, ten seconds apart if it did not answer; `silent`: the same process did not answer both times. */
+  /** Port 10248, probed again after ten seconds without a response. `silent`: the same process failed both probes. */
   healthz: 'answers' | 'refused' | 'silent';
-  /** The container runtime, asked twice in the same way, and the name of its unit: `crio`, `containerd`. */
+  /** The container runtime, probed the same way, and its unit name: `crio`, `containerd`. */
   runtime: { unit: string; state: 'answers' | 'silent' | 'stopped' };
-  /** The kubelet's process; absent: it does not run. `stuckIn`: where threads wait that the kernel does not let go (state D). */
+  /** Absent if the kubelet is not running. `stuckIn`: where its threads in uninterruptible sleep (state D) wait. */
   process?: { state: string; threads: number; stuckIn: string[] };
-  /** Whether the API server takes this node for itself, asked from it with the kubelet's own certificate. */
+  /** Whether the API server authenticates the kubelet's certificate as this node, checked from the node. */
   api: { accepted: 'yes' | 'rejected' } | { accepted: 'unknown'; fault?: keyof ApiFaults; detail: string };
-  /** What is wrong with its client certificate's file; absent: nothing. */
+  /** The fault in the client certificate file, if any. */
   certificateFault?: string;
   /** The fullest of the file systems that the kubelet writes to. */
   disk: { path: string; freeBytes: number; writable: boolean };
-  /** The last lines of its journal, and what its threads wait for: kept before anybody restarts it. Without secrets. */
+  /** Diagnostics collected before any restart: the journal's last lines and what the threads wait on. No secrets. */
   traces: string[];
 }

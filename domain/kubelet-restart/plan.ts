@@ -12,16 +12,16 @@ export function planRestart(found: KubeletRestartCase): KubeletRestartPlan {
     because,
     steps: planSteps(kubeletRestartSteps, found, node),
     proof: [
-      'the kubelet answers on its health port, and its container runtime answers',
-      'a lease renewed since the restart, and the Node Ready',
+      'the kubelet responds on its health port, and the container runtime responds',
+      'the Lease was renewed after the restart, and the Node is Ready',
       ...(pins.isMaster
-        ? ['a mirror pod for every manifest, and etcd and API server on this master healthy']
+        ? ['every manifest has a mirror pod, and etcd and the API server are healthy on this master']
         : []),
     ],
     residualRisk: [
-      `${backupDirectory(pins.runId)} stays on ${node} until a person deletes it.`,
-      'Why this happened is not known to this run: what it has kept may show it. Otherwise it may happen again.',
-      `On OpenShift the machine-config-daemon marks ${node} as accessed by ssh: that was this run.`,
+      `${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
+      'This run did not determine the root cause, so the fault may recur. The saved diagnostics may show the cause.',
+      `On OpenShift, the machine-config-daemon marks ${node} as accessed over SSH because of this run.`,
     ],
     pins,
   };
@@ -33,13 +33,13 @@ export function summaryOfRestart({ target, because, pins }: KubeletRestartPlan) 
   const what = [...(runtime ? [runtime.unit] : []), ...(kubelet ? ['the kubelet'] : [])].join(', then ');
   return {
     title: runtime
-      ? `${target}'s container runtime did not answer`
-      : `${target}'s kubelet ${isStopped ? 'was stopped' : 'hung'}`,
+      ? `${target}'s container runtime was unresponsive`
+      : `${target}'s kubelet ${isStopped ? 'was stopped' : 'was hung'}`,
     problem: because,
-    plan: isStopped ? 'Start the kubelet.' : `Restart ${what}, after keeping what shows why it happened.`,
-    done: isStopped ? 'The kubelet was started.' : `Restarted: ${what}.`,
-    impact: 'Running containers are not touched.',
-    success: `Healed when ${target} is Ready and stays so.`,
-    afterwards: `Find out why it happened, or it happens again: ${backupDirectory(pins.runId)}/traces on ${target} has its journal.`,
+    plan: isStopped ? 'Start the kubelet.' : `Save diagnostics, then restart ${what}.`,
+    done: isStopped ? 'Started the kubelet.' : `Restarted ${what}.`,
+    impact: 'Running containers are not affected.',
+    success: `Recovered when ${target} is Ready and stays Ready.`,
+    afterwards: `Find the root cause, or the fault will recur. The kubelet journal is saved in ${backupDirectory(pins.runId)}/traces on ${target}.`,
   };
 }

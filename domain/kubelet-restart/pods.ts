@@ -6,8 +6,8 @@ import type { Stalled } from './guards.ts';
 import type { KubeletRestartObjection } from './refusals.ts';
 
 /**
- * Why static pods would be stopped or replaced as soon as the kubelet works again. A runtime that hangs or is stopped cannot
- * say what runs, and stopping CRI-O stops the kubelet too. The API still has a mirror pod for each manifest that was there before.
+ * Checks that no static pod would be stopped or replaced once the kubelet works again. A hung or stopped runtime cannot
+ * list its pods, and stopping CRI-O also stops the kubelet, so the mirror pods show which manifests existed before.
  */
 export function podsObjection(
   { node, stall }: Stalled,
@@ -15,23 +15,23 @@ export function podsObjection(
 ): KubeletRestartObjection | undefined {
   const kubelet = valueOf(target.kubelet);
   if (!kubelet)
-    return objection('EvidenceIncomplete', `the manifests on ${node.name} could not be read`, [
+    return objection('EvidenceIncomplete', `could not read the manifests on ${node.name}`, [
       factOf(target.kubelet, node.name, () => ''),
     ]);
   if (stall.runtime === undefined) return manifestObjection({ target });
   const pods = valueOf(target.mirrorPods);
   if (!pods)
-    return objection('EvidenceIncomplete', `the static pods of ${node.name} could not be read`, [
-      { fact: `${node.name}: its mirror pods are not known`, source: target.mirrorPods.source },
+    return objection('EvidenceIncomplete', `could not read the static pods on ${node.name}`, [
+      { fact: `${node.name}: mirror pods unknown`, source: target.mirrorPods.source },
     ]);
   const written = new Set(kubelet.manifests.map(({ podName }) => `${podName}-${node.name}`));
   const gone = pods.filter(({ name }) => !written.has(name));
   if (gone.length === 0) return undefined;
   return objection(
     'ManifestChanged',
-    `static pods on ${node.name} have no manifest any more, and the kubelet would stop them as soon as its runtime answers`,
+    `static pods on ${node.name} no longer have a manifest, so the kubelet would stop them as soon as the runtime responds`,
     gone.map(({ namespace, name }) => ({
-      fact: `${namespace}/${name} has a mirror pod, and no manifest is there for it`,
+      fact: `${namespace}/${name} has a mirror pod but no manifest`,
       source: target.mirrorPods.source,
     })),
   );

@@ -1,31 +1,30 @@
 import { commonRefusals, type Objection, type Refusal, refusing } from '../run/refusals.ts';
 
-/** Why no kubelet is restarted. */
 export const kubeletRestartRefusals = {
   ...commonRefusals,
   NodeHealthy: {
     handOver:
-      'Nothing to restart; if something is wrong all the same, `cpr diagnose` says what. A connection that was only frozen heals by itself within a minute.',
+      'Nothing to restart. If you still see a problem, run `cpr diagnose`. A connection that was only frozen recovers automatically within a minute.',
   },
   NodeUnreachable: {
     handOver:
-      'Bring ssh to the node back (console, BMC, a jump host). If only its host key is unknown, compare the key with the node’s own and add it. Then start again.',
+      'Restore SSH access to the node (console, BMC or jump host). If only the host key is unknown, compare it with the key on the node and add it. Then try again.',
     lookAgain: 'was-seen',
   },
   NodeCordoned: {
     handOver:
-      'Find out who has cordoned it, and why. To restart its kubelet all the same, name it with `--node`.',
+      'Find out who cordoned the node and why. To restart its kubelet anyway, select the node with `--node`.',
   },
   KubeletMasked: {
     handOver:
-      'Ask who has masked it: somebody did not want it to start. `systemctl unmask kubelet` on the node allows it again.',
+      'Find out who masked the kubelet: masking is a deliberate way to keep it from starting. To allow it again, run `systemctl unmask kubelet` on the node.',
   },
   KubeletNotInstalled: {
-    handOver: 'Find out what runs as the kubelet on this node; `cpr` only restarts the unit kubelet.service.',
+    handOver: 'Find out how the kubelet runs on this node; `cpr` only restarts the kubelet.service unit.',
   },
   KubeletStarting: {
     handOver:
-      'Read `journalctl -u kubelet` on the node. A kubelet that ends again and again says there why; one more restart would not help.',
+      'Check `journalctl -u kubelet` on the node. A crash-looping kubelet logs the cause there; another restart would not help.',
     lookAgain: 'always',
   },
   CertificateUnusable: {
@@ -33,16 +32,16 @@ export const kubeletRestartRefusals = {
       'Start the kubelet if it is stopped (`systemctl start kubelet` on the node), then run `cpr recover` again: another runbook gives it a certificate.',
   },
   NodeCutOff: {
-    handOver: 'Mend what is in the way, then start again: until then a restart would not help.',
+    handOver: 'Restore connectivity to the API server, then try again. Until then, a restart would not help.',
     lookAgain: 'was-shown',
   },
   DiskReadOnly: {
     handOver:
-      'Find out why it cannot be written (`dmesg` on the node): often the disk fails. Then start again.',
+      'Find out why the disk is not writable (`dmesg` on the node); often it is failing. Then try again.',
   },
   StuckInKernel: {
     handOver:
-      'Only a reboot ends such a process. Find out first which disk or mount it waits for; reboot a master only while all others are healthy.',
+      'Only a reboot can end this process. First find out which disk or mount it is blocked on. Reboot a master only while all other masters are healthy.',
   },
 } satisfies Record<string, Refusal>;
 

@@ -5,12 +5,12 @@ import { kubeletRestartRefusals } from './refusals.ts';
 import type { KubeletRestartPlan } from './stage.ts';
 import { kubeletRestartSteps } from './steps/index.ts';
 
-/** Restarts a kubelet that is stopped or hangs though its certificate is good, and a container runtime that hangs. On workers too. */
+/** Restarts a stopped or hung kubelet whose certificate is valid, or a hung container runtime, on any node. */
 export const kubeletRestart = {
   name: 'KubeletRestart',
   command: 'recover',
   title: 'Restart a kubelet',
-  does: 'restarts the kubelet of one node, or its container runtime. Running containers are not touched',
+  does: 'restarts the kubelet or container runtime on one node. Running containers are not affected',
   refusals: kubeletRestartRefusals,
   healthy: 'NodeHealthy',
   closerLook: 'examineKubelets',
@@ -18,9 +18,9 @@ export const kubeletRestart = {
   steps: kubeletRestartSteps,
   summary: summaryOfRestart,
   achieved: ({ target }: KubeletRestartPlan) => ({
-    sentence: `The kubelet on ${target} answers again, and its Node is Ready.`,
+    sentence: `The kubelet on ${target} is responding again, and its Node is Ready.`,
   }),
   alsoWorkers: true,
-  // Without room in etcd no kubelet can report, however often it is restarted.
+  // While etcd is out of space, no kubelet can post its status, so a restart would not help.
   notBeside: ['EtcdOutOfSpace'],
 } satisfies Runbook;

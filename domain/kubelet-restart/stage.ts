@@ -6,7 +6,7 @@ import type { Step } from '../run/step.ts';
 import type { KubeletRestartActs } from './acts.ts';
 import type { Stall } from './stall.ts';
 
-/** What a plan is made from. All of it stays the same while the fault does. */
+/** The input to planning. It stays the same as long as the fault does. */
 export interface KubeletRestartCase {
   cluster: string;
   node: string;
@@ -21,7 +21,7 @@ export interface KubeletRestartPins extends RunPins, PriorFaults {
 
 export type KubeletRestartPlan = Plan<'KubeletRestart', KubeletRestartPins>;
 
-/** Also one act of KubeletAuthRecovery: it notes on the node that a run is over. */
+/** Includes one KubeletAuthRecovery activity, which records the run's outcome on the node. */
 export type KubeletRestartStage = Stage<
   KubeletRestartPlan,
   KubeletRestartActs & Pick<KubeletActs, 'concludeRun'>

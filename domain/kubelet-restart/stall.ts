@@ -1,14 +1,14 @@
 import type { ExaminedNode, KubeletExamined } from './look.ts';
 
-/** What is to be restarted on a node. */
+/** The components to restart on a node. */
 export interface Stall {
-  /** `starting`: it is on its way, or ends again and again; a restart would not help. */
+  /** `starting`: starting up or crash-looping, so a restart would not help. */
   kubelet?: 'stopped' | 'hangs' | 'starting';
-  /** The name of its unit. */
+  /** `unit` is the name of the runtime's systemd unit. */
   runtime?: { unit: string; was: 'stopped' | 'hangs' };
 }
 
-/** Undefined: kubelet and container runtime answer. */
+/** Undefined if both the kubelet and the container runtime respond. */
 export function stallOf({ ready }: Pick<ExaminedNode, 'ready'>, seen: KubeletExamined): Stall | undefined {
   const kubelet = kubeletFault(seen, ready);
   const { unit, state } = seen.runtime;
@@ -27,7 +27,7 @@ function kubeletFault({ unit, healthz }: KubeletExamined, ready: ExaminedNode['r
   return healthz === 'refused' && ready !== 'True' ? 'starting' : undefined;
 }
 
-/** Without its full stop, and without anything that changes while the fault stays the same. */
+/** Has no final period, and stays the same as long as the fault does. */
 export function sentenceOf(node: string, { kubelet, runtime }: Stall): string {
   const said = [
     ...(kubelet === undefined ? [] : [`the kubelet on ${node} ${kubeletWords[kubelet]}`]),
@@ -39,9 +39,9 @@ export function sentenceOf(node: string, { kubelet, runtime }: Stall): string {
 }
 
 const kubeletWords = {
-  stopped: 'does not run',
-  hangs: 'hangs: it runs, but does not answer',
-  starting: 'is starting, or ends again and again',
+  stopped: 'is not running',
+  hangs: 'is hung: it is running but does not respond',
+  starting: 'is starting or crash-looping',
 };
 
-const runtimeWords = { stopped: 'does not run', hangs: 'hangs, so that no pod starts or stops there' };
+const runtimeWords = { stopped: 'is not running', hangs: 'is hung, so no pod can start or stop there' };

@@ -1,41 +1,41 @@
 /**
- * A setting that is dangerous while it is set, and so is only lent, for minutes: a run sets it, and a watchdog puts back
- * exactly what was there before.
+ * A dangerous setting that is only overridden for a few minutes: a run sets it, and a watchdog restores exactly the
+ * previous state.
  *
- * An earlier tool kept the old value in its memory and wrote back the whole object. When it died in between, clusters ran for
- * weeks without a quorum guard; when it did not, it removed overrides that others had set in the meantime.
+ * An earlier tool kept the old value in memory and wrote back the whole object. When it crashed in between, clusters
+ * ran for weeks without a quorum guard; when it did not, it removed overrides that others had set in the meantime.
  */
 export interface LeaseTarget {
   /** Path of the object in the API. */
   object: string;
-  /** The field of the object that holds our key, among others. */
+  /** The field that contains the key, possibly alongside other keys. */
   parent: readonly string[];
   key: string;
   value: boolean | string;
-  /** What is so while it is set. Without a full stop. */
+  /** The effect of the override, without a final period. */
   meaning: string;
 }
 
-/** All that a lease can set: a caller chooses one of these names, and can write nowhere else. */
+/** The only settings that an override can write. Callers choose one by name. */
 export const openTargets = {
-  /** Lets the etcd operator make a new revision while fewer than three members are healthy. Blocks upgrades while it is set. */
+  /** Lets the etcd operator roll out a revision with fewer than three healthy members. Blocks upgrades while set. */
   'etcd-unsafe-override': {
     object: '/apis/operator.openshift.io/v1/etcds/cluster',
     parent: ['spec', 'unsupportedConfigOverrides'],
     key: 'useUnsupportedUnsafeNonHANonProductionUnstableEtcd',
     value: true,
-    meaning: 'the quorum guard of the etcd operator is off, and upgrades are blocked',
+    meaning: "the etcd operator's quorum guard is disabled, and upgrades are blocked",
   },
 } as const satisfies Record<string, LeaseTarget>;
 
-/** No new lease is opened on these. One that an earlier release opened is still shown, watched and put back. */
+/** No new overrides are created for these. One from an earlier release is still shown, watched and reverted. */
 const retiredTargets = {
   'lab-lease-proof': {
     object: '/api/v1/namespaces/control-plane-recovery/configmaps/lab-lease-proof',
     parent: ['data'],
     key: 'lease',
     value: 'held',
-    meaning: 'no harm is done, it only shows that leases work',
+    meaning: 'it is harmless and only tests that temporary overrides work',
   },
 } as const satisfies Record<string, LeaseTarget>;
 
@@ -47,25 +47,25 @@ export type LeaseTargetName = keyof typeof leaseTargets;
 
 export interface Lease {
   target: LeaseTargetName;
-  /** The id of the watchdog's first run, which no other lease has. */
+  /** The ID of the watchdog's first run, which is unique to this override. */
   id: string;
-  /** The lease ends with this run at the latest. */
+  /** The override ends no later than this run. */
   owner: { workflow: string; run: string };
-  /** ISO 8601. The lease ends then at the latest. */
+  /** The latest time at which the override ends, ISO 8601. */
   deadline: string;
 }
 
-/** No longer than a person watches the run: another failure must not meet a guard that is switched off. */
+/** No longer than a user would watch the run: the guard must not still be disabled at the next failure. */
 export const longestLeaseMs = 60 * 60_000;
 
-/** One lease per cluster at a time: Temporal starts no second workflow with this id. */
+/** One override per cluster at a time: Temporal does not start a second workflow with the same ID. */
 export function watchdogId(cluster: string): string {
   return `override-lease/${cluster}`;
 }
 
 /**
- * Memo of a watchdog that has begun to put back. Temporal returns it together with the workflow's status, so that one question
- * tells whether a lease is still watched.
+ * Memo key set by a watchdog that has started reverting. Temporal returns it with the workflow status, so one request
+ * shows whether an override is still watched.
  */
 export const leaseEndingMemo = 'leaseEnds';
 

@@ -1,10 +1,10 @@
 import type { LentSetting } from '../cluster/observation.ts';
 import type { Lease, LeaseTargetName } from './lease.ts';
 
-/** A setting that is still lent, though neither its run nor a watchdog will put it back. */
+/** An override that is still set, with no run or watchdog left to revert it. */
 export interface LeftLease {
   lease: Lease;
-  /** What putting it back does, to the key and to the field that holds it. */
+  /** What reverting does to the key and its parent field. */
   back: string;
 }
 
@@ -15,22 +15,22 @@ interface Seen {
 }
 
 export interface LeftLeases {
-  /** Unchanged since their lease set them: they can be put back. */
+  /** Unchanged since the override was set, so they can be reverted. */
   held: (LeftLease & { source: string })[];
-  /** They have the note of a lease but were changed since: a person must decide. */
+  /** Annotated as overridden but modified afterwards, so they need manual review. */
   changed: Seen[];
-  /** They could not be read. */
+  /** Settings that could not be read. */
   unread: Seen[];
 }
 
-/** `watched`: a watchdog is open, and will put everything back. */
+/** `watched`: a watchdog is running and will revert everything. */
 export function leftLeases(settings: readonly LentSetting[], watched: boolean): LeftLeases {
   const left: LeftLeases = { held: [], changed: [], unread: [] };
   if (watched) return left;
   for (const { target, lease: reading } of settings) {
     const { source } = reading;
     if (!reading.known) {
-      left.unread.push({ target, facts: [`${target} could not be read: ${reading.why}`], source });
+      left.unread.push({ target, facts: [`could not read ${target}: ${reading.why}`], source });
     } else if (reading.value.state === 'held') {
       const { lease, back } = reading.value;
       left.held.push({ lease, back, source });
@@ -42,5 +42,5 @@ export function leftLeases(settings: readonly LentSetting[], watched: boolean): 
 }
 
 export function factOfLease({ target, owner, deadline }: Lease): string {
-  return `${target}: lent to ${owner.workflow} (run ${owner.run}) until ${deadline}`;
+  return `${target}: overridden by ${owner.workflow} (run ${owner.run}) until ${deadline}`;
 }

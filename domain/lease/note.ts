@@ -2,10 +2,10 @@ import { fieldsOf } from '../people/input.ts';
 import { excerpt } from '../text.ts';
 import { isLeaseTarget, type Lease, leaseTargets } from './lease.ts';
 
-/** The field before the lease; exactly this is put back. */
+/** The field's state before the override; a revert restores exactly this. */
 export type Before = 'absent' | { value: Record<string, unknown> | null };
 
-/** Stored in an annotation of the object itself, so that the lease can always be undone. */
+/** Stored in an annotation on the object itself, so that the override can always be reverted. */
 export interface LeaseNote extends Lease {
   before: Before;
 }
@@ -15,7 +15,7 @@ export function noteText({ target, id, owner, deadline, before }: LeaseNote): st
   return JSON.stringify({ target, id, owner: { workflow, run }, deadline, before });
 }
 
-/** The lease that an object's annotation names. */
+/** Parses the override recorded in an object's annotation. */
 export function noteOf(object: unknown): LeaseNote | 'none' | 'unreadable' {
   const text = rawNote(object);
   if (text === undefined) return 'none';
@@ -50,7 +50,7 @@ function parsed(text: unknown): unknown {
 export const leaseAnnotation = 'control-plane-recovery/lease';
 export const notePath = pointer(['metadata', 'annotations', leaseAnnotation]);
 
-/** Adds the note; other annotations are not written. */
+/** The patch operation that adds the annotation without writing any others. */
 export function noteWith(object: unknown, text: string): { op: 'add'; path: string; value: unknown } {
   return fieldsOf(valueAt(object, ['metadata', 'annotations'])) === undefined
     ? { op: 'add', path: '/metadata/annotations', value: { [leaseAnnotation]: text } }
@@ -67,7 +67,7 @@ export function hasOurValue(parent: unknown, { target }: Pick<Lease, 'target'>):
   return holder !== undefined && Object.hasOwn(holder, key) && holder[key] === value;
 }
 
-/** Shows only the value of our own key: other values must not get into a history. */
+/** Shows only the override key's value: other values must not end up in a workflow history. */
 export function whatStands(parent: unknown, { target }: Pick<Lease, 'target'>): string {
   const { parent: path, key } = leaseTargets[target];
   const holder = fieldsOf(parent);
@@ -81,9 +81,9 @@ export function whoseNote(object: unknown): string {
   const note = noteOf(object);
   if (note === 'none') return `annotation ${leaseAnnotation} is absent`;
   if (note === 'unreadable')
-    return `annotation ${leaseAnnotation} is not one of ours: ${excerpt(rawNote(object))}`;
+    return `annotation ${leaseAnnotation} is not a valid cpr record: ${excerpt(rawNote(object))}`;
   const { owner, deadline, id } = note;
-  return `annotation ${leaseAnnotation} is of ${excerpt(owner.workflow, 120)} (run ${excerpt(owner.run, 60)}), lease ${excerpt(id, 60)}, until ${excerpt(deadline)}`;
+  return `annotation ${leaseAnnotation} belongs to ${excerpt(owner.workflow, 120)} (run ${excerpt(owner.run, 60)}), override ${excerpt(id, 60)}, until ${excerpt(deadline)}`;
 }
 
 export function versionOf(object: unknown): string | undefined {

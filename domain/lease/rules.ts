@@ -16,17 +16,17 @@ import {
   whoseNote,
 } from './note.ts';
 
-/** RFC 6902. The API server applies all of it or nothing, so a failed `test` prevents the change. */
+/** RFC 6902. The API server applies a patch atomically, so a failed `test` prevents the change. */
 export type JsonPatch = { op: 'test' | 'add' | 'remove' | 'replace'; path: string; value?: unknown }[];
 
 export type SetJudgement =
   | { may: 'set'; patch: JsonPatch }
-  /** This lease has set it already. */
+  /** This override has already set the key. */
   | { may: 'held' }
-  /** Somebody else has set it, or the object has an unknown form: nothing is written. */
+  /** The key was set externally, or the object has an unexpected shape. Nothing is written. */
   | { may: 'foreign'; evidence: string[] };
 
-/** Whether the lease's key may be set in this object, and with which patch. */
+/** Whether the override's key can be set on this object, and with which patch. */
 export function judgeSet(object: unknown, lease: Lease): SetJudgement {
   const parent = valueAt(object, targetOf(lease).parent);
   if (isNoted(object, lease) && hasOurValue(parent, lease)) return { may: 'held' };
@@ -34,14 +34,14 @@ export function judgeSet(object: unknown, lease: Lease): SetJudgement {
   return evidence.length > 0 ? { may: 'foreign', evidence } : { may: 'set', patch: setPatch(object, lease) };
 }
 
-/** The note of another lease, our key set by somebody else, or an unknown form. */
+/** Finds another override's annotation, an externally set key, or an unexpected object shape. */
 function objections(object: unknown, parent: unknown, lease: Lease): string[] {
   const { parent: path, key } = targetOf(lease);
   const holder = fieldsOf(parent);
   if (noteOf(object) !== 'none') return [whoseNote(object), whatStands(parent, lease)];
   if (holder && Object.hasOwn(holder, key)) return [whatStands(parent, lease), whoseNote(object)];
   if (parent !== undefined && parent !== null && !holder)
-    return [`${pointer(path)} is no object but ${excerpt(parent)}`];
+    return [`${pointer(path)} is not an object: ${excerpt(parent)}`];
   const around = path.slice(0, -1);
   if (!fieldsOf(valueAt(object, around))) return [`${pointer(around) || 'the object'} is missing`];
   return versionOf(object) === undefined ? ['the object has no resourceVersion'] : [];
@@ -57,11 +57,11 @@ function setPatch(object: unknown, lease: Lease): JsonPatch {
         { op: 'test', path: pointer(path), value: holder },
         { op: 'add', path: pointer([...path, key]), value },
       ]
-    : // For the API server a test for null passes on a missing field, too: only the version distinguishes the two.
+    : // A test for null also passes on a missing field, so only the resourceVersion distinguishes the two.
       [{ op: 'add', path: pointer(path), value: { [key]: value } }];
   return [
-    // Testing only the values is not enough: they are the same again once a lease has been put back, and a delayed attempt
-    // would set it a second time. A version never returns.
+    // Testing values is not enough: they match again after a revert, so a delayed attempt would set the override a
+    // second time. A resourceVersion never repeats.
     { op: 'test', path: '/metadata/resourceVersion', value: versionOf(object) },
     ...add,
     noteWith(object, noteText({ ...lease, before })),
@@ -76,17 +76,17 @@ function isNoted(object: unknown, { id, target }: Lease): boolean {
 export type RestoreJudgement =
   | { is: 'ours'; patch: JsonPatch; sentence: string }
   | { is: 'gone'; sentence: string }
-  /** `keyRemains`: the key is still set. `patch`: removes our own note, which is no longer true. */
+  /** `keyRemains`: the key is still set. `patch` removes this override's stale annotation. */
   | { is: 'foreign'; keyRemains: boolean; evidence: string[]; patch?: JsonPatch };
 
-/** What to put back, without changing what others have written. */
+/** Determines how to revert the override without changing values that others wrote. */
 export function judgeRestore(object: unknown, lease: Lease): RestoreJudgement {
   const { parent: path, key } = targetOf(lease);
   const parent = valueAt(object, path);
   const keyRemains = fieldsOf(parent) !== undefined && Object.hasOwn(fieldsOf(parent)!, key);
   const note = noteOf(object);
   if (note === 'none' && !keyRemains)
-    return { is: 'gone', sentence: `${key} is not set, and no lease is noted` };
+    return { is: 'gone', sentence: `${key} is not set, and no override is recorded` };
   const evidence = [whatStands(parent, lease), whoseNote(object)];
   if (typeof note !== 'object' || !isNoted(object, lease)) return { is: 'foreign', keyRemains, evidence };
   const text = { op: 'test' as const, path: notePath, value: rawNote(object) };
@@ -115,34 +115,33 @@ function takeBack(
       { op: 'test', path: ours, value },
       { op: 'remove', path: ours },
     ];
-    return { patch, sentence: `${key} is removed; ${others.join(', ')} stay as they are` };
+    return { patch, sentence: `${key} is removed; ${others.join(', ')} left unchanged` };
   }
   const alone = { op: 'test' as const, path: field, value: { [key]: value } };
   if (before !== 'absent' && (before.value === null || Object.keys(before.value).length === 0)) {
     const sentence = `${key} is removed; ${field} is ${JSON.stringify(before.value)} again`;
     return { patch: [alone, { op: 'replace', path: field, value: before.value }], sentence };
   }
-  // Never leave `{}` behind: with it the operator still blocks upgrades.
+  // Never leave `{}` behind: the operator would still block upgrades.
   return {
     patch: [alone, { op: 'remove', path: field }],
-    sentence: `${key} is removed, and ${field} with it`,
+    sentence: `${key} is removed, along with ${field}`,
   };
 }
 
-/** Somebody removed only the key. The empty field blocks upgrades: it is reported, since it is no longer ours to remove. */
+/** The key was removed externally. The empty field blocks upgrades, but cpr no longer owns it, so it is reported. */
 function left(parent: unknown, before: Before): string[] {
   const isEmpty = fieldsOf(parent) !== undefined && Object.keys(fieldsOf(parent)!).length === 0;
-  return isEmpty && before === 'absent' ? ['an empty field was left that was absent before the lease'] : [];
+  return isEmpty && before === 'absent'
+    ? ['an empty field remains that did not exist before the override']
+    : [];
 }
 
 export type LeaseReading =
   | { state: 'free' }
-  /**
-   * Set and noted by the same lease, whose owner may still run. `back`: what putting it back does, in the words of
-   * `judgeRestore`.
-   */
+  /** Set and recorded by the same override, whose owner may still be running. `back` describes the revert. */
   | { state: 'held'; lease: Lease; back: string }
-  /** `noted`: there is the note of a lease. */
+  /** `noted`: the object has an override annotation. */
   | { state: 'foreign'; evidence: string[]; noted?: true };
 
 export function readLeaseIn(object: unknown, target: LeaseTargetName): LeaseReading {

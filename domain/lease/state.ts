@@ -14,19 +14,19 @@ import {
 export interface LeaseEnd {
   outcome: 'restored' | 'already-gone' | 'foreign';
   changed: boolean;
-  /** The key is still set, since it is not ours to remove: a person must decide. */
+  /** The key is still set because cpr does not own it. It needs manual review. */
   keyRemains: boolean;
   sentence: string;
-  /** What was found instead of what the lease had set. */
+  /** What was found instead of the override's value. */
   evidence: string[];
 }
 
 /** Input of the workflow `OverrideLease`. */
 export interface LeaseRequest extends Omit<Lease, 'id'> {
   cluster: string;
-  /** Why the lease ends; set by a watchdog that continues as a new run. */
+  /** Why the override is ending. Set by a watchdog that continues as new. */
   because?: LeaseEnding;
-  /** How long it waits before it looks again after it has found nothing; half a minute by default and at most. */
+  /** Delay before rechecking after finding nothing to revert. The default and maximum is 30 seconds. */
   lookAgainMs?: number;
 }
 
@@ -34,12 +34,12 @@ export const leaseEndings = ['released', 'deadline', 'owner-over', 'cancelled'] 
 
 export type LeaseEnding = (typeof leaseEndings)[number];
 
-/** The answer of query `state`, and the workflow's result. */
+/** The result of the `state` query and of the workflow. */
 export interface LeaseState extends Lease {
   cluster: string;
   phase: 'watching' | 'putting-back' | 'looking-again' | 'over';
   because?: LeaseEnding;
-  /** Why the last attempt to put it back failed. */
+  /** Why the last revert attempt failed. */
   lastError?: string;
   end?: LeaseEnd;
 }
@@ -55,7 +55,7 @@ export function judgeLeaseRequest(
   const owner = ownerIn(fields['owner']);
   if (!isName(cluster)) return { wrong: '"cluster" must be a name' };
   if (workflowId !== watchdogId(cluster))
-    return { wrong: `expected the workflow id ${watchdogId(cluster)}, got ${workflowId}` };
+    return { wrong: `expected workflow ID ${watchdogId(cluster)}, got ${workflowId}` };
   if (!isLeaseTarget(target))
     return { wrong: `"target" must be one of ${Object.keys(openTargets).join(', ')}` };
   if (!owner) return { wrong: '"owner" must name a workflow and its run' };
@@ -74,10 +74,10 @@ export function judgeLeaseRequest(
   };
 }
 
-/** Why no new lease is opened for this request. One that only continues, to put its setting back, says why it ends. */
+/** Why this request cannot create an override. A request that only continues as new to revert has `because` set. */
 export function objectionToNewLease({ target, because }: LeaseRequest): string | undefined {
   if (because !== undefined || !isRetiredTarget(target)) return undefined;
-  return `"${target}" is retired: no new lease is opened on it`;
+  return `"${target}" is retired: no new override can be created for it`;
 }
 
 function ownerIn(input: unknown): Lease['owner'] | undefined {
@@ -90,40 +90,40 @@ function isName(value: unknown): value is string {
 }
 
 const endings: Record<LeaseEnding, string> = {
-  released: 'its owner needs it no longer',
-  deadline: 'its time is over',
-  'owner-over': 'the run that held it is over',
-  cancelled: 'somebody asked to cancel it',
+  released: 'the owning run no longer needs it',
+  deadline: 'its deadline passed',
+  'owner-over': 'the owning run finished',
+  cancelled: 'cancellation was requested',
 };
 
-/** As the Web UI shows it under "Current details". */
+/** Rendered in the Web UI under "Current details". */
 export function renderLease(state: LeaseState): string {
   const { key, object } = leaseTargets[state.target];
   const { end, because, lastError } = state;
-  const why = because === undefined ? '' : `, since ${endings[because]}`;
+  const why = because === undefined ? '' : ` because ${endings[because]}`;
   const phase: Record<LeaseState['phase'], string> = {
-    watching: 'set for a run, or about to be; it is put back at its deadline, or as soon as that run is over',
-    'putting-back': `**being put back**${why}`,
-    'looking-again': `there is nothing to put back${why}; looking once more, in case a delayed attempt still sets it`,
-    over: end?.keyRemains === true ? `**a person must see to it**${why}` : `over${why}`,
+    watching: 'set or about to be set for a run; reverted at the deadline or as soon as that run finishes',
+    'putting-back': `**reverting**${why}`,
+    'looking-again': `ending${why}; nothing to revert, but rechecking in case a delayed attempt still sets it`,
+    over: end?.keyRemains === true ? `**manual action required**; ended${why}` : `ended${why}`,
   };
   const facts = [
     `Setting: ${code(key)} in ${code(object)}`,
-    `Held for: ${code(state.owner.workflow, 200)}, run ${code(state.owner.run, 80)}`,
-    `Until: ${code(state.deadline)} at the latest`,
+    `Owner: ${code(state.owner.workflow, 200)}, run ${code(state.owner.run, 80)}`,
+    `Deadline: ${code(state.deadline)}`,
   ];
   const trouble =
     end === undefined && lastError !== undefined
-      ? [`It could not be put back yet, and is tried again for as long as it takes: ${safe(lastError, 600)}`]
+      ? [`The revert has not succeeded yet and is retried indefinitely: ${safe(lastError, 600)}`]
       : [];
   const result =
     end === undefined ? [] : [safe(end.sentence, 600), list(end.evidence.map((one) => safe(one, 400)))];
   const hint =
     state.phase === 'watching'
-      ? ['To put it back now: **Send a Signal**, name `released`, no input. It needs no approval.']
+      ? ['To revert now: **Send a Signal** named `released`, with no input. No approval is required.']
       : [];
   return [
-    `## Lease on ${safe(state.cluster, 80)}: ${phase[state.phase]}`,
+    `## Temporary override on ${safe(state.cluster, 80)}: ${phase[state.phase]}`,
     list(facts),
     ...trouble,
     ...result,

@@ -1,17 +1,17 @@
 import type { ActResult, RunRef } from '../run/acts.ts';
 
-/** What NodeCertificates changes. Repeated, each goes on with the nodes that still wait. */
+/** NodeCertificates' activities. On a retry, each continues with the nodes that are still waiting. */
 export interface NodeCertificateActs {
   /**
-   * Gives these nodes their client certificates, then their serving ones, `atOnce` of them side by side. Only requests that fit are
-   * approved (`judgeFor`), one for each certificate (`chooseClientRequest`, `chooseServingRequest`). If the kubelet's own cannot be told
-   * from others, it is restarted, and the one request that follows is approved; of two, none. Before a master is touched,
-   * `quorumObjection` must have none. `attempt`: a kubelet is restarted once in each.
+   * Approves the client CSRs and then the serving CSRs of these nodes, `atOnce` nodes in parallel. Only matching CSRs
+   * are approved (`createCsrMatcher`), one per certificate (`chooseClientCsr`, `chooseServingCsr`). If the kubelet's
+   * CSR cannot be distinguished from others, the kubelet is restarted (once per `attempt`) and the single CSR that
+   * follows is approved; if two follow, neither is. `checkEtcdMajority` must pass before a master is changed.
    */
   approveNodes(
     input: Omit<RunRef, 'node'> & { nodes: string[]; atOnce: number; attempt: number },
   ): Promise<ActResult & { left: LeftNode[] }>;
-  /** Waits until these nodes have been Ready, with serving certificates, for `soakMs`. After `timeoutMs` it throws `NotYetHealthy`. */
+  /** Waits until these nodes are Ready with serving certificates for `soakMs`. Throws `NotYetHealthy` on timeout. */
   proveNodesServe(input: {
     cluster: string;
     nodes: string[];
@@ -20,9 +20,9 @@ export interface NodeCertificateActs {
   }): Promise<ActResult & { proofs: string[] }>;
 }
 
-/** A node that is left to a person: it could not be reached, or two of its requests came at once. */
+/** A node that needs manual attention: it was unreachable, or two of its CSRs arrived at the same time. */
 export interface LeftNode {
   node: string;
-  /** Without a full stop. */
+  /** Without a final period. */
   because: string;
 }

@@ -3,12 +3,12 @@ import { isLive } from './choice.ts';
 import type { AwaitingNode, StrangeRequests } from './look.ts';
 import { judgeFor, type KnownNode, type KubeletRequest } from './predicate.ts';
 
-/** A kubelet that still waits asks again every 15 minutes, so nobody waits for an older request. */
+/** A waiting kubelet submits a new CSR every 15 minutes, so CSRs older than this are stale. */
 export const remnantAfterMs = 3_600_000;
 
 /**
- * Which Nodes wait, and which requests no kubelet of the cluster can have made. `now`: in ms, by the API server's clock. Takes every
- * request, approved ones too: they show that an older one is a remnant.
+ * Finds the Nodes that are waiting for certificates, and the CSRs that no kubelet in the cluster could have submitted.
+ * `now` is in ms on the API server's clock. Pass approved CSRs too: they show that older ones are stale.
  */
 export function awaitedBy(
   nodes: readonly KnownNode[],
@@ -48,7 +48,7 @@ function isRecent(request: KubeletRequest, now: number): boolean {
   return isKubelets && isLive(request) && now - Date.parse(request.createdAt) <= remnantAfterMs;
 }
 
-/** Those that are newer than the last one that was approved. */
+/** Counts the pending CSRs that are newer than the last approved one. */
 function countWaiting(requests: KubeletRequest[]): number {
   const times = requests.filter(({ state }) => state === 'Approved').map(timeOf);
   const since = times.reduce((latest, time) => Math.max(latest, time), -Infinity);
@@ -66,12 +66,12 @@ function compare({ name: one }: AwaitingNode, { name: other }: AwaitingNode): nu
 const kindsAtMost = 8;
 const examplesAtMost = 3;
 
-/** Anyone with the bootstrap credential can make thousands, so only a few are named. */
+/** Anyone with the bootstrap credential can create thousands of CSRs, so only a few are listed. */
 function grouped(strange: [because: string, name: string][]): StrangeRequests[] {
   const groups = new Map<string, StrangeRequests>();
   for (const [because, name] of strange) {
     const isKnown = groups.has(because) || groups.size < kindsAtMost;
-    const key = isKnown ? because : 'that do not fit for other reasons';
+    const key = isKnown ? because : 'that do not match for other reasons';
     const group = groups.get(key) ?? { because: key, count: 0, examples: [] };
     group.count += 1;
     if (group.examples.length < examplesAtMost) group.examples.push(name);

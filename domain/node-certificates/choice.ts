@@ -1,19 +1,19 @@
 import type { ClientCsr } from '../cluster/observation.ts';
 import { isOwn } from './predicate.ts';
 
-/** Which of a node's requests is approved. All of them fit the predicate already. */
+/** Chooses which of a node's CSRs to approve. All of them already match the predicate. */
 
 export type Choice<Request extends ClientCsr = ClientCsr> =
   | { choice: 'none' }
-  /** If it is approved already, its certificate is on the way. */
+  /** If the CSR is already approved, its certificate is being issued. */
   | { choice: 'one'; request: Request }
-  /** The kubelet's own cannot be told from the others. */
+  /** The kubelet's CSR cannot be distinguished from the others. */
   | { choice: 'several'; requests: Request[] };
 
 /**
- * A kubelet can use only the newest request that it has made, and whoever holds the bootstrap credential can make one in its name. So
- * only those count that are younger than the kubelet's start (`isYounger`): by their time, or after a restart because they were not
- * there before. Of several none is approved, unless the node itself has made one: of these it waits for the newest.
+ * A kubelet can use only its newest CSR, and anyone with the bootstrap credential can submit one in its name. So only
+ * CSRs newer than the kubelet's start count (`isNewer`): by timestamp or, after a restart, because they did not exist
+ * before. If there are several, none is approved, unless the node itself submitted some: then the newest of those is.
  */
 export function chooseClientRequest<Request extends ClientCsr>(
   requests: readonly Request[],
@@ -27,7 +27,7 @@ export function chooseClientRequest<Request extends ClientCsr>(
   return young.length === 1 ? { choice: 'one', request: first } : { choice: 'several', requests: young };
 }
 
-/** Only the node itself can make these. */
+/** Only the node itself can submit serving CSRs. */
 export function chooseServingRequest<Request extends ClientCsr>(
   requests: readonly Request[],
 ): Choice<Request> {
@@ -35,12 +35,12 @@ export function chooseServingRequest<Request extends ClientCsr>(
   return request ? { choice: 'one', request } : { choice: 'none' };
 }
 
-/** Neither denied nor failed: of such a request the kubelet expects nothing. */
+/** Neither denied nor failed. A kubelet does not wait for a denied or failed CSR. */
 export function isLive({ state }: ClientCsr): boolean {
   return state === 'Pending' || state === 'Approved';
 }
 
-/** Times are whole seconds; of two in one second always the same is taken. */
+/** Timestamps have whole seconds, so ties are broken deterministically by UID. */
 function newestOf<Request extends ClientCsr>(requests: readonly Request[]): Request | undefined {
   return requests
     .filter(isLive)

@@ -6,15 +6,15 @@ import { backToCredential } from './restart.ts';
 
 const becomesItself = (found: KubeletCase) => rungOf(found) !== 'R4b';
 
-const aWordAboutThisRun = 'not needed: a word about this run, in its own directory';
+const aWordAboutThisRun = 'not needed: the step only records the outcome in the run directory';
 
 export const verify: KubeletStep = {
   id: 'verify',
-  title: 'Check that the node is healthy and stays so',
+  title: 'Verify that the node is healthy',
   needed: becomesItself,
   text: ({ node, pins }) => ({
-    sentence: `Prove that ${node} is itself again, and that it stays so`,
-    proof: `identity, kubeconfig, lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, held for the soak time`,
+    sentence: `Verify that the node ${node} is healthy, has its own identity, and stays that way`,
+    proof: `identity, kubeconfig, Lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, all stable for the soak time`,
   }),
   script: 'observe-kubelet.sh',
   verifies: true,
@@ -22,23 +22,23 @@ export const verify: KubeletStep = {
   startsOver: { from: backToCredential, after: ['IdentityMissing'] },
   advice: ({ target }, errorType) =>
     errorType === 'IdentityMissing'
-      ? `The kubelet on ${target} has no valid certificate of its own yet. See why (journalctl -u kubelet). A retry renews the bootstrap credential if it has expired, and restarts the kubelet once more.`
+      ? `The kubelet on ${target} has no valid certificate of its own yet. Check why (journalctl -u kubelet). A retry renews the bootstrap credential if it has expired, and restarts the kubelet again.`
       : undefined,
 };
 
 export const verifyServing: KubeletStep = {
   id: 'verify-serving',
-  title: 'Check that the node serves again',
+  title: 'Verify that the node is serving',
   needed: (found) => !becomesItself(found),
   text: ({ node, pins }) => ({
-    sentence: `Prove that ${node} serves again, though not yet as itself`,
+    sentence: `Verify that the node ${node} is serving, although not yet with its own identity`,
     changes: {
       what: `${backupDirectory(pins.runId)}/concluded`,
       from: 'absent',
-      to: '`left owing`, once all of it is proved',
+      to: '`left owing` (follow-up required), once verification passes',
     },
     undo: aWordAboutThisRun,
-    proof: 'lease, Ready, every mirror pod, etcd and API server, held for the soak time',
+    proof: 'Lease, Ready, every mirror pod, etcd and API server, all stable for the soak time',
   }),
   script: 'conclude-run.sh',
   verifies: true,
@@ -51,17 +51,17 @@ export const verifyServing: KubeletStep = {
 
 export const verifyGraduated: KubeletStep = {
   id: 'verify-graduated',
-  title: 'Check that nothing temporary is left',
+  title: 'Verify that no temporary credentials remain',
   needed: becomesItself,
   text: ({ node, pins }) => ({
-    sentence: `Prove that nothing temporary and no admin credential is left on ${node}`,
+    sentence: `Verify that no temporary credentials remain on ${node}, and no admin credentials`,
     changes: {
       what: `${backupDirectory(pins.runId)}/concluded`,
       from: 'absent',
-      to: '`healed`, once all of it is proved; a copy of a token that expires leaves the backup',
+      to: '`healed`, once verification passes; any copy of an expiring token is removed from the backup',
     },
     undo: aWordAboutThisRun,
-    proof: `all of verify again; ${pins.bootstrapOwed ? 'the bootstrap file is owed, and not judged' : 'a durable bootstrap file'}; no other credential under the kubelet’s directories or in our backups`,
+    proof: `the node passes verification again; ${pins.bootstrapOwed ? 'the bootstrap kubeconfig needs follow-up and is not checked' : 'the bootstrap kubeconfig is long-lived'}; no other credential is in the kubelet’s directories or in cpr’s backups`,
   }),
   script: 'conclude-run.sh',
   verifies: true,
@@ -74,12 +74,12 @@ export const verifyGraduated: KubeletStep = {
 
 export const verifyPlatform: KubeletStep = {
   id: 'verify-platform',
-  title: 'Check that the operators are healthy',
+  title: 'Verify that the operators are healthy',
   needed: (found) => becomesItself(found) && found.pins.platform === true,
   text: ({ node, pins: { unwellBefore } }) => ({
-    sentence: `Prove that the operators are settled about ${node}`,
-    proof: `guards ready, no installer pod unacknowledged, revisions equal, no operator degraded${unwellBefore ? ` (except ${listOf(unwellBefore)}: unwell since before ${node} was)` : ''}, metal3 available`,
-    skipMeans: 'the node is itself again, and what the operators make of it is left to a person.',
+    sentence: `Verify that the operators are healthy after the recovery of ${node}`,
+    proof: `guard pods ready, no installer pod unacknowledged, revisions equal, no operator degraded${unwellBefore ? ` (except ${listOf(unwellBefore)}: already unhealthy before ${node} failed)` : ''}, metal3 available`,
+    skipMeans: 'the node has its own identity again, but you must check the operators manually.',
   }),
   verifies: true,
   act: (stage) => stage.provePlatform(),

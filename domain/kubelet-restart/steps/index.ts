@@ -3,7 +3,7 @@ import { restart, restartRuntime } from './restart.ts';
 import { keepTraces } from './traces.ts';
 import { verify } from './verify.ts';
 
-/** KubeletRestart, from top to bottom. The runtime first: a kubelet that starts beside one that hangs cannot do anything. */
+/** All KubeletRestart steps, in order. The runtime comes first: a kubelet cannot do anything while it is hung. */
 export const kubeletRestartSteps: readonly KubeletRestartStep[] = [
   keepTraces,
   restartRuntime,

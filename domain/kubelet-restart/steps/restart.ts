@@ -1,27 +1,27 @@
 import type { KubeletRestartStep } from '../stage.ts';
 import { runOn } from './traces.ts';
 
-const undo = 'not needed: it stops no container, and restarting again does no more';
+const undo = 'not needed: a restart stops no containers and is safe to repeat';
 
-/** Stopping a service that takes no signal, and starting it, can take longer than a usual act. */
+/** Stopping a service that ignores signals and starting it again can exceed the default activity timeout. */
 const takes = { startToCloseTimeout: '4m' } as const;
 
 export const restartRuntime: KubeletRestartStep = {
   id: 'restart-runtime',
-  title: 'Restart the container runtime',
+  title: ({ pins }) => `${pins.stall.runtime?.was === 'stopped' ? 'Start' : 'Restart'} the container runtime`,
   needed: ({ pins }) => pins.stall.runtime !== undefined,
   text: ({ node, pins }) => {
     const { unit, was } = pins.stall.runtime!;
     return {
-      sentence: `${was === 'stopped' ? 'Start' : 'Restart'} ${unit} on ${node}; its containers go on running`,
+      sentence: `${was === 'stopped' ? 'Start' : 'Restart'} the container runtime (${unit}) on ${node}; its containers keep running`,
       changes: {
         what: `${unit}.service`,
-        from: was === 'stopped' ? 'stopped' : 'runs, and does not answer',
+        from: was === 'stopped' ? 'stopped' : 'running but unresponsive',
         to: 'started; the kubelet may restart with it',
       },
       undo,
-      proof: `${unit} answers`,
-      skipMeans: `${unit} stays as it is, and no pod starts or stops on ${node} until it answers`,
+      proof: `${unit} responds`,
+      skipMeans: `${unit} is left unchanged, and no pod can start or stop on ${node} until it responds`,
     };
   },
   script: 'restart-runtime.sh',
@@ -39,16 +39,16 @@ export const restart: KubeletRestartStep = {
           changes: { what: 'kubelet.service', from: 'stopped', to: 'started' },
         }
       : {
-          sentence: `Restart the kubelet on ${node}; its containers go on running`,
+          sentence: `Restart the kubelet on ${node}; its containers keep running`,
           changes: {
             what: 'kubelet.service',
-            from: 'runs, and does not answer',
-            to: 'told to write to its journal what it hangs in (SIGQUIT), which ends it; then started',
+            from: 'running but unresponsive',
+            to: 'terminated with SIGQUIT, which dumps its stacks to the journal; then started',
           },
         }),
     undo,
-    proof: 'the unit has a new invocation and is active',
-    skipMeans: 'the kubelet stays as it is, unless somebody has restarted it by hand',
+    proof: 'the unit is active with a new invocation ID',
+    skipMeans: 'the kubelet is left unchanged, unless it was restarted manually',
   }),
   script: 'restart-stalled-kubelet.sh',
   act: (stage) => stage.do.restartStalledKubelet({ ...runOn(stage), attempt: stage.attempt }, takes),

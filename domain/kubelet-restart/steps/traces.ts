@@ -1,29 +1,29 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import type { KubeletRestartStage, KubeletRestartStep } from '../stage.ts';
 
-/** After a restart nobody can find out any more what it hung in. */
+/** A restart destroys the evidence of where the kubelet was hung. */
 export const keepTraces: KubeletRestartStep = {
   id: 'keep-traces',
-  title: 'Keep what shows why it happened',
+  title: 'Save diagnostics',
   text: ({ node, pins }) => ({
-    sentence: `Keep on ${node} what shows why this happened`,
+    sentence: `Save diagnostics on ${node} for root cause analysis`,
     changes: {
       what: `${backupDirectory(pins.runId)}/traces`,
       from: 'absent',
-      to: "the kubelet's journal, and what /proc shows of its process; mode 0700",
+      to: "the kubelet's journal and its process state from /proc; mode 0700",
     },
-    undo: 'the directory says that the run is over; the copies stay, and harm nothing',
-    proof: 'the copies are there',
-    skipMeans: 'why it happened may never be known',
+    undo: 'the run is marked finished in its directory; the copies are harmless and are kept',
+    proof: 'the copies exist',
+    skipMeans: 'the root cause may never be found',
   }),
   script: 'keep-kubelet-traces.sh',
   act: (stage) => stage.do.keepKubeletTraces(runOn(stage)),
-  // Otherwise the directory would look like that of a run that was killed.
+  // Otherwise the directory would look like a leftover from a killed run.
   undo: (stage) => stage.do.concludeRun({ ...runOn(stage), how: 'put back' }),
   alsoRuns: ['conclude-run.sh'],
 };
 
-/** With the scripts that were approved: a worker that was upgraded since must not run others. */
+/** Includes the approved script hashes, so that a worker upgraded since then cannot run different scripts. */
 export function runOn({ plan: { cluster, target: node, pins } }: KubeletRestartStage) {
   return { cluster, node, runId: pins.runId, scripts: pins.scripts };
 }

@@ -2,22 +2,22 @@ import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import type { KubeletRestartStep } from '../stage.ts';
 import { runOn } from './traces.ts';
 
-/** For the lease, Ready and the mirror pods to appear, before the time for which they must stay. */
+/** Time allowed for the Lease, Ready status and mirror pods to appear, before the soak time starts. */
 const recoveryTimeMs = 4 * 60_000;
 
 export const verify: KubeletRestartStep = {
   id: 'verify',
-  title: 'Check that the node is healthy and stays so',
+  title: 'Verify that the node is healthy',
   text: ({ node, pins }) => ({
-    sentence: `Prove that ${node} serves again, and that it stays so`,
+    sentence: `Verify that the node ${node} is healthy and stays that way`,
     changes: {
       what: `${backupDirectory(pins.runId)}/concluded`,
       from: 'absent',
-      to: '`healed`, once all of it is proved',
+      to: '`healed`, once verification passes',
     },
-    undo: 'not needed: a word about this run, in its own directory',
+    undo: 'not needed: the step only records the outcome in the run directory',
     proof:
-      'kubelet and container runtime answer, the lease is renewed and the Node Ready, held for the soak time',
+      'the kubelet and container runtime respond, the Lease is renewed and the Node is Ready, all stable for the soak time',
   }),
   script: 'observe-kubelet.sh',
   alsoRuns: ['conclude-run.sh'],
@@ -28,12 +28,12 @@ export const verify: KubeletRestartStep = {
     const minutes = Math.ceil(timeoutMs / 60_000);
     return stage.do.proveKubeletServes(
       { ...runOn(stage), etcdWasUnhealthy: stage.plan.pins.etcdWasUnhealthy, soakMs, timeoutMs },
-      // A worker may be away for a while.
+      // The cpr worker may be unavailable for a while.
       { startToCloseTimeout: `${minutes + 1}m`, scheduleToCloseTimeout: `${minutes + 30}m` },
     );
   },
-  // Whatever answers is left alone, so only what hangs again is restarted again.
+  // Responsive components are left alone, so a retry restarts only those that are hung again.
   startsOver: { from: ['restart-runtime', 'restart'], after: ['NotYetHealthy'] },
   advice: ({ target }) =>
-    `Read \`journalctl -u kubelet\` on ${target}. If what this plan names hangs again, a retry restarts it once more. If something else hangs, abort, then run \`cpr recover\` again.`,
+    `Check \`journalctl -u kubelet\` on ${target}. If a component in this plan is hung again, a retry restarts it. If a different component is hung, abort and run \`cpr recover\` again.`,
 };
