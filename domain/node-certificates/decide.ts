@@ -20,14 +20,15 @@ export interface CertificateQuestion extends Question {
 }
 
 /**
- * May the requests that kubelets wait for be approved? Only if all of this is true, checked in this order:
+ * Decides whether the kubelets' pending CSRs can be approved. Checks, in order:
  *
- * 1. The look is recent (`EvidenceIncomplete`), and the API answers (`ApiUnreachable`) and says which nodes wait (`EvidenceIncomplete`).
- * 2. The named node exists (`UnknownNode`), and it waits; or none is named and any waits (`NothingAwaited`). Requests that no kubelet of
- *    the cluster can have made count for nothing.
- * 3. Somebody can sign (`SignerDown`), and we may approve (`PowersMissing`).
- * 4. Most members of etcd are known to be healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`).
- * 5. The worker names the code that it would run (`EvidenceIncomplete`).
+ * 1. The observation is recent (`EvidenceIncomplete`), the API server responds (`ApiUnreachable`), and the waiting
+ *    nodes are known (`EvidenceIncomplete`).
+ * 2. The named node exists (`UnknownNode`) and is waiting, or none is named and any node is waiting (`NothingAwaited`).
+ *    CSRs that no kubelet in the cluster could have submitted are ignored.
+ * 3. The signer is running (`SignerDown`), and cpr has permission to approve CSRs (`PowersMissing`).
+ * 4. A majority of etcd members is known to be healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`).
+ * 5. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
  */
 export function decideNodeCertificates(
   question: CertificateQuestion,
@@ -37,8 +38,8 @@ export function decideNodeCertificates(
   const early = ageObjection(observation, now) ?? apiObjection(observation);
   if (early) return refuseFor(early);
   if (!closer.nodes.known)
-    return refuse('EvidenceIncomplete', 'which nodes wait for certificates could not be read', [
-      factOf(closer.nodes, 'Nodes and certificate requests', () => ''),
+    return refuse('EvidenceIncomplete', 'could not determine which nodes are waiting for certificates', [
+      factOf(closer.nodes, 'Nodes and CSRs', () => ''),
     ]);
   const all = closer.nodes.value;
   const { cluster } = observation;
@@ -72,7 +73,7 @@ function notWaitingVerdict(
 ): Verdict | undefined {
   const { observation, request } = question;
   if (nodes.some(isWaiting)) return undefined;
-  // A bootstrap CSR is trusted only for a Node whose kubelet is silent, and the Node's status lags by a minute or more.
+  // A bootstrap CSR is trusted only once the kubelet stops posting status, and the Node lags by a minute or more.
   const lagging = observation.masters
     .filter(({ name, node }) => (request.node ?? name) === name && valueOf(node)?.ready !== 'Unknown')
     .map((master) => classify(master, observation))
@@ -88,7 +89,7 @@ function notWaitingVerdict(
         evidence,
       )
     );
-  const because = `no kubelet ${request.node === undefined ? `of ${observation.cluster}` : `on ${request.node}`} waits for a certificate`;
+  const because = `no kubelet ${request.node === undefined ? `in ${observation.cluster}` : `on ${request.node}`} is waiting for a certificate`;
   return refuse('NothingAwaited', because, evidence);
 }
 
@@ -112,15 +113,15 @@ function powersObjection({ powers }: AwaitedCertificates): Objection<Certificate
     ...(value?.approveClient ? [] : ['client']),
     ...(value?.approveServing ? [] : ['serving']),
   ];
-  const fact = factOf(powers, 'our own rights', () => `may not approve ${listOf(missing)} certificates`);
+  const fact = factOf(powers, "cpr's permissions", () => `cannot approve ${listOf(missing)} CSRs`);
   return value
-    ? objection('PowersMissing', 'our account may not approve kubelets’ certificate requests', [fact])
-    : objection('EvidenceIncomplete', 'what our own account may approve could not be learnt', [fact]);
+    ? objection('PowersMissing', 'the cpr account does not have permission to approve kubelet CSRs', [fact])
+    : objection('EvidenceIncomplete', 'could not determine which CSRs the cpr account may approve', [fact]);
 }
 
 const shownAtMost = 20;
 
-/** Counts and states change from look to look, so they are here and not in the plan. */
+/** Counts and states vary between observations, so they are evidence and not part of the plan. */
 function evidenceOf(
   { nodes: { source }, strangers }: AwaitedCertificates,
   nodes: AwaitingNode[],
@@ -130,13 +131,13 @@ function evidenceOf(
   const more = waiting.length - shownAtMost;
   return [
     ...waiting.slice(0, shownAtMost).map(waitingFact),
-    ...(more > 0 ? [`${more} more nodes wait`] : []),
+    ...(more > 0 ? [`${more} more nodes are waiting`] : []),
     ...(silent.length > 0
-      ? [`not Ready, and asking for nothing: ${listOf(silent.slice(0, shownAtMost).map(({ name }) => name))}`]
+      ? [`not Ready, with no pending CSR: ${listOf(silent.slice(0, shownAtMost).map(({ name }) => name))}`]
       : []),
     ...strangers.map(
       ({ because, count, examples }) =>
-        `left alone: ${requests(count)} ${because} (${examples.join(', ')}${count > examples.length ? ', …' : ''})`,
+        `ignored: ${requests(count)} ${because} (${examples.join(', ')}${count > examples.length ? ', …' : ''})`,
     ),
   ].map((fact) => ({ fact, source }));
 }
@@ -146,9 +147,9 @@ function waitingFact({ name, ready, pending: { client, serving } }: AwaitingNode
     ...(client > 0 ? [`a client certificate (${requests(client)})`] : []),
     ...(serving > 0 ? [`a serving certificate (${requests(serving)})`] : []),
   ];
-  return `${name} waits for ${listOf(kinds)}; Ready: ${ready}`;
+  return `${name} is waiting for ${listOf(kinds)}; Ready: ${ready}`;
 }
 
 function requests(count: number): string {
-  return count === 1 ? '1 request' : `${count} requests`;
+  return count === 1 ? '1 CSR' : `${count} CSRs`;
 }

@@ -1,17 +1,17 @@
 import type { Reading } from '../cluster/reading.ts';
 
 /**
- * Which nodes wait for certificates, by the API alone (`awaitedBy`). A cluster that was off has thousands of requests, so only their sum
- * is kept.
+ * The nodes that are waiting for certificates, based only on the API (`summarizePendingCsrs`). A cluster that was
+ * powered off has thousands of CSRs, so only counts are kept.
  */
 export interface AwaitedCertificates {
-  /** Every Node of the cluster. Masters first, each in the order of their names. */
+  /** Every Node in the cluster: masters first, then by name. */
   nodes: Reading<AwaitingNode[]>;
-  /** Requests that no node of the cluster can have made, and that nobody approves here. */
+  /** CSRs that no node in the cluster could have submitted. They are never approved. */
   strangers: StrangeRequests[];
-  /** Workers that ssh would refuse. Absent: none. */
+  /** Worker nodes with no known SSH host key, if any. */
   withoutHostKey?: string[];
-  /** What our own credential may do. */
+  /** The permissions of cpr's own credential. */
   powers: Reading<{ approveClient: boolean; approveServing: boolean }>;
 }
 
@@ -19,14 +19,14 @@ export interface AwaitingNode {
   name: string;
   isMaster: boolean;
   ready: 'True' | 'False' | 'Unknown';
-  /** How many of its requests for each kind of certificate wait, and fit what its kubelet would ask for. None: it waits for nothing. */
+  /** The number of pending, matching CSRs per certificate type. Zero for both: the node is not waiting. */
   pending: { client: number; serving: number };
 }
 
 export interface StrangeRequests {
-  /** `for no Node of this cluster`: completes "12 requests …". */
+  /** Completes "12 CSRs …", for example `for a Node that is not in this cluster`. */
   because: string;
   count: number;
-  /** Names of some of them. */
+  /** The names of a few of the CSRs. */
   examples: string[];
 }

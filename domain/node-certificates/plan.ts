@@ -13,18 +13,18 @@ export function planCertificates(found: NodeCertificateCase): NodeCertificatePla
     target,
     because:
       node === undefined
-        ? `Kubelets of ${cluster} wait for certificates, and nobody approves their requests.`
-        : `The kubelet on ${node} waits for a certificate, and nobody approves its request.`,
+        ? `Kubelets in ${cluster} are waiting for certificates, and their CSRs are not being approved.`
+        : `The kubelet on ${node} is waiting for a certificate, and its CSR is not being approved.`,
     steps: planSteps(certificateSteps, found, target),
     proof: [
-      'each node that got certificates is Ready, and stays so',
-      'its kubelet answers with a serving certificate, as `oc logs` and `oc exec` need it',
+      'each node that received certificates is Ready and stays Ready',
+      'its kubelet presents a serving certificate, which `oc logs` and `oc exec` require',
     ],
     residualRisk: [
       ...hostKeyWarning(found),
-      'A certificate that was issued cannot be taken back: it is valid until it ends, for up to 30 days.',
-      'Why nobody approved these requests is not known to this run. If the cluster was not off, find out why its approver does nothing, or kubelets wait again at their next renewal.',
-      'A node that starts later waits too: recover again, or let the health check propose it.',
+      'An issued certificate cannot be revoked. It stays valid until it expires, for up to 30 days.',
+      'This run did not determine why the CSRs were not approved. If the cluster was not powered off, find out why its CSR approver is not working, or the kubelets will be stuck again at their next rotation.',
+      'A node that starts later will also be stuck. Run the recovery again, or let the health check propose it.',
     ],
     pins,
   };
@@ -36,6 +36,6 @@ export function hostKeyWarning({
 }: Pick<NodeCertificateCase, 'cluster' | 'pins'>): string[] {
   if (!withoutHostKey) return [];
   return [
-    `No SSH host key is known for ${withoutHostKey.length} of ${workers.length} workers (${shortListOf(withoutHostKey)}), so their CSRs will not be approved. \`cpr setup ${cluster}\` collects the keys.`,
+    `No SSH host key is known for ${withoutHostKey.length} of ${workers.length} worker nodes (${shortListOf(withoutHostKey)}), so their CSRs will not be approved. \`cpr setup ${cluster}\` collects the keys.`,
   ];
 }

@@ -12,11 +12,11 @@ import type { ClientCsr } from '../cluster/observation.ts';
 import { excerpt } from '../text.ts';
 
 /**
- * What people approve: not a list of requests, which change every 15 minutes, but what a request must be like. It fits only if it is
- * what the kubelet of a Node in this cluster would ask for.
+ * Approvers approve criteria rather than a list of CSRs, because the list changes every 15 minutes. A CSR matches only
+ * if it is exactly what the kubelet of a Node in this cluster would request.
  */
 
-/** A Node, as the API has it. */
+/** A Node as returned by the API. */
 export interface KnownNode {
   name: string;
   isMaster: boolean;
@@ -25,39 +25,39 @@ export interface KnownNode {
   addresses: { type: string; address: string }[];
 }
 
-/** A request with its alternative names, which only one for a serving certificate has. */
+/** A CSR with its subject alternative names, which only serving CSRs have. */
 export interface KubeletRequest extends ClientCsr {
   names: AlternativeNames;
 }
 
-/** One that could not be read has `others: 1`, so that it fits nothing. */
+/** An unparsable CSR has `others: 1`, so that it never matches. */
 export interface AlternativeNames {
   dnsNames: string[];
   /** IP addresses. */
   addresses: string[];
-  /** How many of another kind there are: e-mail addresses, URIs. */
+  /** The number of names of other types: email addresses, URIs. */
   others: number;
 }
 
 export type Judgement =
   | { fits: true; node: string; kind: 'client' | 'serving' }
-  /** Why no kubelet of this cluster has made it, as in "12 requests for another signer": the same words for each with this fault. */
+  /** Completes "12 CSRs …", for example "for another signer". Identical for all CSRs with the same fault. */
   | { fits: false; because: string };
 
-/** Reads the Nodes once, since there may be thousands of requests. */
+/** Indexes the Nodes once, since there may be thousands of CSRs. */
 export function judgeFor(nodes: readonly KnownNode[]): (request: KubeletRequest) => Judgement {
   const known = new Map(nodes.map((node) => [nodeCommonName(node.name), node]));
   const owners = ownersOf(nodes);
   return (request) => {
     const node = known.get(request.commonName);
-    if (!node) return { fits: false, because: 'for no Node of this cluster' };
+    if (!node) return { fits: false, because: 'for a Node that is not in this cluster' };
     const kind = request.signerName === servingSigner ? 'serving' : 'client';
     const because = kind === 'serving' ? servingFault(request, node, owners) : clientFault(request, node);
     return because === undefined ? { fits: true, node: node.name, kind } : { fits: false, because };
   };
 }
 
-/** Whether the node itself has made it: whoever holds the bootstrap credential can ask in the name of any node. */
+/** Whether the node itself submitted the CSR. Anyone with the bootstrap credential can submit one for any node. */
 export function isOwn({ requester, commonName, requesterGroups }: ClientCsr): boolean {
   return requester === commonName && requesterGroups.includes(nodesOrganization);
 }
@@ -66,12 +66,12 @@ function clientFault(request: KubeletRequest, { name, ready }: KnownNode): strin
   if (request.signerName !== clientSigner) return 'for another signer';
   const own = isOwn(request);
   if (!own && request.requester !== bootstrapRequester) return foreign(request);
-  // A kubelet that speaks for its node has a certificate, and renews it with that one.
+  // A kubelet that is posting node status has a certificate, and uses it for renewals.
   if (!own && ready !== 'Unknown')
-    return 'made with the bootstrap credential, which the kubelet does not need';
+    return 'submitted with the bootstrap credential, which the kubelet does not need';
   const predicate = { ...csrPredicate(name), requester: request.requester };
   const isFitting = mismatchesOf(request, predicate).length === 0 && countOf(request.names) === 0;
-  return isFitting ? undefined : 'for what no kubelet asks for';
+  return isFitting ? undefined : 'with attributes that no kubelet requests';
 }
 
 const servingUsages = ['digital signature', 'server auth', 'key encipherment'];
@@ -86,24 +86,24 @@ function servingFault(request: KubeletRequest, { name }: KnownNode, owners: Owne
     ['digital signature', 'server auth'].every((usage) => usages.includes(usage)) &&
     names.others === 0 &&
     countOf(names) > 0;
-  if (!isFitting) return 'for what no kubelet asks for';
+  if (!isFitting) return 'with attributes that no kubelet requests';
   const claimed = keysOf(names).map((key) => owners.get(key) ?? []);
   if (!claimed.every((nodes) => nodes.includes(name)))
-    return 'with names or addresses that are not the node’s own';
+    return 'with names or addresses that do not belong to the node';
   return claimed.every((nodes) => nodes.length === 1)
     ? undefined
     : 'with a name or address that several Nodes claim';
 }
 
 function foreign({ requester }: ClientCsr): string {
-  return `made by ${excerpt(requester, 80)}`;
+  return `submitted by ${excerpt(requester, 80)}`;
 }
 
 function countOf({ dnsNames, addresses, others }: AlternativeNames): number {
   return dnsNames.length + addresses.length + others;
 }
 
-/** The Nodes that claim a name or an address. A kubelet writes its Node's addresses itself, so one may claim another's. */
+/** The Nodes that claim each name or address. A kubelet sets its Node's addresses, so it could claim another's. */
 type Owners = Map<string, string[]>;
 
 function ownersOf(nodes: readonly KnownNode[]): Owners {
@@ -117,7 +117,7 @@ function ownersOf(nodes: readonly KnownNode[]): Owners {
 const dnsTypes = ['Hostname', 'InternalDNS', 'ExternalDNS'];
 const addressTypes = ['InternalIP', 'ExternalIP'];
 
-/** As the kubelet sorts them: a host name may be an IP address. */
+/** Classifies addresses as the kubelet does: a hostname may be an IP address. */
 function namesIn(addresses: KnownNode['addresses']): Omit<AlternativeNames, 'others'> {
   const isAddress = ({ type, address }: KnownNode['addresses'][number]) =>
     addressTypes.includes(type) || (type === 'Hostname' && /^[\d.]+$|:/.test(address));

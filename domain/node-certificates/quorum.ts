@@ -4,8 +4,8 @@ import { valueOf } from '../cluster/reading.ts';
 import { type CommonRefusal, objection, type Objection } from '../run/refusals.ts';
 
 /**
- * A master is touched only while most members of etcd are known to be healthy. `names`: every master that the API knows; one that the
- * inventory lacks has a member too, which nobody has asked.
+ * A master is changed only while a majority of etcd members is known to be healthy. `names` lists every master in the
+ * API: one that is missing from the inventory also has a member, which was not checked.
  */
 export function quorumObjection(
   masters: readonly Pick<MasterObservation, 'name' | 'etcd' | 'member'>[],
@@ -19,12 +19,12 @@ export function quorumObjection(
   const isKnown = masters.length === all.size && masters.every(({ etcd }) => etcd.known);
   return objection(
     isKnown ? 'OtherMasterUnhealthy' : 'OtherMasterUnknown',
-    `${healthy} of ${all.size} members of etcd are known to be healthy, and ${needed} must be before a kubelet is touched`,
+    `${healthy} of ${all.size} etcd members are known to be healthy; ${needed} must be healthy before a kubelet is changed`,
     masters.map(({ name, etcd }) => healthFact(`the etcd member on ${name}`, etcd)),
   );
 }
 
-/** After a restore etcd has fewer members than masters, and the others cannot join until their kubelets have certificates. */
+/** After a restore, etcd has fewer members than masters; the rest cannot join until their kubelets get certificates. */
 export function areAllVotersHealthy(
   view: MasterObservation['member'],
   masters: readonly Pick<MasterObservation, 'name' | 'etcd'>[],

@@ -1,19 +1,18 @@
 import { commonRefusals, type Refusal, refusing } from '../run/refusals.ts';
 
-/** Why no certificate request is approved. */
 export const certificateRefusals = {
   ...commonRefusals,
   NothingAwaited: {
     handOver:
-      'Nothing to do here. If a node is not Ready all the same, `cpr diagnose` says why; a kubelet that is off asks for nothing.',
+      'Nothing to do. If a node is still not Ready, run `cpr diagnose`; a kubelet that is not running submits no CSRs.',
   },
   SignerDown: {
-    handOver: 'Bring the kube-controller-manager back first: without it no certificate can be issued.',
+    handOver: 'Restore the kube-controller-manager first: certificates cannot be issued without it.',
     lookAgain: 'was-shown',
   },
   PowersMissing: {
     handOver:
-      'Let an administrator apply deploy/rbac/21-node-certificates.yaml, as `cpr setup` does, then start again.',
+      'Ask an administrator to apply deploy/rbac/21-node-certificates.yaml, as `cpr setup` does, then try again.',
   },
 } satisfies Record<string, Refusal>;
 

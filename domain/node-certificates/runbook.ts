@@ -7,14 +7,14 @@ import { newMemory } from './stage.ts';
 import { certificateSteps } from './steps/index.ts';
 
 /**
- * Approves the certificate requests that kubelets wait for, of masters and workers, after a cluster was off for weeks or has lost its
- * approver. Only what a node's own kubelet would ask for is approved.
+ * Approves the pending kubelet CSRs of masters and worker nodes, after a cluster was powered off for weeks or lost its
+ * CSR approver. Only CSRs that a node's own kubelet would submit are approved.
  */
 export const nodeCertificates = {
   name: 'NodeCertificates',
   command: 'recover',
-  title: 'Approve kubelets’ certificates',
-  does: 'approves the certificate requests that kubelets wait for, and no others. Running containers are not touched',
+  title: 'Approve kubelet CSRs',
+  does: 'approves only the CSRs that kubelets are waiting for. Running containers are not affected',
   refusals: certificateRefusals,
   healthy: 'NothingAwaited',
   closerLook: 'readAwaitedCertificates',
@@ -25,32 +25,34 @@ export const nodeCertificates = {
   summary: ({ cluster, target, because, pins }: NodeCertificatePlan) => ({
     title:
       target === cluster
-        ? 'kubelets waited for certificates'
-        : `${target}'s kubelet waited for a certificate`,
+        ? 'kubelets were waiting for certificates'
+        : `${target}'s kubelet was waiting for a certificate`,
     problem: because,
     plan:
       target === cluster
-        ? 'Approve for each node the one request that its own kubelet waits for: masters first, then workers.'
-        : `Approve the one request that the kubelet on ${target} waits for.`,
-    done: 'The certificate requests that kubelets waited for were approved, and no others.',
+        ? 'For each node, approve the single CSR that its kubelet is waiting for: masters first, then worker nodes.'
+        : `Approve the single CSR that the kubelet on ${target} is waiting for.`,
+    done: 'Approved only the CSRs that kubelets were waiting for.',
     impact: [
-      'A kubelet with several open requests restarts once. Running containers are not touched.',
+      'A kubelet with several pending CSRs restarts once. Running containers are not affected.',
       ...hostKeyWarning({ cluster, pins }),
     ].join(' '),
-    success: `Healed when ${target === cluster ? 'the nodes are' : `${target} is`} Ready, and \`oc logs\` and \`oc exec\` work there.`,
-    afterwards: 'If the cluster was not off, find out why nobody approved these requests.',
+    success: `Recovered when ${target === cluster ? 'the nodes are' : `${target} is`} Ready, and \`oc logs\` and \`oc exec\` work there.`,
+    afterwards: 'If the cluster was not powered off, find out why the CSRs were not approved.',
   }),
   achieved,
-  // A full etcd takes no approval, and requests pile up because of it.
+  // A full etcd rejects approvals, which is why the CSRs pile up.
   notBeside: ['EtcdOutOfSpace'],
 } satisfies Runbook;
 
 function achieved({ cluster, target }: NodeCertificatePlan, kept: readonly string[]): Achieved {
   const [left] = kept;
   if (left === undefined)
-    return { sentence: `No kubelet of ${target} waits for a certificate any more, and the nodes serve.` };
+    return {
+      sentence: `No kubelet on ${target} is still waiting for a certificate, and the nodes are serving.`,
+    };
   return {
-    sentence: `The kubelets of ${target} that could be helped have their certificates, and their nodes serve. Others are left to a person.`,
+    sentence: `The recoverable kubelets on ${target} have their certificates, and their nodes are serving. The others need manual attention.`,
     owed: { what: left.replace(/\.$/, ''), keptBy: `you, with "cpr recover ${cluster}"` },
   };
 }

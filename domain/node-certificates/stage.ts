@@ -6,15 +6,14 @@ import type { NodeCertificatePins, NodeCertificatePlan } from './pins.ts';
 
 export type NodeCertificateStep = Step<NodeCertificateCase, NodeCertificateStage>;
 
-/** What a plan is made from. */
 export interface NodeCertificateCase {
   cluster: string;
-  /** The node that was named. */
+  /** The node that the user specified. */
   node?: string;
   pins: NodeCertificatePins;
 }
 
-/** All that a step of NodeCertificates may do. */
+/** The operations available to NodeCertificates steps. */
 export interface NodeCertificateStage extends Stage<NodeCertificatePlan, NodeCertificateActs & Looks> {
   memory: NodeCertificateMemory;
 }
@@ -23,13 +22,13 @@ interface Looks {
   readAwaitedCertificates(input: { cluster: string }): Promise<AwaitedCertificates>;
 }
 
-/** What later steps must know of earlier ones. */
+/** State that steps pass to later steps. */
 export interface NodeCertificateMemory {
-  /** Counts the calls of `approveNodes`: a kubelet is restarted once in each. */
+  /** Counts the `approveNodes` calls: each restarts a kubelet at most once. */
   attempt: number;
-  /** Nodes that got what they waited for. */
+  /** Nodes that received their certificates. */
   helped: Set<string>;
-  /** Nodes that are left to a person, and why. */
+  /** Nodes that need manual attention, with the reason. */
   left: Map<string, string>;
 }
 

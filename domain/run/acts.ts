@@ -3,24 +3,25 @@ export interface NodeRef {
   node: string;
 }
 
-/** A node, and the run that touches it. `runId` names a directory on the node, so it must be safe in a path. */
+/** A node and the run that changes it. `runId` names a directory on the node, so it must be safe in a path. */
 export interface RunRef extends NodeRef {
   runId: string;
   /**
-   * The approved SHA-256 of each node script (`plan.pins.scripts`). Acts run exactly these texts, also earlier ones that
-   * the worker has kept; without the text the act throws `PreconditionFailed` and changes nothing. Absent: not checked.
+   * The approved SHA-256 of each node script (`plan.pins.scripts`). Activities run exactly these versions, including
+   * older ones that the worker has kept. If one is unavailable, the activity throws `PreconditionFailed` and changes
+   * nothing. If absent, hashes are not checked.
    */
   scripts?: Record<string, string>;
 }
 
 export interface ActResult {
-  /** False when it was done already. */
+  /** False if the change was already in place. */
   changed: boolean;
   sentence: string;
-  /** Of a step that verifies, for the report: a sentence each. */
+  /** For verification steps: the verified postconditions for the report, one sentence each. */
   proofs?: string[];
-  /** Of a step that verifies: what people should know or do once all is healed. */
+  /** For verification steps: what users should know or do after the recovery. */
   next?: string;
-  /** Of a step that gives data up, for the report: a line each. */
+  /** For steps that discard data: what was lost, for the report, one line each. */
   lost?: string[];
 }

@@ -1,9 +1,9 @@
 import type { Outcome, RunState } from './run.ts';
 
-/** The report of a run that has ended, as it is kept in a file beyond Temporal's retention. */
+/** The report of a finished run, archived in a file that outlives Temporal's retention period. */
 export interface KeptReport {
   cluster: string;
-  /** Temporal's id of the run. */
+  /** The Temporal run ID. */
   runId: string;
   outcome: Outcome;
   state: RunState;
@@ -11,12 +11,15 @@ export interface KeptReport {
   report: string;
 }
 
-/** It begins with the time in milliseconds, so fewer digits would not tell two runs of one minute apart. */
+/** A run ID starts with a millisecond timestamp, so fewer digits would not distinguish runs in the same minute. */
 export function shortRunId(runId: string): string {
   return runId.slice(0, 13);
 }
 
-/** `prod-eu-1/2026-12-20T224500Z-EtcdRecovery-01a29444-5f3c`: sorted by name is sorted by time. Whatever the parts hold, it leads nowhere else. */
+/**
+ * For example `prod-eu-1/2026-12-20T224500Z-EtcdRecovery-01a29444-5f3c`. Names sort chronologically, and the parts are
+ * sanitized against path traversal.
+ */
 export function keptPath({ cluster, runId, state }: Omit<KeptReport, 'report' | 'outcome'>): string {
   const start = state.startedAt.replace(/\.\d+/, '').replaceAll(':', '');
   return `${safeName(cluster)}/${safeName(`${start}-${state.runbook}-${shortRunId(runId)}`)}`;

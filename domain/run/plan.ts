@@ -1,60 +1,58 @@
-/** How much harm a wrong step can do. */
+/** How much damage a step can do if it is wrong. */
 export type Risk = 'reversible' | 'irreversible' | 'break-glass';
 
 /**
- * Exactly what will be done, as data: shown to people, approved by its digest, and carried out without changes. It holds no
- * times, counters or process ids, nor anything else that changes while the fault is the same: two looks at one fault must give
- * one digest, otherwise no vote would stay valid.
+ * Exactly what a run will do, as data: shown to users, approved by its digest, and executed unchanged. It contains no
+ * timestamps, counters, process IDs or other volatile values: two observations of the same fault must produce the same
+ * digest, or no approval would stay valid.
  */
 export interface Plan<Name extends string = string, Pins extends RunPins = RunPins> {
   runbook: Name;
   cluster: string;
-  /** The node it acts on; the cluster's name if it acts on none. */
+  /** The node that the plan changes, or the cluster name if there is none. */
   target: string;
-  /** One sentence: why this is done, and not something else. */
+  /** One sentence on why this plan was chosen. */
   because: string;
-  /** So many people must approve it, even where the inventory asks for fewer. */
+  /** The minimum number of approvals, even if the inventory requires fewer. */
   votesAtLeast?: number;
   steps: PlanStep[];
-  /** What must be seen before the run calls it healed. */
+  /** The success criteria. */
   proof: string[];
-  /**
-   * What people should know afterwards. A sentence that begins with `Until ` does not apply any more once the run has healed it.
-   */
+  /** What users should know afterwards. A sentence that starts with `Until ` no longer applies after a recovery. */
   residualRisk: string[];
-  /** What the acts are given: the vote covers it, and nothing is worked out again afterwards. */
+  /** The plan parameters passed to activities. The approval covers them, and they are never recomputed. */
   pins: Pins;
 }
 
-/** What the plan of every runbook is pinned to. */
+/** The plan parameters shared by all runbooks. */
 export interface RunPins {
   /** Names the run's directories on the nodes. */
   runId: string;
-  /** Name and SHA-256 of every script that may run as root on a node, undo included: the vote covers them. */
+  /** Name and SHA-256 of every script that may run as root on a node, rollbacks included. The approval covers them. */
   scripts: Record<string, string>;
 }
 
 export interface PlanStep {
   /** Stable, unique in the plan: `backup`, `restart`. */
   id: string;
-  /** What the step does, as a command: `Back up the kubelet's credentials on master-1`. */
+  /** What the step does, in the imperative: `Back up the kubelet's credentials on master-1`. */
   sentence: string;
   target: string;
   changes: Change[];
   risk: Risk;
-  /** How it is undone; undefined when it cannot be. */
+  /** How the step is rolled back; undefined if it cannot be. */
   undo?: string;
-  /** What proves that it worked. */
+  /** The step's postcondition. */
   proof: string;
-  /** After this step an abort can no longer put things back. */
+  /** After this step, an abort can no longer roll back. */
   pointOfNoReturn?: true;
-  /** What it means to go on without this step; undefined: it cannot be skipped. */
+  /** The consequence of skipping this step; undefined if it cannot be skipped. */
   skipMeans?: string;
-  /** The node script that carries it out, with its SHA-256, so that the approval covers the code too. */
+  /** The step's node script, with its SHA-256 so that the approval also covers the code. */
   script?: { name: string; sha256: string };
 }
 
-/** How one object or file changes. Holds hashes and descriptions, never contents. */
+/** A change to one object or file. Contains hashes and descriptions, never file contents. */
 export interface Change {
   what: string;
   from: string;
@@ -67,9 +65,9 @@ export function riskOf(plan: Plan): Risk {
   return risks.includes('irreversible') ? 'irreversible' : 'reversible';
 }
 
-/** Throws on the plan of another runbook: no act must ever be given the pins of another runbook. */
+/** Throws on another runbook's plan: an activity must never receive another runbook's parameters. */
 export function planOf<P extends Plan>(name: P['runbook'], plan: Plan): P {
-  if (plan.runbook !== name) throw new TypeError(`expected a plan of ${name}, got one of ${plan.runbook}`);
-  // The cast: the name of the runbook determines the pins.
+  if (plan.runbook !== name) throw new TypeError(`expected a plan for ${name}, got one for ${plan.runbook}`);
+  // The cast is safe because the runbook name determines the parameter type.
   return plan as P;
 }

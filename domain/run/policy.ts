@@ -1,28 +1,26 @@
 /**
- * Which approvals count in this cluster. `signed`: only those that an allowed signer has signed. `open`: every vote with a name
- * that reaches Temporal. `none` (absent in the inventory): runs observe and plan, and never act.
+ * Which approvals count in this cluster. `signed`: only those signed by an allowed signer. `open`: any approval with a
+ * name that reaches Temporal. `none` (not set in the inventory): runs observe and plan, but never make changes.
  */
 export type ApprovalMode = 'none' | 'open' | 'signed';
 
-/** Tunables of one cluster, from the inventory. Durations in milliseconds. */
+/** Per-cluster settings from the inventory. Durations are in milliseconds. */
 export interface Policy {
   approvals: ApprovalMode;
-  /** After this a run that nobody has approved ends without doing anything. */
+  /** The approval window. A run that is not approved in time ends without making changes. */
   gateDeadlineMs: number;
   remindEveryMs: number;
-  /** How often a waiting run looks again; it ends by itself when the fault is gone. */
+  /** How often a waiting run rechecks the cluster. The run ends automatically if the fault is gone. */
   reobserveEveryMs: number;
-  /** How long a node must stay healthy before it is called healed. */
+  /** How long a node must stay healthy to count as recovered. */
   soakMs: number;
-  /** How many people must approve a plan, by the risk of its riskiest step. */
+  /** The number of approvals a plan needs, by the risk of its riskiest step. */
   votes: Record<'reversible' | 'irreversible' | 'breakGlass', number>;
-  /**
-   * For how long a plan that was rejected, aborted, refused or not answered is not proposed again, unless its evidence changes.
-   */
+  /** How long a rejected, aborted, refused or expired plan is not proposed again, unless its evidence changes. */
   dampingMs: number;
-  /** Names of those who are told about a run, from the inventory. Absent: nobody. */
+  /** Names of the inventory's notifiers that are notified about a run, if any. */
   notify?: string[];
-  /** The report is kept beyond Temporal's retention. */
+  /** Archive the report beyond Temporal's retention period. */
   keepReports?: true;
 }
 

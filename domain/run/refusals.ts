@@ -2,18 +2,18 @@ import type { Evidence } from '../cluster/reading.ts';
 import { sentenceCase } from '../text.ts';
 import type { Refuse } from './verdict.ts';
 
-/** A reason for which a run does nothing. Its key in the table is its name, which has a section in docs/refusals.md. */
+/** A reason for a run to make no changes. Its key in the table is its name, which has a section in docs/refusals.md. */
 export interface Refusal {
-  /** What a person should do instead. */
+  /** What the user should do instead. */
   handOver: string;
   /**
-   * It may pass within moments, so the run looks up to three times before it ends: `always`; only once the fault `was-seen`; or
-   * only once a plan `was-shown`, which people may have approved.
+   * The condition may be transient, so the run checks up to three times before it ends: `always`, only once the fault
+   * `was-seen`, or only once a plan `was-shown` and may have been approved.
    */
   lookAgain?: 'always' | 'was-seen' | 'was-shown';
 }
 
-/** Why something is not done; `because` has no full stop yet. */
+/** A failed preflight check. `because` has no final period. */
 export interface Objection<Reason extends string = string> {
   reason: Reason;
   because: string;
@@ -28,7 +28,7 @@ export function objection<Reason extends string>(
   return { reason, because, evidence };
 }
 
-/** How a runbook refuses: for one of the reasons in its own table. */
+/** Creates the functions with which a runbook refuses, limited to the reasons in its table. */
 export function refusing<Reason extends string>(table: Record<Reason, Refusal>) {
   const refuseFor = ({ reason, because, evidence }: Objection<Reason>): Refuse => ({
     kind: 'refuse',
@@ -41,7 +41,7 @@ export function refusing<Reason extends string>(table: Record<Reason, Refusal>) 
   return { refuse, refuseFor };
 }
 
-/** The first guard that objects gives the answer; undefined: none does. */
+/** Runs the checks in order and returns the first failure, or undefined if all pass. */
 export function firstObjection<Subject, Reason extends string>(
   subject: Subject,
   guards: readonly ((subject: Subject) => Objection<Reason> | undefined)[],
@@ -53,55 +53,57 @@ export function firstObjection<Subject, Reason extends string>(
   return undefined;
 }
 
-/** Those that several runbooks share, and those of the run itself. */
+/** Refusals shared by several runbooks, and those raised by the run itself. */
 export const commonRefusals = {
   EvidenceIncomplete: {
-    handOver: 'The evidence names what could not be read: mend that, then start again.',
+    handOver: 'The evidence shows what could not be read. Fix that, then try again.',
     lookAgain: 'always',
   },
   ApiUnreachable: {
     handOver:
-      'Bring the API back, or the way to it, first: etcd, kube-apiserver, load balancer, in this order. If etcd has lost its quorum, run `cpr recover` with `--runbook EtcdQuorumRestore`.',
+      'Restore access to the API server first. Check etcd, kube-apiserver and the load balancer, in that order. If etcd has lost quorum, run `cpr recover` with `--runbook EtcdQuorumRestore`.',
     lookAgain: 'was-seen',
   },
-  UnknownNode: { handOver: 'Spell the name as `oc get nodes` does, or add the node to clusters.yaml.' },
+  UnknownNode: { handOver: 'Use the name shown by `oc get nodes`, or add the node to clusters.yaml.' },
   NodeUnreachable: {
-    handOver: 'Bring ssh to the node back (console, BMC, a jump host), then start again.',
+    handOver: 'Restore SSH access to the node (console, BMC or jump host), then try again.',
     lookAgain: 'was-seen',
   },
   OtherMasterUnhealthy: {
     handOver:
-      'Fix the other master first: touching this one now would risk the control plane. If one master has a broken kubelet and another a failed etcd member, no runbook repairs either: repair the kubelet manually, then run `cpr recover` for the member.',
+      'Fix the other master first: changing this one now would risk the control plane. If one master has a broken kubelet and another a failed etcd member, no runbook repairs either: repair the kubelet manually, then run `cpr recover` for the member.',
     lookAgain: 'was-shown',
   },
   OtherMasterUnknown: {
-    handOver: 'Find out first whether the other masters are healthy.',
+    handOver: 'First check whether the other masters are healthy.',
     lookAgain: 'was-seen',
   },
   SignerDown: {
     handOver:
-      'Bring the kube-controller-manager back first: without it no certificate can be issued. If it waits for this very node, `cpr recover --break-glass` proposes to lend the kubelet cluster-admin until it is back.',
+      'Restore the kube-controller-manager first: certificates cannot be issued without it. If it depends on this node, `cpr recover --break-glass` proposes giving the kubelet temporary cluster-admin until it is running again.',
     lookAgain: 'was-shown',
   },
   TwoMatchingCsrs: {
     handOver:
-      'Find out who filed them; deny those that are not the kubelet’s (`oc adm certificate deny`), then start again.',
+      'Find out who submitted the CSRs, deny those that are not the kubelet’s (`oc adm certificate deny`), then try again.',
   },
   BootstrapSecretMissing: {
     handOver: 'Restore the secret openshift-machine-config-operator/node-bootstrapper-token first.',
   },
   EndpointMismatch: {
-    handOver: 'Find out which API server address is right, and correct the kubeconfig that differs.',
+    handOver: 'Find out which API server address is correct, and fix the kubeconfig that differs.',
   },
   ManifestChanged: {
     handOver:
-      'Change each manifest back to what its running pod was made from, or stop the pod if it must not run; then start again.',
+      'Revert each manifest to the version that its running pod was created from, or stop the pod if it must not run. Then try again.',
   },
-  NoRoomForBackup: { handOver: 'Free space under /var on the node, then start again.' },
-  ClassNotSupported: { handOver: 'Repair it by hand: the evidence says why no automatic way is safe here.' },
+  NoRoomForBackup: { handOver: 'Free up space under /var on the node, then try again.' },
+  ClassNotSupported: {
+    handOver: 'Repair the fault manually. The evidence shows why no automatic recovery is safe here.',
+  },
   ApprovalsNotConfigured: {
     handOver:
-      'Choose in clusters.yaml how this cluster is approved: "approvals: signed" with "approvers", or, where whoever reaches Temporal may repair it, "approvals: open" (`cpr explain choosing-a-mode` says which fits). Restart the worker.',
+      'Set an approval mode for this cluster in clusters.yaml: "approvals: signed" with "approvers", or "approvals: open" if anyone with access to Temporal may repair it (see `cpr explain choosing-a-mode`). Restart the cpr worker.',
   },
 } satisfies Record<string, Refusal>;
 

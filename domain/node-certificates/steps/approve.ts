@@ -5,7 +5,7 @@ import type { Takes } from '../../run/stage.ts';
 import { listOf, shortListOf } from '../../text.ts';
 import type { NodeCertificateStage, NodeCertificateStep } from '../stage.ts';
 
-/** The scripts with which a node is asked what its kubelet has, and with which a kubelet is restarted. */
+/** The scripts that inspect a node's kubelet and restart it. */
 const scripts = {
   script: 'restart-waiting-kubelet.sh',
   alsoRuns: ['await-certificate.sh', 'observe-kubelet.sh'],
@@ -13,73 +13,75 @@ const scripts = {
 
 export const approveMasters: NodeCertificateStep = {
   id: 'masters',
-  title: 'Approve what masters wait for, one after another',
+  title: 'Approve CSRs for masters',
   needed: ({ pins }) => pins.masters.length > 0,
   text: ({ pins: { masters } }) => ({
-    sentence: `Approve the certificate requests of the kubelet${masters.length === 1 ? '' : 's'} on ${listOf(masters)}, one master after another`,
+    sentence: `Approve CSRs for masters, one at a time: the kubelet${masters.length === 1 ? '' : 's'} on ${listOf(masters)}`,
     changes: changesOn(listOf(masters)),
     risk: 'irreversible',
     pointOfNoReturn: true,
-    proof: 'each kubelet has taken its certificates; before each master, most members of etcd are healthy',
-    skipMeans: 'masters that still wait stay without their certificates',
+    proof:
+      'each kubelet has picked up its certificates; a majority of etcd members is healthy before each master',
+    skipMeans: 'masters that are still waiting get no certificates',
   }),
   ...scripts,
   act: (stage) => approveAmong(stage, stage.plan.pins.masters, { inOneAct: 1, atOnce: 1 }),
 };
 
-/** As many at once as do not disturb the API server. */
+/** Low enough not to overload the API server. */
 const workersAtOnce = 10;
 
 export const approveWorkers: NodeCertificateStep = {
   id: 'workers',
-  title: 'Approve what workers wait for',
+  title: 'Approve CSRs for worker nodes',
   needed: ({ pins }) => pins.workers.length > 0,
   text: ({ pins: { masters, workers } }) => ({
-    sentence: `Approve the certificate requests of the kubelet${workers.length === 1 ? '' : 's'} on ${shortListOf(workers)}${workers.length === 1 ? '' : `, ${workersAtOnce} workers at a time`}`,
+    sentence: `Approve CSRs for worker nodes${workers.length === 1 ? '' : `, ${workersAtOnce} at a time`}: the kubelet${workers.length === 1 ? '' : 's'} on ${shortListOf(workers)}`,
     changes: masters.length === 0 ? changesOn(shortListOf(workers)) : asForMasters,
     risk: 'irreversible',
     ...(masters.length === 0 ? { pointOfNoReturn: true as const } : {}),
-    proof: 'each kubelet has taken its certificates',
-    skipMeans: 'workers that still wait stay without their certificates',
+    proof: 'each kubelet has picked up its certificates',
+    skipMeans: 'worker nodes that are still waiting get no certificates',
   }),
   ...scripts,
   act: (stage) => approveAmong(stage, stage.plan.pins.workers, { inOneAct: 50, atOnce: workersAtOnce }),
 };
 
-/** What people approve instead of a list of requests. */
+/** The criteria that approvers approve instead of a list of CSRs. */
 function changesOn(nodes: string): Change[] {
   const subject = 'O=system:nodes, CN=system:node:<its node>';
   return [
     {
-      what: `CertificateSigningRequest for ${clientSigner}, for each of ${nodes} that waits for a client certificate: requester ${bootstrapRequester} or the node itself, ${subject}, usage client auth, no alternative names, younger than the start of its kubelet`,
+      what: `CertificateSigningRequest for ${clientSigner}, for each of ${nodes} that is waiting for a client certificate: requester ${bootstrapRequester} or the node itself, ${subject}, usage client auth, no subject alternative names, created after the kubelet started`,
       from: 'Pending',
       to: 'Approved, if it is the only one',
     },
     {
-      what: 'kubelet.service, where there are several such requests',
+      what: 'kubelet.service, on nodes with several matching CSRs',
       from: 'running, without a certificate',
-      to: 'restarted, and the one request that follows approved; of two, none',
+      to: 'restarted, then the single new CSR is approved; if there are two, neither is',
     },
     {
-      what: `CertificateSigningRequest for ${servingSigner}: requester the node itself, ${subject}, usage server auth, only names and addresses that its Node has and no other Node`,
+      what: `CertificateSigningRequest for ${servingSigner}: requester the node itself, ${subject}, usage server auth, only names and addresses that belong to its Node and to no other`,
       from: 'Pending',
-      to: 'the newest of each node Approved',
+      to: 'Approved (the newest CSR of each node)',
     },
   ];
 }
 
 const asForMasters: Change = {
-  what: 'CertificateSigningRequests of these nodes, and kubelet.service where there are several of one node',
+  what: 'CertificateSigningRequests of these nodes, and kubelet.service on nodes with several CSRs',
   from: 'Pending',
-  to: 'Approved, under the conditions of step masters',
+  to: 'Approved, under the same conditions as for the masters',
 };
 
-/** A worker that dies is noticed after seconds, so only the work itself needs time: minutes for a node whose kubelet has to be restarted. */
+/** A dead cpr worker is detected within seconds, so this only covers the work: minutes per kubelet restart. */
 const patient: Takes = { startToCloseTimeout: '60m', scheduleToCloseTimeout: '3h' };
 
 /**
- * Helps those of these nodes that wait now, and looks again: meanwhile others may have come up. Each is tried once, so this ends. What is in
- * the way on one node keeps no other waiting. The brake and an abort count between two acts, so each has only some of the nodes.
+ * Approves CSRs for the nodes that are waiting now, then rechecks, since more may have started. Each node is tried
+ * once, so the loop ends, and a failure on one does not block the rest. Pause and abort take effect between
+ * activities, so each activity handles only a batch of nodes.
  */
 async function approveAmong(
   stage: NodeCertificateStage,
@@ -97,7 +99,7 @@ async function approveAmong(
     if (nodes.length === 0) break;
     const { runId, scripts: approved } = pins;
     const attempt = memory.attempt + 1;
-    // Before the act: one that fails half-way has helped some of them, and they must be proved too.
+    // Recorded first: an activity that fails midway has approved some nodes, and those must be verified too.
     for (const node of nodes) {
       tried.add(node);
       memory.helped.add(node);
@@ -105,7 +107,7 @@ async function approveAmong(
     const report = await stage.beyondReturn(() => {
       memory.attempt = attempt;
       return stage.do.approveNodes({ cluster, runId, scripts: approved, nodes, atOnce, attempt }, patient);
-    }, 'certificates that were issued stay, and no other request is approved');
+    }, 'issued certificates stay valid, and no further CSRs are approved');
     changed ||= report.changed;
     for (const { node, because } of report.left) {
       memory.helped.delete(node);
@@ -119,22 +121,22 @@ async function approveAmong(
 export async function waitingNow(stage: NodeCertificateStage): Promise<Set<string>> {
   const { cluster } = stage.plan;
   const { nodes } = await stage.unpaused(() =>
-    stage.do.readAwaitedCertificates({ cluster }, { note: 'look who waits' }),
+    stage.do.readAwaitedCertificates({ cluster }, { note: 'list waiting nodes' }),
   );
-  if (!nodes.known) throw stage.fail(`which nodes wait could not be read: ${nodes.why}`);
+  if (!nodes.known) throw stage.fail(`could not determine which nodes are waiting: ${nodes.why}`);
   return new Set(
     nodes.value.flatMap(({ name, pending }) => (pending.client + pending.serving > 0 ? name : [])),
   );
 }
 
 function sentenceFor(tried: string[], left: ReadonlyMap<string, string>): string {
-  if (tried.length === 0) return 'None of them waits for a certificate.';
+  if (tried.length === 0) return 'None of these nodes is waiting for a certificate.';
   const helped = tried.filter((node) => !left.has(node));
   const missed = tried.filter((node) => left.has(node));
-  const got = helped.length === 1 ? 'has the certificates that it' : 'have the certificates that they';
+  const got = helped.length === 1 ? 'its' : 'their';
   return [
-    helped.length > 0 ? `${shortListOf(helped)} ${got} waited for.` : '',
-    missed.length > 0 ? `Left to a person: ${shortListOf(missed)}.` : '',
+    helped.length > 0 ? `${shortListOf(helped)} received ${got} certificates.` : '',
+    missed.length > 0 ? `Manual attention needed: ${shortListOf(missed)}.` : '',
   ]
     .filter((part) => part !== '')
     .join(' ');
@@ -144,7 +146,7 @@ const reasonsShown = 5;
 
 export function leftSentence(left: ReadonlyMap<string, string>): string {
   const all = [...left];
-  // What an act says of a node often names it.
+  // The activity's reason often includes the node name already.
   const reasons = all
     .slice(0, reasonsShown)
     .map(([node, because]) => (because.includes(node) ? because : `${node}: ${because}`));

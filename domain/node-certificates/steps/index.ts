@@ -2,16 +2,16 @@ import { shortListOf } from '../../text.ts';
 import type { NodeCertificateStep } from '../stage.ts';
 import { approveMasters, approveWorkers, leftSentence, waitingNow } from './approve.ts';
 
-/** Beside the time for which it must last. A node is Ready seconds after it has its client certificate. */
+/** Allowed in addition to the soak time. A node becomes Ready within seconds of getting its client certificate. */
 const readyTakesMs = 5 * 60_000;
 
 const verify: NodeCertificateStep = {
   id: 'verify',
-  title: 'Check that the nodes are Ready and serve',
+  title: 'Verify that the nodes are Ready',
   text: () => ({
-    sentence: 'Prove that the nodes which got certificates are Ready and serve, and stay so',
-    proof: 'each of them is Ready and answers with a serving certificate, for the soak time',
-    skipMeans: 'they have their certificates, and whether they stay Ready is left to a person',
+    sentence: 'Verify that the nodes that received certificates are Ready and serving, and stay that way',
+    proof: 'each node is Ready and presents a serving certificate for the soak time',
+    skipMeans: 'the nodes have their certificates, but you must check manually that they stay Ready',
   }),
   script: 'await-certificate.sh',
   verifies: true,
@@ -30,13 +30,13 @@ const verify: NodeCertificateStep = {
     const missed = [...masters, ...workers].filter((node) => waiting.has(node));
     if (missed.length > 0)
       throw stage.fail(`still waiting for certificates: ${shortListOf(missed)}`, 'NotYetHealthy');
-    const sentence = `no kubelet of ${plan.target} waits for a certificate any more: somebody else has approved their requests`;
+    const sentence = `no kubelet on ${plan.target} is still waiting for a certificate: the CSRs were approved outside this run`;
     return { changed: false, sentence, proofs: [sentence] };
   },
   startsOver: { from: ['masters', 'workers'] },
   advice: () =>
-    'Mend what the error names, then retry: the run looks again who waits, and approves what is still missing.',
+    'Fix the reported error, then retry. The run rechecks which nodes are waiting and approves the remaining CSRs.',
 };
 
-/** Masters first: without them no worker can get anything. */
+/** Masters first: worker nodes cannot get certificates without them. */
 export const certificateSteps: readonly NodeCertificateStep[] = [approveMasters, approveWorkers, verify];

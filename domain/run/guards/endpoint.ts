@@ -6,7 +6,7 @@ import { valueOf } from '../../cluster/reading.ts';
 import { type CommonRefusal, objection, type Objection } from '../refusals.ts';
 import type { Situation } from './masters.ts';
 
-/** Server and CA for a new bootstrap file, and the file on the node from which they are taken. */
+/** The server and CA for a new bootstrap kubeconfig, and the file on the node that supplies them. */
 export interface Endpoint {
   server: string;
   caSha256: string;
@@ -22,9 +22,9 @@ interface ClusterForm {
 type Where = Pick<Situation, 'observation' | 'target'>;
 
 /**
- * The new bootstrap file gets server and CA from the node's own kubeconfig. They must be what every other master uses, otherwise
- * a node with a dead address would keep it. Where the kubeconfig is missing, or has to go because it holds cluster-admin, the
- * kubelet writes a new one from the bootstrap file, so that file is used first.
+ * The new bootstrap kubeconfig takes its server and CA from the node's own kubeconfig. They must match the other
+ * masters, or a node with a dead address would keep it. If the kubeconfig is missing or must be removed because it has
+ * cluster-admin, the kubelet regenerates it from the bootstrap kubeconfig, so that file is tried first.
  */
 export function endpointFor(where: Where): Endpoint | Objection<CommonRefusal> {
   const { target } = where;
@@ -38,16 +38,17 @@ export function endpointFor(where: Where): Endpoint | Objection<CommonRefusal> {
       ]
     : [[kubeconfigPath, formOf(kubelet?.kubeconfig)]];
   const usable = candidates.flatMap(([source, form]) => (form && isSound(form) ? [{ source, form }] : []));
-  if (usable.length === 0) return mismatch(`no file on ${target.name} names a usable server and CA`);
-  if (others.length === 0) return mismatch('no other master could be asked which server its kubelet uses');
+  if (usable.length === 0) return mismatch(`no file on ${target.name} specifies a usable server and CA`);
+  if (others.length === 0)
+    return mismatch('could not determine which server the kubelets on the other masters use');
   const agreed = usable.find(({ form }) => others.every((server) => server === form.server));
   if (agreed) return { server: agreed.form.server, caSha256: agreed.form.caSha256, source: agreed.source };
   return mismatch(
-    `the kubelets do not agree which server they use; ${target.name} uses ${usable[0]?.form.server ?? 'none'}`,
+    `the kubelets use different servers; ${target.name} uses ${usable[0]?.form.server ?? 'none'}`,
   );
 }
 
-/** For a bootstrap file beside a healthy kubelet: server and CA must come from its own kubeconfig. */
+/** For a healthy kubelet's bootstrap kubeconfig: the server and CA must come from the kubelet's own kubeconfig. */
 export function endpointObjection(where: Where): Objection<CommonRefusal> | undefined {
   const endpoint = endpointFor(where);
   if ('reason' in endpoint) return endpoint;
@@ -56,7 +57,7 @@ export function endpointObjection(where: Where): Objection<CommonRefusal> | unde
     : mismatchOf(where, `${where.target.name} has no kubeconfig of its own`);
 }
 
-/** Whether it names the server that the kubelets of the other masters use, in the form of a kubelet's kubeconfig. */
+/** Whether the entry is valid for a kubelet kubeconfig and points to the server that the other masters use. */
 export function isUsable(form: ClusterForm, where: Where): boolean {
   const others = serversOfOthers(where);
   return isSound(form) && others.length > 0 && others.every((server) => server === form.server);
@@ -97,6 +98,6 @@ function isSound({ server, caSha256, tlsServerName = '' }: ClusterForm): boolean
 function serverFact(master: MasterObservation): string {
   const kubeconfig = valueOf(master.kubelet)?.kubeconfig;
   if (kubeconfig?.state !== 'present')
-    return `kubeconfig on ${master.name}: ${kubeconfig?.state ?? 'not seen'}`;
+    return `kubeconfig on ${master.name}: ${kubeconfig?.state ?? 'not inspected'}`;
   return `kubeconfig on ${master.name}: server ${kubeconfig.server}, CA SHA-256 ${kubeconfig.caSha256}`;
 }

@@ -2,9 +2,9 @@ import type { Observation } from '../../cluster/observation.ts';
 import { factOf, valueOf } from '../../cluster/reading.ts';
 import { objection, type Objection } from '../refusals.ts';
 
-/** Whether a look may be used for a decision. */
+/** Preflight checks on whether an observation can be used for a decision. */
 
-/** An older look says too little about the cluster as it is now. */
+/** An older observation may no longer reflect the cluster. */
 const lookValidMs = 10 * 60_000;
 
 export function ageObjection(
@@ -13,29 +13,29 @@ export function ageObjection(
 ): Objection<'EvidenceIncomplete'> | undefined {
   const age = Math.abs(Date.parse(now) - Date.parse(at));
   if (age <= lookValidMs) return undefined;
-  return objection('EvidenceIncomplete', `the look at ${cluster} is not recent enough to act on`, [
-    { fact: `looked at ${at}, decided at ${now}`, source: 'the observation' },
+  return objection('EvidenceIncomplete', `the observation of ${cluster} is too old to act on`, [
+    { fact: `observed at ${at}, decided at ${now}`, source: 'the observation' },
   ]);
 }
 
 export function apiObjection({ api, cluster }: Observation): Objection<'ApiUnreachable'> | undefined {
   if (api.known) return undefined;
-  const because = `the API of ${cluster} does not answer, so nothing is known about the other masters`;
+  const because = `the API server of ${cluster} is unreachable, so the state of the other masters is unknown`;
   return objection('ApiUnreachable', because, [factOf(api, 'API', () => '')]);
 }
 
-/** The first minor version of Kubernetes whose API server answers "who am I?". */
+/** The first Kubernetes minor version whose API server supports SelfSubjectReview ("who am I?"). */
 const saysWhoSince = 28;
 
-/** Without that answer no recovery could be proved, and the run would be blocked after it has changed the node. */
+/** Without SelfSubjectReview a recovery cannot be verified, and the run would block after changing the node. */
 export function versionObjection({ api }: Observation): Objection<'EvidenceIncomplete'> | undefined {
   const version = valueOf(api)?.version ?? '';
   const [, minor] = /^v1\.(\d+)\b/.exec(version) ?? [];
   if (minor !== undefined && Number(minor) >= saysWhoSince) return undefined;
-  const fact = `the API server is ${version === '' ? 'of a version that it does not say' : version}`;
+  const fact = `the API server version is ${version === '' ? 'not reported' : version}`;
   return objection(
     'EvidenceIncomplete',
-    `an API server before Kubernetes 1.${saysWhoSince} does not say whom it takes a kubelet for, so that nothing could be proved`,
+    `an API server older than Kubernetes 1.${saysWhoSince} cannot report a kubelet's authenticated identity, so the recovery could not be verified`,
     [{ fact, source: api.source }],
   );
 }

@@ -1,10 +1,10 @@
-/** Something that must be true after a recovery. `fault`: why it is not; undefined: it is true. */
+/** A condition that must hold after a recovery. `fault` is why it does not, or undefined if it holds. */
 export interface Claim {
   claim: string;
   fault: string | undefined;
 }
 
-/** A sentence each. The recovery has succeeded only if nothing is missing. */
+/** One sentence per postcondition. The recovery succeeded only if `missing` is empty. */
 export interface Proved {
   proofs: string[];
   missing: string[];
@@ -14,7 +14,7 @@ export function prove(claims: Claim[]): Proved {
   return {
     proofs: claims.filter(({ fault }) => fault === undefined).map(({ claim }) => claim),
     missing: claims.flatMap(({ claim, fault }) =>
-      fault === undefined ? [] : [`not proved that ${claim}: ${fault}`],
+      fault === undefined ? [] : [`could not verify that ${claim}: ${fault}`],
     ),
   };
 }

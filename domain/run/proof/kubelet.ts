@@ -4,7 +4,7 @@ import { mirrorGaps } from '../../cluster/kubelet/mirror-pods.ts';
 import type { Health, MasterObservation, MirrorPod, NodeStatus } from '../../cluster/observation.ts';
 import { type Claim, faultOf } from './claims.ts';
 
-/** One look at a node whose kubelet was restarted. */
+/** One observation of a node whose kubelet was restarted. */
 export interface ProofSeen {
   kubelet: KubeletEvidence;
   node: NodeStatus;
@@ -15,7 +15,7 @@ export interface ProofSeen {
 }
 
 export interface PriorFaults {
-  /** The node's etcd member had already failed. That is for EtcdRecovery, which needs a working kubelet first. */
+  /** The node's etcd member had already failed. EtcdRecovery repairs that, but needs a working kubelet first. */
   etcdWasUnhealthy?: true | undefined;
 }
 
@@ -24,39 +24,39 @@ export function priorFaultsOf(master: MasterObservation | undefined): PriorFault
 }
 
 export interface Restarted extends PriorFaults {
-  /** The kubelet's start by the node's clock, ISO 8601: anything older proves nothing about the restart. */
+  /** The kubelet's start on the node's clock, ISO 8601. Older evidence does not verify the restart. */
   since: string;
-  /** API server's time minus the node's: the status of a pod has the one, the start and the lease have the other. */
+  /** API server time minus node time. Pod status uses the former; the start time and the Lease use the latter. */
   apiAheadMs?: number;
 }
 
-/** Of any node. */
+/** Postconditions for any node. */
 export function runningClaims(
   { kubelet: { unit, nodeTime }, node }: Pick<ProofSeen, 'kubelet' | 'node'>,
   { since }: Restarted,
 ): Claim[] {
   return [
     {
-      claim: 'the kubelet runs',
+      claim: 'the kubelet is running',
       fault:
         unit.activeState === 'active' && unit.subState === 'running'
           ? undefined
           : `it is ${unit.activeState}/${unit.subState}`,
     },
     {
-      claim: 'it renews its lease',
+      claim: 'the kubelet is renewing its Lease',
       fault: isLeaseFresh(node.leaseRenewedAt, nodeTime, since)
         ? undefined
         : `last renewed ${node.leaseRenewedAt ?? 'never'}`,
     },
     {
-      claim: 'its Node is Ready',
+      claim: 'the Node is Ready',
       fault: node.ready === 'True' ? undefined : `${node.ready} (${node.readyReason})`,
     },
   ];
 }
 
-/** Of a master: it carries its part of the control plane. */
+/** Postconditions for a master: its control plane components are running. */
 export function carryingClaims(
   { kubelet, node, mirrorPods, etcd, apiServer }: ProofSeen,
   { since, apiAheadMs = 0, etcdWasUnhealthy }: Restarted,
@@ -69,21 +69,20 @@ export function carryingClaims(
   );
   return [
     {
-      claim: `each of its ${manifests.length} ${etcdWasUnhealthy ? 'other ' : ''}manifests has its mirror pod, with a status newer than the restart`,
-      // After a restart all of them usually lack the same thing, and the whole list would fill the screen.
+      claim: `each of the ${manifests.length} ${etcdWasUnhealthy ? 'other ' : ''}manifests has a mirror pod with a status newer than the restart`,
+      // After a restart they usually all fail the same way, and the full list would fill the screen.
       fault: gaps.length > 2 ? `${gaps[0]}, and ${gaps.length - 1} more` : faultOf(gaps),
     },
     ...(etcdWasUnhealthy && !etcd.healthy
       ? []
-      : [{ claim: 'its etcd member is healthy', fault: etcd.healthy ? undefined : etcd.detail }]),
-    { claim: 'its API server is healthy', fault: apiServer.healthy ? undefined : apiServer.detail },
+      : [{ claim: "the node's etcd member is healthy", fault: etcd.healthy ? undefined : etcd.detail }]),
+    { claim: "the node's API server is healthy", fault: apiServer.healthy ? undefined : apiServer.detail },
   ];
 }
 
 /**
- * If the node was not Ready, a status that is older than the restart proves nothing. If it was Ready all the time, older statuses
- * are valid: a kubelet does not write a status again that is still right. But a pod that was only just created again must have
- * one.
+ * If the node was not Ready, a status from before the restart is not evidence. If it stayed Ready, older statuses are
+ * valid, because a kubelet does not rewrite a status that is still correct. A recreated pod must still have a status.
  */
 function statusNewerThan({ ready, readySince }: NodeStatus, since: string): string {
   const stayed = ready === 'True' && readySince !== undefined && Date.parse(readySince) < Date.parse(since);

@@ -5,8 +5,9 @@ import { listOf } from '../../text.ts';
 import { type Claim, faultOf, prove, type Proved } from './claims.ts';
 
 /**
- * Whether the platform's operators accept the node after its recovery. What the cluster does not have needs no proof; what could
- * not be read counts as a fault. ClusterOperators in `unwellBefore` have a reason of their own, and need not settle.
+ * Verifies that the platform operators are healthy after the node's recovery. Components that the cluster lacks are
+ * skipped; unreadable ones count as failures. ClusterOperators in `unwellBefore` failed for other reasons and are
+ * ignored.
  */
 export function provePlatform(
   observation: Observation,
@@ -17,7 +18,7 @@ export function provePlatform(
   const away = workersNotReady(observation);
   const master = masters.find(({ name }) => name === node);
   return prove([
-    ...(master ? ofPods(master.operatorPods) : [unread('the node', `${node} was not looked at`)]),
+    ...(master ? ofPods(master.operatorPods) : [unread('the node', `${node} was not inspected`)]),
     ...applicable(platform.operators, 'the static-pod operators', (operators) =>
       operators.flatMap((operator) => ofOperator(operator, node)),
     ),
@@ -31,7 +32,7 @@ export function provePlatform(
       const says = unhealthy.map(({ name, message }) => (message === '' ? name : `${name} (${message})`));
       const all = away.length === 0 ? 'all ClusterOperators' : 'the control plane’s ClusterOperators';
       const which = unwellBefore.length === 0 ? all : `${all} except ${listOf(unwellBefore)}`;
-      return [claim(`${which} are available, settled and not degraded`, says)];
+      return [claim(`${which} are available, not progressing and not degraded`, says)];
     }),
     ...applicable(platform.metal3, 'metal3', ({ available, desired, pods }) => {
       const stuck = pods
@@ -43,7 +44,7 @@ export function provePlatform(
   ]);
 }
 
-/** The others have pods on workers, and cannot settle while a worker waits for a runbook of its own. */
+/** Other operators have pods on worker nodes, and cannot stabilize while one of those needs its own recovery. */
 const controlPlaneOperators = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
 export function workersNotReady({ workers }: Observation): string[] {
@@ -52,7 +53,7 @@ export function workersNotReady({ workers }: Observation): string[] {
     .map(({ name }) => name);
 }
 
-/** ClusterOperators that were unwell before the node was: its recovery cannot settle them. */
+/** ClusterOperators that were unhealthy before the node failed, so its recovery cannot fix them. */
 export function unwellBeforeNode(
   { platform }: Pick<Observation, 'platform'>,
   { node }: MasterObservation,
@@ -70,7 +71,7 @@ function isUnsettled({ available, degraded, progressing }: ClusterOperator): boo
   return !available || degraded || progressing;
 }
 
-/** Whether the cluster has such operators; if that could not be read, it may have some. */
+/** Whether the cluster has platform operators. Assumed true if they could not be read. */
 export function hasPlatform({ platform }: Pick<Observation, 'platform'>): boolean {
   return [platform.operators, platform.clusterOperators, platform.metal3].some(
     (reading) => !reading.known || reading.value !== 'none',
@@ -82,7 +83,7 @@ function claim(what: string, faults: string[]): Claim {
 }
 
 function unread(what: string, why: string): Claim {
-  return { claim: `${what} could be asked`, fault: why };
+  return { claim: `${what} could be checked`, fault: why };
 }
 
 function applicable<T>(reading: Reading<T | 'none'>, what: string, judge: (value: T) => Claim[]): Claim[] {
@@ -91,15 +92,15 @@ function applicable<T>(reading: Reading<T | 'none'>, what: string, judge: (value
 }
 
 function ofPods(reading: Observation['masters'][number]['operatorPods']): Claim[] {
-  if (!reading.known) return [unread('guards and installers', reading.why)];
+  if (!reading.known) return [unread('the guard and installer pods', reading.why)];
   const { guards, unacknowledged } = reading.value;
   return [
     claim(
-      'every guard pod on it is ready',
+      'every guard pod on the node is ready',
       guards.filter(({ ready }) => !ready).map(({ name }) => name),
     ),
     claim(
-      'no installer pod waits there unacknowledged',
+      'no installer pod on the node is waiting for the kubelet',
       unacknowledged.map(({ name, createdAt }) => `${name} since ${createdAt}`),
     ),
   ];
@@ -113,7 +114,7 @@ function ofOperator(
   const status = nodeStatuses.find(({ nodeName }) => nodeName === node);
   const behind =
     status === undefined
-      ? [`it says nothing of ${node}`]
+      ? [`no status reported for ${node}`]
       : status.currentRevision === latestAvailableRevision && status.targetRevision === 0
         ? []
         : [
@@ -124,6 +125,6 @@ function ofOperator(
       `${kind} is not degraded`,
       degraded.map(({ type, message }) => `${type} (${message})`),
     ),
-    claim(`${kind} is at its newest revision there`, behind),
+    claim(`${kind} is at the latest revision on the node`, behind),
   ];
 }

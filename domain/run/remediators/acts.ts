@@ -1,14 +1,14 @@
 import type { RemediatorPin } from '../../cluster/platform-view.ts';
 import type { ActResult } from '../acts.ts';
 
-/** Health checks that might replace or reboot a master are paused while a runbook works on one. */
+/** Health checks that might replace or reboot a master are paused while a runbook repairs one. */
 export interface RemediatorActs {
   /**
-   * Pauses exactly the approved ones, in this run's name. A pause by somebody else, or by a run that still goes on, is
-   * left alone. A pause by a run that has ended becomes this run's, since nobody else would end it.
+   * Pauses exactly the approved remediators on behalf of this run. A pause set externally or by an open run is left
+   * unchanged. This run takes over a finished run's pause, since nothing else would lift it.
    */
   pauseRemediators(input: PauseInput): Promise<ActResult>;
-  /** Ends only the pauses of this run. */
+  /** Lifts only this run's pauses. */
   resumeRemediators(input: PauseInput): Promise<ActResult>;
 }
 

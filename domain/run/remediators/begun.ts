@@ -4,13 +4,13 @@ import { valueAt } from '../../lease/note.ts';
 interface UnhealthyNode {
   name?: unknown;
   remediations?: unknown;
-  /** Since then it is being withdrawn. */
+  /** When set, the remediation is being withdrawn. */
   conditionsHealthyTimestamp?: unknown;
 }
 
 /**
- * The nodes that a NodeHealthCheck has begun to remediate: in a list, or in older operators in a map by their names. A
- * MachineHealthCheck does not say it; it deletes the Machine.
+ * The nodes that a NodeHealthCheck has started to remediate: a list or, in older operators, a map keyed by name. A
+ * MachineHealthCheck does not report this; it deletes the Machine.
  */
 export function remediatedBy(kind: Remediator['kind'], object: unknown): string[] {
   if (kind !== 'NodeHealthCheck') return [];

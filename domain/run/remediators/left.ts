@@ -1,13 +1,13 @@
 import type { Remediator, RemediatorPin } from '../../cluster/platform-view.ts';
 import { remediatorName } from './pausing.ts';
 
-/** A remediator that runs of ours have left paused, though they are over. */
+/** A remediator that finished cpr runs left paused. */
 export interface LeftPause extends Omit<RemediatorPin, 'pausedBy'> {
-  /** Their ids, as they name themselves on nodes. */
+  /** The run IDs, in the form used on nodes. */
   runs: string[];
 }
 
-/** `open`: ids of the runs that are still open, which will resume what they have paused. */
+/** `open`: IDs of the open runs, which will lift their own pauses. */
 export function leftPauses(remediators: readonly Remediator[], open: readonly string[]): LeftPause[] {
   return remediators
     .map(({ kind, namespace, name, pausedBy = [] }) => {
