@@ -8,8 +8,8 @@ import { nodeCertificates } from './node-certificates/runbook.ts';
 import type { Runbook } from './run/runbook.ts';
 
 /**
- * Every runbook, in the order in which they are proposed: a kubelet before its etcd, because a kubelet that cannot authenticate
- * can neither stop nor replace a pod; and a recovery before any clean-up, because it needs or replaces what an earlier run left.
+ * All runbooks, in the order they are proposed. Kubelets come before etcd, because a kubelet that cannot authenticate
+ * cannot stop or replace pods. Recoveries come before cleanup, because they need or replace an earlier run's leftovers.
  */
 export const runbooks: readonly Runbook[] = [
   kubeletAuthRecovery,
@@ -21,10 +21,10 @@ export const runbooks: readonly Runbook[] = [
   cleanup,
 ];
 
-/** Undefined for one that only another version of the worker knows. */
+/** Undefined for a runbook that exists only in another version of the worker. */
 export function runbookNamed(name: string): Runbook | undefined {
   return runbooks.find((runbook) => runbook.name === name);
 }
 
-/** The runbooks among which `cpr recover` chooses. */
+/** The runbooks that `cpr recover` chooses from. */
 export const recoveries = runbooks.filter(({ command }) => command === 'recover');

@@ -1,6 +1,6 @@
 /**
- * The search attributes that runs carry, so that the Web UI's list answers "which cluster waits for me?" without a query. All of
- * type Keyword. They are never encrypted: names and states only, no evidence. A namespace has room for ten Keywords.
+ * The search attributes set on runs, so that the Web UI's list shows which clusters need attention without a query. All
+ * are Keywords, of which a namespace allows ten. They are never encrypted, so they hold only names and states.
  */
 export const searchAttributeNames = ['ClusterId', 'RunbookPhase', 'IncidentState', 'ApprovalState'] as const;
 

@@ -1,14 +1,14 @@
-/** Text for people, wherever it is shown. What becomes Markdown is made safe by `pages/markdown.ts`. */
+/** Helpers for user-facing text. Markdown output is escaped by `pages/markdown.ts`. */
 
-/** A sentence may begin with a node's name, which stays as the platform spells it. */
+/** Capitalizes the first word, unless it is a node name, which must keep its spelling. */
 export function sentenceCase(text: string): string {
   return /^[a-z]+(?![-.\d\w])/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text;
 }
 
-/** Control characters, zero-width characters and direction overrides: a name made of them looks empty, or like another's. */
+/** Control, zero-width and direction override characters, which can make a name look empty or like another name. */
 export const invisible = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** The beginning of what somebody sent or wrote, quoted and safe to show: one line, no control characters. */
+/** The start of an untrusted value, quoted and safe to display: one line, no control characters. */
 export function excerpt(value: unknown, length = 40): string {
   const text = typeof value === 'string' ? value.slice(0, 4 * length) : `a ${typeof value}`;
   const line = text.replaceAll(invisible, ' ');
@@ -21,7 +21,7 @@ export function listOf(names: readonly string[]): string {
   return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} and ${last}`;
 }
 
-/** With many, the first three and how many more there are. */
+/** For long lists, the first three names and a count of the rest. */
 export function shortListOf(names: readonly string[]): string {
   return names.length <= 4 ? listOf(names) : listOf([...names.slice(0, 3), `${names.length - 3} more`]);
 }

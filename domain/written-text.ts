@@ -1,13 +1,13 @@
 /**
- * The text of a file that a person wrote: an inventory, allowed signers, a profile. Editors on Windows, shells and chats save it
- * in UTF-16, and put in characters that look like a space or like nothing. What is in an old code page is not guessed: it becomes
- * U+FFFD.
+ * Decodes a user-edited file, such as an inventory, allowed signers or a profile. Windows editors, shells and chat
+ * tools may save UTF-16 or insert unusual spaces and invisible characters. Legacy code pages are not guessed: invalid
+ * bytes become U+FFFD.
  */
 export function writtenText(bytes: Uint8Array): string {
   return plainSpaces(decoded(bytes));
 }
 
-/** By the byte-order mark. Without one, every other byte of plain text in UTF-16 is zero. */
+/** Detects the encoding from the byte order mark or, without one, from the zero bytes in UTF-16 plain text. */
 export function decoded(bytes: Uint8Array): string {
   const [first, second] = bytes;
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
@@ -15,7 +15,7 @@ export function decoded(bytes: Uint8Array): string {
   return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 
-/** Lines end in `\n`, every kind of space is the usual one, and no invisible marks are left. */
+/** Normalizes line endings to `\n` and all spaces to U+0020, and removes invisible marks. */
 export function plainSpaces(text: string): string {
   return text
     .replaceAll(/\r\n?/g, '\n')
@@ -23,5 +23,5 @@ export function plainSpaces(text: string): string {
     .replaceAll(/[\u00AD\u200B\u200E\u200F\u202A-\u202E\u2060-\u2069\uFEFF]/g, '');
 }
 
-/** What a word processor makes of " and ' while they are typed. */
+/** The quotes that word processors substitute for " and '. */
 export const curlyQuote = /[“”„‟‘’‚‛«»]/;

@@ -6,21 +6,21 @@ import type { Plan } from './plan.ts';
 import type { ApprovalMode } from './policy.ts';
 import type { Verdict } from './verdict.ts';
 
-/** What a person asked for. */
+/** A request to start a recovery. */
 export interface RecoveryRequest {
   cluster: string;
-  /** The node to recover; undefined: the only one that is affected. If several are, the run refuses. */
+  /** The node to recover. Defaults to the only affected node; if several are affected, the run refuses. */
   node?: string;
   requester: string;
   /** Stop after the plan. */
   dryRun?: boolean;
-  /** Allows a plan that lends cluster-admin to a kubelet, if nothing safer fits. */
+  /** Allows a plan that gives a kubelet temporary cluster-admin, if nothing safer applies. */
   breakGlass?: boolean;
-  /** What a person knows or has chosen, where etcd has lost its quorum. */
+  /** The user's input and choices for when etcd has lost quorum. */
   restore?: RestoreChoices;
-  /** Why, in the words of whoever asked. */
+  /** The requester's reason. */
   reason?: string;
-  /** `trigger`: another program asked for it, as `cpr serve` hears it. */
+  /** `trigger`: requested by another program through `cpr serve`. */
   origin: 'cli' | 'health-check' | 'trigger' | 'web-ui';
 }
 
@@ -33,7 +33,7 @@ export type Phase =
   | 'verifying'
   | 'closed';
 
-/** Everything that people may want to know about a run; the answer of the query `state`. */
+/** The full user-visible state of a run; the result of the `state` query. */
 export interface RunState {
   runbook: string;
   cluster: string;
@@ -42,7 +42,7 @@ export interface RunState {
   startedAt: string;
   phase: Phase;
   approvals: ApprovalMode;
-  /** A signed statement about this run must name these, and the plan. */
+  /** A signed statement about this run must include these and the plan. */
   workflow: string;
   firstRun: string;
   /** For a signed abort or supersede. */
@@ -51,23 +51,23 @@ export interface RunState {
   digest?: string;
   gate?: Gate;
   steps: StepState[];
-  /** It may have done more than `steps` says: it has shown another plan since, or it was reset and does not remember. */
+  /** The run may have made changes beyond `steps`: it has since shown another plan, or it was reset. */
   actedBefore?: true;
   blocked?: BlockedStep;
-  /** What the run leaves on purpose, and how to remove it; a sentence each. */
+  /** What the run intentionally leaves behind and how to remove it, one sentence each. */
   kept?: string[];
-  /** What the run has given up, as far as that can be known; a line each. */
+  /** The data that the run discarded, as far as is known, one line each. */
   lost?: string[];
-  /** Plans that another one replaced, oldest first; at most one for each gate. */
+  /** Replaced plans, oldest first; at most one per approval request. */
   drifts?: Drift[];
-  /** The brake is on: no act begins before it is released. */
+  /** Recoveries are paused: no change starts until they are resumed. */
   paused?: Brake;
   /**
-   * Set directly before the act that cannot be taken back; until then an abort puts everything back. `abortMeans`: what an abort
-   * still does afterwards; absent: it is refused.
+   * Set immediately before the irreversible change; until then, an abort rolls everything back. `abortMeans` is what an
+   * abort still does afterwards; if absent, an abort is refused.
    */
   pastPointOfNoReturn?: { stepId: string; at: string; abortMeans?: string };
-  /** Votes and commands that did not count, newest last, at most 50. */
+  /** Approval responses and commands that were not accepted, newest last, at most 50. */
   refused: RefusedMessage[];
   refusedCount: number;
   timeline: TimelineEntry[];
@@ -87,9 +87,9 @@ export interface StepState {
   waitingFor?: string[];
 }
 
-/** A plan that people saw, and the one that took its place. */
+/** A plan that was shown for approval, and the plan that replaced it. */
 export interface Drift {
-  /** The id of the gate, whose votes do not count any more. */
+  /** The ID of the approval request whose approvals no longer count. */
   gate: string;
   at: string;
   why: string;
@@ -106,12 +106,12 @@ export interface Brake {
   /** ISO 8601. */
   since: string;
   /** Undefined in mode `open`: the name is not proved. */
-  proof?: Proof;
+  /** Undefined in `open` mode, where the name is not verified. */
   /** The run waits because the brake could not be read or is not verified yet; `reason` says which. */
-  assumed?: true;
+  /** The run waits because the pause state is unreadable or not verified yet; `reason` says which. */
 }
 
-/** A failed step, which waits for a person's decision. */
+/** A failed step that is waiting for a user's decision. */
 export interface BlockedStep {
   stepId: string;
   error: string;
@@ -119,9 +119,9 @@ export interface BlockedStep {
   since: string;
   /** For a signed decision; new for each failure. */
   nonce: string;
-  /** The possible decisions: after the point of no return `abort` may be missing, and `skip` where the plan does not allow it. */
+  /** `abort` may be missing after the point of no return, and `skip` if the plan does not allow it. */
   choices: ResolveAction[];
-  /** What it means to go on without this step, as the plan says; only where skip is a choice. */
+  /** The consequence of skipping this step, from the plan. Only set if `skip` is a choice. */
   skipMeans?: string;
   /** What to know before deciding. */
   advice: string;
@@ -131,18 +131,18 @@ export type ResolveAction = 'retry' | 'skip' | 'abort';
 
 export interface ResolveStep extends Partial<SignedFields> {
   stepId: string;
-  /** `since` of the failure that it is about: a second copy then cannot decide about the next failure. */
+  /** The `since` of the failure being resolved, so that a duplicate message cannot resolve the next failure. */
   since?: string;
-  /** Of the blocked step; needed where a signature is. */
+  /** The blocked step's nonce. Required whenever a signature is. */
   nonce?: string;
   action: ResolveAction;
   by: string;
   reason: string;
 }
 
-/** Stops the run and puts things back; or, as `supersede`, ends a run that has not acted, to free the cluster's lock. */
+/** Stops the run and rolls back. As `supersede`, ends a run that has made no changes, to release the cluster lock. */
 export interface AbortRequest extends Partial<SignedFields> {
-  /** Of the run; needed where a signature is. */
+  /** The run's nonce. Required whenever a signature is. */
   nonce?: string;
   by: string;
   reason: string;
@@ -162,7 +162,7 @@ export interface TimelineEntry {
 
 export type OutcomeStatus =
   | 'healed'
-  /** It works, but on a credential that it was lent, or with a member less: `owed` says what is still to be done. */
+  /** Working, but on a temporary credential or with one member missing. `owed` describes the required follow-up. */
   | 'owed'
   | 'refused'
   | 'rejected'
@@ -175,7 +175,7 @@ export type OutcomeStatus =
 /** How a run ended. */
 export interface Outcome {
   status: OutcomeStatus;
-  /** The name of the refusal; or `GateExpired`, `FaultGone`, or what a person did: `AbortedByHuman`. */
+  /** The refusal name, `GateExpired`, `FaultGone`, or a user action such as `AbortedByHuman`. */
   reason?: string;
   sentence: string;
   evidence: Evidence[];
@@ -187,24 +187,24 @@ export interface Outcome {
   endedAt: string;
 }
 
-/** What is still to be done after a run, and who takes care of it. */
+/** The follow-up required after a run, and who is responsible for it. */
 export interface Owed {
   what: string;
   /** `workflow follow-up/prod-eu-1/master-1`. */
   keptBy: string;
 }
 
-/** Whether an abort would be obeyed now, even if it no longer puts everything back. */
+/** Whether an abort would be accepted now, even if it can no longer roll everything back. */
 export function isAbortable({ pastPointOfNoReturn: past }: Pick<RunState, 'pastPointOfNoReturn'>): boolean {
   return past === undefined || past.abortMeans !== undefined;
 }
 
-/** Names a run on the nodes: safe in a path, and the same after a Reset, so that the run finds its backup again. */
+/** The run's ID on nodes: safe in a path, and stable across a Reset so that the run finds its backup again. */
 export function nodeRunId(firstRun: string): string {
   return firstRun.replaceAll('-', '').slice(0, 12);
 }
 
-/** One recovery per cluster, whatever the runbook: the id is the lock. */
+/** One recovery per cluster, regardless of the runbook: the workflow ID is the lock. */
 export function recoveryWorkflowId(cluster: string): string {
   return `recovery/${cluster}`;
 }

@@ -9,63 +9,63 @@ import type { Owed, RecoveryRequest } from './run.ts';
 import type { Step } from './step.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Everything about one runbook. The code that runs, shows and proposes runbooks knows nothing else of them. */
+/** The complete definition of a runbook. Code that runs, displays or proposes runbooks uses only this interface. */
 export interface Runbook {
-  /** Its workflow type, and the heading of its page in docs/runbooks/. */
+  /** The workflow type, and the heading of the runbook's page in docs/runbooks/. */
   name: string;
-  /** The command that starts it: `recover` finds by a look which one is needed. */
+  /** The command that starts the runbook. `recover` inspects the cluster to choose one. */
   command: 'recover' | 'clean';
-  /** What the Web UI shows for a run of it. */
+  /** Shown in the Web UI for a run of this runbook. */
   title: string;
-  /** Completes "<name> …", for whoever is asked to start it. */
+  /** Completes "<name> …" in the prompt to start the runbook. */
   does: string;
   refusals: Record<string, Refusal>;
-  /** The refusal that means "nothing to mend"; once a run has seen the fault, it means that the fault has gone. */
+  /** The refusal that means "nothing to repair". After a run has observed the fault, it means the fault is gone. */
   healthy: string;
   /** Never throws; `digestOf` is SHA-256 of the canonical JSON. Runs as the activity `decide<name>`. */
   decide: (question: never, digestOf: (plan: Plan) => string) => Verdict;
-  /** In their order in the operating procedure. */
+  /** In the order of the operating procedure. */
   steps: readonly Step<never, never>[];
-  /** What its steps tell each other as `stage.memory`. Made anew each time a plan is carried out. */
+  /** Creates the state that steps share as `context.memory`. Called each time a plan is executed. */
   newMemory?: () => object;
-  /** What to know before deciding about a failed step, by the type of its error; whichever step it is. */
+  /** Advice for resolving any failed step, by error type. */
   advice?: Record<string, string>;
   summary: (plan: never) => Omit<PlanSummary, 'steps'>;
-  /** `kept`: what the run leaves, a sentence each. */
+  /** `kept`: what the run leaves behind, one sentence each. */
   achieved: (plan: never, kept: readonly string[]) => Achieved;
-  /** What is still to be checked after an abort that has put everything back. */
+  /** What to check after an abort that rolled everything back. */
   afterUndo?: string;
   /** Why an abort is refused after the point of no return. */
   whyNoAbort?: (target: string) => string;
-  /** How the pins of two plans differ, in words. */
+  /** Describes how the parameters of two plans differ. */
   changedPins?: (before: never, after: never) => string[];
-  /** An activity that looks at what only this runbook needs; its answer is `closer` in the question. Absent: the usual look is enough. */
+  /** An activity that collects a detailed observation for this runbook, passed to `decide` as `closer`. */
   closerLook?: string;
-  /** What the health check passes to `decide`, if that needs more than a `Question`. */
+  /** Builds the health check's input to `decide`, if that needs more than the standard input. */
   question?: (asked: Question, more: AlsoSeen) => object;
-  /** Whether the refusal of this runbook explains best why none mends what was found. */
+  /** Whether this runbook's refusal best explains why no runbook repairs the findings. */
   explains?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
-  /** The health check does not propose it while there is one of these findings. */
+  /** The health check does not propose the runbook while any of these findings is present. */
   notBeside?: readonly string[];
-  /** It also mends nodes that the inventory does not name: workers. */
+  /** The runbook also repairs worker nodes, which the inventory does not list. */
   alsoWorkers?: true;
-  /** With several nodes it begins with the first; other runbooks refuse then. */
+  /** If several nodes are affected, the runbook starts with the first. Other runbooks refuse. */
   oneAfterAnother?: true;
 }
 
-/** What is achieved once the whole plan is done. */
+/** The result of completing the whole plan. */
 export interface Achieved {
   sentence: string;
   owed?: Owed;
-  /** It works on a credential that it was lent, or with a member less, so it is not called healed. */
+  /** Working on a temporary credential or with one member missing, so not reported as recovered. */
   serving?: true;
   handOver?: string;
 }
 
-/** What a runbook decides on. */
+/** The input to a runbook's decision. */
 export interface Question<Look = Observation, Limits = Policy> {
   observation: Look;
-  /** What the runbook's `closerLook` has seen. */
+  /** The runbook's detailed observation, if it has one. */
   closer?: unknown;
   request: RecoveryRequest;
   policy: Limits;
@@ -76,30 +76,30 @@ export interface Question<Look = Observation, Limits = Policy> {
   now: string;
 }
 
-/** What the health check has seen besides. */
+/** Additional observations from the health check. */
 export interface AlsoSeen {
-  /** Only if the members of etcd were looked at: without that there is no finding that `EtcdRecovery` mends. */
+  /** Only set if the etcd members were inspected; otherwise there is no finding for `EtcdRecovery` to repair. */
   etcd?: EtcdObservation;
   etcdPolicy: EtcdPolicy;
   leaseWatched: boolean;
 }
 
-/** The plan in short, for a tired person. It is derived from the plan, whose own texts are approved by its digest. */
+/** A short summary of the plan. It is only derived from the plan; the digest covers the plan's own text. */
 export interface PlanSummary {
-  /** "master-1's kubelet had no valid certificate of its own": the incident's title. */
+  /** The incident title: "master-1's kubelet had no valid certificate of its own". */
   title: string;
   /** What is wrong, in a sentence or two. */
   problem: string;
   /** What will be done, in one sentence. */
   plan: string;
-  /** The same in the past tense, once it is done. */
+  /** `plan` in the past tense, shown after completion. */
   done: string;
-  /** What it disturbs while it runs. */
+  /** The disruption while the plan runs. */
   impact: string;
-  /** "Healed when …". */
+  /** "Recovered when …". */
   success: string;
-  /** What people should do afterwards. */
+  /** What users should do afterwards. */
   afterwards: string;
-  /** Each step in a few words, by its id. */
+  /** Step titles, by step ID. */
   steps: Record<string, string>;
 }

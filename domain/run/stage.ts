@@ -1,31 +1,32 @@
 import type { Plan } from './plan.ts';
 
-/** Everything that a step may do. Votes, the brake, failures and a Reset are handled by the run. */
+/** The operations available to a step. The run itself handles approvals, pauses, failures and Resets. */
 export interface Stage<P extends Plan, Acts> {
   plan: P;
-  /** For how long what is proved must last. */
+  /** How long the postconditions must hold. */
   soakMs: number;
-  /** A whole number that is another one at each attempt at a step, also after a Reset; an activity that is repeated keeps it. */
+  /** An integer that differs for each attempt at a step, even after a Reset. Activity retries keep the same value. */
   attempt: number;
-  /** The acts of the runbook, by their names. */
+  /** The runbook's activities, by name. */
   do: Calls<Acts>;
   /**
-   * The only way to an act that cannot be taken back. `abortMeans`: what an abort still does afterwards; absent: it is refused.
+   * The only way to run an irreversible activity. `abortMeans` is what an abort still does afterwards; if absent, an
+   * abort is refused.
    */
   beyondReturn<T>(act: () => Promise<T>, abortMeans?: string): Promise<T>;
-  /** Returns what `look` found. If the brake was on meanwhile, it looks again first. */
+  /** Returns the callback's result. If recoveries were paused in the meantime, calls it again first. */
   unpaused<T>(look: () => Promise<T>): Promise<T>;
-  /** Adds a line to the run's timeline, for a step that does several things one after another. */
+  /** Adds a line to the run's timeline, for steps with several phases. */
   tell(sentence: string): void;
-  /** Shows on the run's page what the run leaves on purpose. `what` identifies it; without a sentence it is no longer left. */
+  /** Shows on the run's page what the run intentionally leaves behind, keyed by `what`. Undefined clears the entry. */
   keep(what: string, sentence: string | undefined): void;
-  /** To be thrown: the step is blocked, and a person decides. Without a `type` it is `PreconditionFailed`. */
+  /** Creates an error that blocks the step until a user decides. `type` defaults to `PreconditionFailed`. */
   fail(because: string, type?: string): Error;
-  /** Describes what an act threw; `notStarted`: no attempt did anything. */
+  /** Describes an activity's error. `notStarted`: no attempt changed anything. */
   failureOf(error: unknown): { type: string; message: string; notStarted?: true };
 }
 
-/** What one runbook adds to that. */
+/** The members that a runbook adds to `StepContext`. */
 export type OwnStage<S> = Omit<S, keyof Stage<Plan, unknown>>;
 
 type Calls<Acts> = {
@@ -34,9 +35,9 @@ type Calls<Acts> = {
     : never;
 };
 
-/** Where an act departs from the usual times and retries. */
+/** Overrides an activity's default timeouts and retry policy. */
 export interface Takes {
-  /** What it does within its step, for Temporal's timeline. */
+  /** The activity's role within its step, shown in Temporal's timeline. */
   note?: string;
   startToCloseTimeout?: `${number}m`;
   scheduleToCloseTimeout?: `${number}m` | `${number}h`;

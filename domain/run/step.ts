@@ -2,49 +2,49 @@ import type { ActResult } from './acts.ts';
 import type { Change, Plan, PlanStep, RunPins } from './plan.ts';
 
 /**
- * One step of a runbook: when it is needed, what people read and approve, how it is done and undone, and what helps when it
- * fails. `Found` is what the plan is made from; `S` is everything that the step may do.
+ * One step of a runbook: when it is needed, the text that users approve, how it runs and rolls back, and advice for
+ * when it fails. `Found` is the plan input; `S` is the step context.
  */
 export interface Step<Found extends { pins: RunPins }, S> {
   /** Never changes: approved plans and recorded histories contain it. */
   id: string;
-  /** Plans the step once for each of these names, and its id ends in the name: `conclude-0b1c2d3e4f50`. */
+  /** Plans the step once per name, with the name appended to the step ID: `conclude-0b1c2d3e4f50`. */
   each?: (found: Found) => string[];
-  /** Absent: always. */
+  /** Defaults to always. */
   needed?: (found: Found) => boolean;
-  /** The step in a few words, for lists. Absent: its sentence. */
+  /** A short imperative title for lists. The step's description starts with the same verb and object. */
   title?: string | ((plan: Plan<string, Found['pins']>, name: string) => string);
   text: (found: Found, name: string) => StepText;
-  /** The node script that carries it out; `alsoRuns`: others that its act or its undo runs. */
+  /** The step's node script. `alsoRuns` lists other scripts that the step or its rollback runs. */
   script?: string;
   alsoRuns?: readonly string[];
-  /** It only looks, and what it finds is the proof. */
+  /** A verification step: it only observes, and its findings verify the recovery. */
   verifies?: true;
   act: (stage: S, name: string) => Promise<ActResult>;
   undo?: (stage: S) => Promise<UndoReport>;
-  /** It is undone even after the point of no return. */
+  /** The step is rolled back even after the point of no return. */
   undoAfterReturn?: true;
-  /** What to know before deciding about its failure; absent: the usual advice. */
+  /** Advice for resolving a failure of this step. Defaults to generic advice. */
   advice?: (plan: Plan<string, Found['pins']>, errorType: string) => string | undefined;
   /**
-   * After such an error (absent: any) a retry starts over from the first of these steps that the plan has. `patch`: names this
-   * rule if a release did without it, so that runs which were retried before replay.
+   * After one of the `after` errors (default: any), a retry restarts from the first `from` step in the plan. `patch` is
+   * the `patched()` ID if an earlier release lacked this rule, so that runs retried under that release still replay.
    */
   startsOver?: { from: readonly string[]; after?: readonly string[]; patch?: string };
 }
 
-/** What people read of a step. The defaults are those of a step that only looks. */
+/** A step's user-facing text. The defaults suit a read-only step. */
 export type StepText = Pick<PlanStep, 'sentence' | 'proof'> &
   Partial<Pick<PlanStep, 'target' | 'risk' | 'undo' | 'pointOfNoReturn' | 'skipMeans'>> & {
     changes?: Change | Change[];
   };
 
-/** `kept`: what the step did must stay, and the sentence says why. */
+/** `kept`: the step's change must stay in place, and the sentence explains why. */
 export interface UndoReport extends ActResult {
   kept?: true;
 }
 
-/** The steps that this case needs, as the plan shows them. */
+/** The steps needed for this input, as shown in the plan. */
 export function planSteps<Found extends { pins: RunPins }>(
   steps: readonly Step<Found, never>[],
   found: Found,
@@ -67,15 +67,15 @@ function planStep<Found extends { pins: RunPins }>(
     id: name === '' ? id : `${id}-${name}`,
     target,
     risk: 'reversible',
-    ...(verifies ? { undo: 'nothing to undo: it only looks' } : {}),
+    ...(verifies ? { undo: 'not needed: the step is read-only' } : {}),
     ...told,
     changes: [changes].flat(),
-    // The hash is always there: without it the decision refuses, since the vote would not cover the code.
+    // The hash is always present: without it the runbook refuses, because the approval would not cover the code.
     ...(script === undefined || sha256 === undefined ? {} : { script: { name: script, sha256 } }),
   };
 }
 
-/** Finds the step for an id of a plan, and the name in which the id ends. */
+/** Finds the step for a plan's step ID, and the name appended to that ID. */
 export function findStep<S extends Step<never, never>>(
   steps: readonly S[],
   stepId: string,

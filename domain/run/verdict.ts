@@ -2,7 +2,7 @@ import type { Evidence } from '../cluster/reading.ts';
 import { sentenceCase } from '../text.ts';
 import type { Plan } from './plan.ts';
 
-/** A decision about one observation. A refusal is a result too, with its evidence. */
+/** The decision for one observation. A refusal is also a result, with its own evidence. */
 export type Verdict<P extends Plan = Plan> = Proceed<P> | Wait | Refuse;
 
 export interface Proceed<P extends Plan = Plan> {
@@ -17,7 +17,7 @@ export interface Proceed<P extends Plan = Plan> {
 export interface Wait {
   kind: 'wait';
   reason: string;
-  /** What it waits for, in words for people. */
+  /** What the run is waiting for, as shown to users. */
   because: string;
   evidence: Evidence[];
 }
@@ -28,11 +28,11 @@ export interface Refuse {
   reason: string;
   because: string;
   evidence: Evidence[];
-  /** What people should do instead. */
+  /** What the user should do instead. */
   handOver: string;
 }
 
-/** `because` is passed without its full stop. */
+/** Pass `because` without a final period. */
 export function wait(reason: string, because: string, evidence: Evidence[]): Wait {
   return { kind: 'wait', reason, because: `${sentenceCase(because)}.`, evidence };
 }

@@ -3,36 +3,36 @@ import { pointer, valueAt, versionOf } from '../../lease/note.ts';
 import type { JsonPatch } from '../../lease/rules.ts';
 import { remediatedBy } from './begun.ts';
 
-/** How each kind of remediator is paused. Everything follows from the object as it was read. */
+/** How each kind of remediator is paused. All decisions are based on the object as it was read. */
 
 type Kind = Remediator['kind'];
 
-/** What this run writes into the object to pause it. */
+/** The entry that a run writes to the object to pause it. */
 function pauseEntry(runId: string): string {
   return `control-plane-recovery run ${runId}`;
 }
 
-/** The run of ours that wrote this; undefined: somebody else did. */
+/** The cpr run that wrote this entry; undefined if it was written externally. */
 function runOf(entry: unknown): string | undefined {
   const own = /^control-plane-recovery run ([A-Za-z0-9][A-Za-z0-9.-]{0,62})$/;
   return typeof entry === 'string' ? own.exec(entry)?.[1] : undefined;
 }
 
-/** It pauses a MachineHealthCheck, whatever its value. */
+/** Pauses a MachineHealthCheck, regardless of its value. */
 const annotation = 'cluster.x-k8s.io/paused';
 const annotations = ['metadata', 'annotations'];
 const requests = ['spec', 'pauseRequests'];
 
 export type PauseJudgement =
-  /** Nothing to do: it is paused by this run already, or not any more. */
+  /** Nothing to do: already paused by this run, or already resumed. */
   | { is: 'so' }
-  /** Somebody else has paused it, and that stays so. */
+  /** Paused externally, and left that way. */
   | { is: 'theirs'; by: string }
-  /** It has begun to remediate these masters, and must go on to see when they are healthy. */
+  /** Remediation of these masters has started, and must continue so that it detects when they are healthy. */
   | { is: 'busy'; with: string[] }
   | { is: 'open'; patch: JsonPatch };
 
-/** Which runs of ours have paused it, whether anybody else has, and what it has begun. */
+/** Which cpr runs paused the remediator, whether it is also paused externally, and which nodes it is remediating. */
 export function pausesIn(
   kind: Kind,
   object: unknown,
@@ -48,9 +48,9 @@ export function pausesIn(
 }
 
 /**
- * Those that might act on a master, except what only somebody else has paused. What a run of ours has left paused is included:
- * only one recovery of a cluster runs at a time, so that run is over, or is this one before a Reset, and nobody else would ever
- * resume it.
+ * The remediators that might act on a master, except those that are only paused externally. Includes those a cpr run
+ * left paused: only one recovery runs per cluster, so that run has finished (or is this run before a Reset), and
+ * nothing else would resume them.
  */
 export function remediatorsToPause(remediators: readonly Remediator[] = []): RemediatorPin[] {
   return remediators
@@ -66,16 +66,16 @@ export function remediatorName({ kind, namespace, name }: Omit<RemediatorPin, 'p
   return `${kind} ${namespace === '' ? name : `${namespace}/${name}`}`;
 }
 
-/** Its state in a plan of this run. */
+/** The remediator's current state, as shown in this run's plan. */
 export function standsAs({ pausedBy = [] }: RemediatorPin, runId: string): string {
   const others = pausedBy.filter((run) => run !== runId);
-  if (others.length > 0) return `paused by run ${others.join(' and ')}, and taken over if that is over`;
-  return pausedBy.length > 0 ? 'paused by this run already' : 'active';
+  if (others.length > 0) return `paused by run ${others.join(' and ')}; taken over if that run has finished`;
+  return pausedBy.length > 0 ? 'already paused by this run' : 'active';
 }
 
 /**
- * A MachineHealthCheck has one annotation, which somebody else may have set; a NodeHealthCheck has a list, to which anybody can
- * add. `over`: runs of ours that are certainly over. This run replaces their entries by its own, which it removes at its end.
+ * A MachineHealthCheck has a single annotation, which may be set externally; a NodeHealthCheck has a list that anyone
+ * can add to. This run replaces the entries of `finishedRuns` with its own, which it removes when it ends.
  */
 export function judgePause(
   kind: Kind,
@@ -90,7 +90,7 @@ export function judgePause(
     const staying = list.filter((entry) => entry !== ours && !isOver(entry));
     if (list.includes(ours) && staying.length === list.length - 1) return { is: 'so' };
     const path = pointer(requests);
-    // The patch tests that the list has not changed, so that no entry which came meanwhile is lost.
+    // The patch tests that the list is unchanged, so that concurrently added entries are not lost.
     const known = Array.isArray(valueAt(object, requests))
       ? [{ op: 'test' as const, path, value: list }]
       : [];
@@ -116,7 +116,7 @@ export function judgeResume(kind: Kind, object: unknown, runId: string): PauseJu
     const list = requestsIn(object);
     const at = list.indexOf(ours);
     if (at < 0) return { is: 'so' };
-    // An empty list would mean the same, but the run must leave nothing in the object.
+    // An empty list would have the same effect, but the run must leave nothing behind in the object.
     if (list.length === 1) return { is: 'open', patch: [unchanged(object), ...takenOut(requests, list)] };
     const path = `${pointer(requests)}/${at}`;
     return {

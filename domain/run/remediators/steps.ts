@@ -13,15 +13,15 @@ interface PausingStage {
   do: { [Name in keyof RemediatorActs]: RemediatorActs[Name] };
 }
 
-/** The texts of one runbook's plans; approved plans contain them. */
+/** Runbook-specific plan text, which becomes part of approved plans. */
 interface Words<F extends Found> {
-  /** Its state once paused: `paused by this run`. */
+  /** The state after pausing: `paused by this run`. */
   paused: string;
   pause: (found: F) => Omit<StepText, 'changes'>;
   resume: (found: F) => Omit<StepText, 'changes'>;
 }
 
-/** Two steps around those of a runbook: they pause, and later resume, whatever else might reboot or replace a master. */
+/** Two steps that wrap a runbook's own: they pause and later resume anything that might reboot or replace a master. */
 export function pausingSteps<F extends Found>({ paused, pause, resume }: Words<F>) {
   const needed = ({ pins }: F) => (pins.remediators ?? []).length > 0;
   const mine = ({ plan: { cluster, pins } }: PausingStage) => ({
@@ -31,7 +31,7 @@ export function pausingSteps<F extends Found>({ paused, pause, resume }: Words<F
   const resumeAll = (stage: PausingStage) => stage.do.resumeRemediators(mine(stage));
   const pauseRemediators: Step<F, PausingStage> = {
     id: 'pause-remediators',
-    title: 'Pause what might reboot or replace a master meanwhile',
+    title: 'Pause health checks',
     needed,
     text: (found) => ({
       ...pause(found),
@@ -47,7 +47,7 @@ export function pausingSteps<F extends Found>({ paused, pause, resume }: Words<F
   };
   const resumeRemediators: Step<F, PausingStage> = {
     id: 'resume-remediators',
-    title: 'Resume what was paused',
+    title: 'Resume health checks',
     needed,
     text: (found) => ({
       ...resume(found),
