@@ -105,10 +105,10 @@ export interface Brake {
   reason: string;
   /** ISO 8601. */
   since: string;
-  /** Undefined in mode `open`: the name is not proved. */
   /** Undefined in `open` mode, where the name is not verified. */
-  /** The run waits because the brake could not be read or is not verified yet; `reason` says which. */
+  proof?: Proof;
   /** The run waits because the pause state is unreadable or not verified yet; `reason` says which. */
+  assumed?: true;
 }
 
 /** A failed step that is waiting for a user's decision. */
