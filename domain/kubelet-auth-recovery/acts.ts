@@ -18,7 +18,7 @@ export interface KubeletActs {
     /** `expectedBootstrapSha256`: hash of the file that may be replaced, or `missing`. */
     input: RunRef & { expectedBootstrapSha256: string; server: string; caSha256: string; source?: string },
   ): Promise<ActResult & { sha256: string; expiresAt: string }>;
-  /** Returns the UIDs of the node's existing client CSRs, to distinguish them from the one created after the restart. */
+  /** Returns the UIDs of the node's existing client CSRs, to distinguish them from the one after the restart. */
   recordCsrs(input: NodeRef): Promise<{ uids: string[]; at: string }>;
   /**
    * Quarantines an unusable client certificate and restarts the kubelet, once per `attempt`. `unusable` is the hash of
