@@ -49,7 +49,7 @@ export const restart: KubeletStep = {
   /**
    * Existing CSRs are recorded before each restart, so that the new one is recognized by UID rather than by time. A
    * retry records them again and restarts again, even if the last restart may have happened: the kubelet exits every
-   * five minutes and submits a new CSR each time, so a CSR created while the step was blocked belongs to a dead process.
+   * five minutes and submits a new CSR each time, so a CSR created while the step was blocked is from a dead process.
    */
   act: async (stage) => {
     const { memory, plan } = stage;

@@ -13,7 +13,7 @@ export const verify: KubeletStep = {
   title: 'Verify that the node is healthy',
   needed: becomesItself,
   text: ({ node, pins }) => ({
-    sentence: `Verify that the node ${node} is healthy, has its own identity, and stays that way`,
+    sentence: `Verify that the node is healthy: ${node} has its own identity again and stays healthy`,
     proof: `identity, kubeconfig, Lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, all stable for the soak time`,
   }),
   script: 'observe-kubelet.sh',
@@ -31,7 +31,7 @@ export const verifyServing: KubeletStep = {
   title: 'Verify that the node is serving',
   needed: (found) => !becomesItself(found),
   text: ({ node, pins }) => ({
-    sentence: `Verify that the node ${node} is serving, although not yet with its own identity`,
+    sentence: `Verify that the node is serving: ${node} works again, although not yet with its own identity`,
     changes: {
       what: `${backupDirectory(pins.runId)}/concluded`,
       from: 'absent',

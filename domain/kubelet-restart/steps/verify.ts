@@ -9,7 +9,7 @@ export const verify: KubeletRestartStep = {
   id: 'verify',
   title: 'Verify that the node is healthy',
   text: ({ node, pins }) => ({
-    sentence: `Verify that the node ${node} is healthy and stays that way`,
+    sentence: `Verify that the node is healthy: ${node} is serving again and stays healthy`,
     changes: {
       what: `${backupDirectory(pins.runId)}/concluded`,
       from: 'absent',
