@@ -1,66 +1,48 @@
 import { abortOnInterrupt } from '../lab/host/interrupt.ts';
 import { elapsed, terminalProgress } from '../lab/host/progress.ts';
-import { add, type Counts, NONE, sentence } from './test/counts.ts';
-import type { TierResult } from './test/node-test.ts';
+import { emptyResult, merge, type Result, summarize } from './test/result.ts';
 import { type Tier, TIERS } from './test/tiers.ts';
 
-/** `leftOut`: why the tier was not run. */
-interface Outcome extends TierResult {
-  name: string;
-  ms: number;
-  leftOut?: string;
-}
-
+/** `npm test` runs the default tiers; `npm test -- fast temporal` runs the named ones. */
 const progress = terminalProgress();
 const signal = abortOnInterrupt(() =>
-  progress.say('Stopping, and taking down what was started. Press Ctrl-C again to leave at once.'),
+  progress.say('Stopping and cleaning up. Press Ctrl-C again to exit immediately.'),
 );
 
 const chosen = process.argv.slice(2);
 const unknown = chosen.find((name) => !TIERS.some((tier) => tier.name === name));
 if (unknown) {
-  console.error(`There is no tier "${unknown}"; there are ${TIERS.map(({ name }) => name).join(', ')}.`);
+  console.error(`Unknown tier "${unknown}". The tiers are: ${TIERS.map(({ name }) => name).join(', ')}.`);
   process.exit(2);
 }
 
-const outcomes: Outcome[] = [];
+const began = Date.now();
+const results: Result[] = [];
+const lines: string[] = [];
 for (const tier of TIERS) {
   if (signal.aborted) break;
-  if (chosen.length === 0 ? !tier.onRequest : chosen.includes(tier.name)) outcomes.push(await runTier(tier));
+  if (chosen.length === 0 ? tier.onRequest : !chosen.includes(tier.name)) continue;
+  const start = Date.now();
+  const result = await runTier(tier);
+  results.push(result);
+  lines.push(`${tier.name.padEnd(13)} ${summarize(result)}, ${elapsed(Date.now() - start)}`);
 }
-report(outcomes);
 
-async function runTier(tier: Tier): Promise<Outcome> {
-  const began = Date.now();
-  const counts = { ...NONE };
-  const leftOut = tier.leftOut();
-  if (leftOut) return { ...counts, name: tier.name, ms: 0, skipped: await tier.size(), leftOut };
-  console.log(`\n▶ ${tier.name}: ${tier.sentence}`);
+const total = merge(results);
+for (const [reason, all] of Map.groupBy(total.skipped, (each) => each))
+  lines.push(`Skipped (${all.length}): ${reason}`);
+for (const { name, file } of total.flaky) lines.push(`Flaky: ${name} (${file})`);
+for (const { name, file } of total.failed) lines.push(`Failed: ${name} (${file})`);
+if (signal.aborted) lines.push('Interrupted: not all tests were run.');
+console.log(`\n${lines.join('\n')}\n${summarize(total)}, ${elapsed(Date.now() - began)}`);
+process.exitCode = signal.aborted ? 130 : total.failed.length > 0 ? 1 : 0;
+
+async function runTier(tier: Tier): Promise<Result> {
+  console.log(`\n▶ ${tier.name}: ${tier.description}`);
   try {
-    Object.assign(counts, await tier.run({ progress, signal }));
+    return await tier.run({ progress, signal });
   } catch (error) {
-    if (!signal.aborted) console.error(error instanceof Error ? error.message : error);
-    counts.failed += 1;
+    const name = error instanceof Error ? error.message : String(error);
+    return { ...emptyResult(), failed: signal.aborted ? [] : [{ name, file: tier.name }] };
   }
-  return { ...counts, name: tier.name, ms: Date.now() - began };
-}
-
-function report(results: readonly Outcome[]): void {
-  console.log();
-  for (const outcome of results) {
-    const what = outcome.leftOut ? 'left out' : `${sentence(outcome)}, ${elapsed(outcome.ms)}`;
-    console.log(`${outcome.name.padEnd(10)} ${what}`);
-  }
-  for (const { name, leftOut, skipped } of results) {
-    if (leftOut) console.log(`Left out: ${name} (its ${skipped} test files count as skipped). ${leftOut}`);
-  }
-  for (const file of results.flatMap(({ unsteady }) => unsteady ?? [])) {
-    console.log(
-      `Unsteady: ${file} failed, but passed when it was run again. The failure is above; look into it.`,
-    );
-  }
-  const total = results.reduce<Counts>(add, NONE);
-  if (signal.aborted) console.log('Interrupted: not everything was run.');
-  console.log(sentence(total));
-  process.exitCode = signal.aborted ? 130 : total.failed > 0 || results.length === 0 ? 1 : 0;
 }
