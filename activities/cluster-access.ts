@@ -1,12 +1,12 @@
-import type { Reach } from './connections/api/cluster-api.ts';
+import type { ClusterAccess } from './connections/api/cluster-api.ts';
 import { type ClusterConnection, clusterOf, type InventoryLookup, masterOf } from './connections/cluster.ts';
-import { approvedOnly, type NodeLane } from './connections/node/lane.ts';
+import { approvedOnly, type NodeTransport } from './connections/node/lane.ts';
 import { heartbeating } from './heartbeat.ts';
 
 /** The clusters that activities can access, and the transport to their masters. */
-export interface ClusterAccess {
+export interface ClusterRegistry {
   inventory: InventoryLookup;
-  laneOf: (cluster: ClusterConnection) => NodeLane;
+  transportOf: (cluster: ClusterConnection) => NodeTransport;
 }
 
 interface Target {
@@ -18,13 +18,13 @@ interface Target {
 }
 
 /** Runs `work` against one cluster while heartbeating. Throws `UnknownCluster` or `UnknownNode`. */
-export function reachCluster<T>(
-  { inventory, laneOf }: ClusterAccess,
+export function withCluster<T>(
+  { inventory, transportOf }: ClusterRegistry,
   { cluster: name, nodes = [], scripts }: Target,
-  work: (reach: Reach) => Promise<T>,
+  work: (access: ClusterAccess) => Promise<T>,
 ): Promise<T> {
   const cluster = clusterOf(inventory, name);
   for (const node of nodes) masterOf(cluster, node);
-  const lane = approvedOnly(laneOf(cluster), scripts);
-  return heartbeating((signal) => work({ cluster, lane, signal }));
+  const transport = approvedOnly(transportOf(cluster), scripts);
+  return heartbeating((signal) => work({ cluster, transport, signal }));
 }

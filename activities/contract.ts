@@ -4,20 +4,20 @@ import type { Observation } from '../domain/cluster/observation.ts';
 import type { Reading } from '../domain/cluster/reading.ts';
 import type { OpenWork } from '../domain/diagnosis/entry.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
-import type { QuorumActs } from '../domain/etcd-quorum-restore/acts.ts';
-import type { Survey } from '../domain/etcd-quorum-restore/survey.ts';
+import type { QuorumActivities } from '../domain/etcd-quorum-restore/acts.ts';
+import type { Inspection } from '../domain/etcd-quorum-restore/survey.ts';
 import type { EtcdPolicy } from '../domain/etcd-recovery/policy.ts';
-import type { EtcdSpaceActs } from '../domain/etcd-space/acts.ts';
+import type { EtcdSpaceActivities } from '../domain/etcd-space/acts.ts';
 import type { SpaceMeasured } from '../domain/etcd-space/look.ts';
-import type { KubeletActs } from '../domain/kubelet-auth-recovery/acts.ts';
-import type { Debt, Watched } from '../domain/kubelet-auth-recovery/debt.ts';
-import type { Rung } from '../domain/kubelet-auth-recovery/rungs/rung.ts';
-import type { KubeletRestartActs } from '../domain/kubelet-restart/acts.ts';
-import type { KubeletsExamined } from '../domain/kubelet-restart/look.ts';
-import type { NodeCertificateActs } from '../domain/node-certificates/acts.ts';
-import type { AwaitedCertificates } from '../domain/node-certificates/look.ts';
-import type { Notice, NotifierKind } from '../domain/notices/notice.ts';
-import type { BrakeReading } from '../domain/people/brake.ts';
+import type { KubeletActivities } from '../domain/kubelet-auth-recovery/acts.ts';
+import type { FollowUpStatus, WatchedCertificate } from '../domain/kubelet-auth-recovery/debt.ts';
+import type { KubeletStrategy } from '../domain/kubelet-auth-recovery/rungs/rung.ts';
+import type { KubeletRestartActivities } from '../domain/kubelet-restart/acts.ts';
+import type { KubeletsInspection } from '../domain/kubelet-restart/look.ts';
+import type { NodeCertificateActivities } from '../domain/node-certificates/acts.ts';
+import type { PendingCertificates } from '../domain/node-certificates/look.ts';
+import type { RunNotification, NotifierKind } from '../domain/notices/notice.ts';
+import type { PauseReading } from '../domain/people/brake.ts';
 import type { SignatureVerdict } from '../domain/people/signed-fields.ts';
 import type { NodeRef, RunRef } from '../domain/run/acts.ts';
 import type { ClosedRecovery } from '../domain/run/damping.ts';
@@ -26,7 +26,7 @@ import type { PriorFaults } from '../domain/run/proof/kubelet.ts';
 import type { Verdict } from '../domain/run/verdict.ts';
 import type { AccessActivities } from './access/contract.ts';
 import type { EtcdActivities } from './etcd/contract.ts';
-import type { LeaseActivities } from './lease/contract.ts';
+import type { OverrideActivities } from './lease/contract.ts';
 
 /**
  * The activities that workflows call. Observing and mutating activities run on the task queue `cluster/<name>`, on a
@@ -73,15 +73,15 @@ export interface ObserveActivities {
  * Detailed observations, each needed by only one runbook, which names it in its definition. Anything unreadable is
  * `unknown`, not an error. `node`: the node that the user specified.
  */
-export interface CloserLooks {
-  examineKubelets(input: CloserLookInput): Promise<KubeletsExamined>;
-  readAwaitedCertificates(input: CloserLookInput): Promise<AwaitedCertificates>;
-  measureEtcdSpace(input: CloserLookInput): Promise<SpaceMeasured>;
+export interface DetailedObservations {
+  examineKubelets(input: DetailedObservationInput): Promise<KubeletsInspection>;
+  readAwaitedCertificates(input: DetailedObservationInput): Promise<PendingCertificates>;
+  measureEtcdSpace(input: DetailedObservationInput): Promise<SpaceMeasured>;
   /** `snapshot`: look only for the snapshot at this path. */
-  surveyEtcd(input: CloserLookInput & { snapshot?: string }): Promise<Survey>;
+  surveyEtcd(input: DetailedObservationInput & { snapshot?: string }): Promise<Inspection>;
 }
 
-export interface CloserLookInput {
+export interface DetailedObservationInput {
   cluster: string;
   node?: string;
 }
@@ -97,12 +97,12 @@ export interface VerifyInput extends RunRef, PriorFaults {
    * `recovered`: identity, Lease, Ready condition and mirror pods are healthy. `graduated`: in addition, cpr left
    * nothing behind. `serving`: like `recovered`, but the kubelet still uses an identity that is not its own.
    */
-  stage: Stage;
+  stage: VerificationLevel;
   /** A non-expiring bootstrap kubeconfig cannot be created now, so it is not checked. */
   bootstrapOwed?: true;
 }
 
-export type Stage = 'recovered' | 'graduated' | 'serving';
+export type VerificationLevel = 'recovered' | 'graduated' | 'serving';
 
 export interface VerifyResult {
   /** One sentence per verified condition. */
@@ -121,7 +121,7 @@ export interface DecideActivities {
     etcd?: EtcdObservation;
   }): Promise<Finding[]>;
   /** Returns the follow-up that a node requires after a recovery. `first`: the kubelet's certificate as first seen. */
-  judgeDebt(input: { observation: Observation; node: string; first?: Watched }): Promise<Debt>;
+  judgeDebt(input: { observation: Observation; node: string; first?: WatchedCertificate }): Promise<FollowUpStatus>;
   /**
    * `because`: why restarting the node's kubelet now would endanger the other masters; absent if the restart is safe.
    * `passes`: the condition is transient, because another master's API server is starting.
@@ -129,7 +129,7 @@ export interface DecideActivities {
   objectToRestart(input: {
     observation: Observation;
     node: string;
-    rung?: Rung;
+    rung?: KubeletStrategy;
     /** Set when checking before a temporary cluster-admin grant rather than before a restart. */
     lending?: true;
   }): Promise<{ because?: string; passes?: true }>;
@@ -148,9 +148,9 @@ export interface RunHistoryActivities {
   /** Waits up to `forMs` for the run to finish. If Temporal does not respond, the run does not count as finished. */
   awaitRunOver(input: { workflow: string; run: string; forMs: number }): Promise<{ over: boolean }>;
   /** If the pause state cannot be read it is `unknown`, and runs wait as if paused. */
-  readBrake(input: { workflowId: string }): Promise<BrakeReading>;
+  readBrake(input: { workflowId: string }): Promise<PauseReading>;
   /** Waits up to `forMs` for the pause state to differ from `unlike`. Returns the latest state. */
-  awaitBrake(input: { workflowId: string; unlike: BrakeReading; forMs: number }): Promise<BrakeReading>;
+  awaitBrake(input: { workflowId: string; unlike: PauseReading; forMs: number }): Promise<PauseReading>;
 }
 
 export interface RecoveryHistory {
@@ -183,7 +183,7 @@ export interface NotifyActivities {
   notify(input: {
     cluster: string;
     name: string;
-    notice: Notice;
+    notice: RunNotification;
   }): Promise<{ kind: NotifierKind; sent: boolean }>;
 }
 
@@ -198,18 +198,18 @@ export interface ReportActivities {
 }
 
 export type Activities = ObserveActivities &
-  CloserLooks &
+  DetailedObservations &
   ReportActivities &
-  LeaseActivities &
+  OverrideActivities &
   DecideActivities &
   RunbookDecisions &
   EtcdActivities &
   ApproveActivities &
   NotifyActivities &
   AccessActivities &
-  KubeletActs &
-  KubeletRestartActs &
-  NodeCertificateActs &
-  EtcdSpaceActs &
-  QuorumActs &
+  KubeletActivities &
+  KubeletRestartActivities &
+  NodeCertificateActivities &
+  EtcdSpaceActivities &
+  QuorumActivities &
   RunHistoryActivities;

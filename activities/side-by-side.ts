@@ -1,11 +1,11 @@
 /** Processes up to `concurrency` items at a time. After an error, no new item starts and running ones are awaited. */
-export async function sideBySide<T>(
+export async function forEachConcurrently<T>(
   items: readonly T[],
-  atOnce: number,
+  concurrency: number,
   work: (item: T) => Promise<void>,
 ): Promise<void> {
   const waiting = [...items];
-  const takeTurns = async () => {
+  const drainQueue = async () => {
     try {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) await work(next);
     } catch (error) {
@@ -13,7 +13,7 @@ export async function sideBySide<T>(
       throw error;
     }
   };
-  const turns = await Promise.allSettled(Array.from({ length: Math.max(1, atOnce) }, takeTurns));
-  const failed = turns.find((turn) => turn.status === 'rejected');
+  const results = await Promise.allSettled(Array.from({ length: Math.max(1, concurrency) }, drainQueue));
+  const failed = results.find((result) => result.status === 'rejected');
   if (failed) throw failed.reason;
 }

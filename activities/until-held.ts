@@ -1,6 +1,6 @@
 import { pause, reportWaiting } from './heartbeat.ts';
 
-interface Waiting {
+interface WaitOptions {
   soakMs: number;
   timeoutMs: number;
   pollMs: number;
@@ -8,28 +8,28 @@ interface Waiting {
 }
 
 /** Polls until all conditions have held for `soakMs`. After `timeoutMs`, throws `timeoutError` with the unmet ones. */
-export async function untilHeld<Look extends { missing: string[] }>(
-  lookOnce: () => Promise<Look>,
-  notYet: (missing: string, look: Look) => Error,
-  { soakMs, timeoutMs, pollMs, signal }: Waiting,
-): Promise<Look> {
+export async function waitUntilStable<Result extends { missing: string[] }>(
+  checkOnce: () => Promise<Result>,
+  timeoutError: (missing: string, result: Result) => Error,
+  { soakMs, timeoutMs, pollMs, signal }: WaitOptions,
+): Promise<Result> {
   const deadline = Date.now() + timeoutMs;
-  let heldSince: number | undefined;
+  let stableSince: number | undefined;
   for (;;) {
-    const look = await lookOnce();
+    const result = await checkOnce();
     const now = Date.now();
-    heldSince = look.missing.length > 0 ? undefined : (heldSince ?? now);
-    if (heldSince !== undefined && now - heldSince >= soakMs) {
+    stableSince = result.missing.length > 0 ? undefined : (stableSince ?? now);
+    if (stableSince !== undefined && now - stableSince >= soakMs) {
       reportWaiting([]);
-      return look;
+      return result;
     }
-    if (now >= deadline) throw notYet(missingIn(look, soakMs), look);
-    reportUnmet(look, soakMs);
+    if (now >= deadline) throw timeoutError(describeUnmet(result, soakMs), result);
+    reportUnmet(result, soakMs);
     await pause(pollMs, signal);
   }
 }
 
-export function missingIn({ missing }: { missing: string[] }, soakMs: number): string {
+export function describeUnmet({ missing }: { missing: string[] }, soakMs: number): string {
   return missing.length === 0
     ? `the checks have not yet passed continuously for ${soakMs / 1000} s`
     : missing.join('; ');

@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
-import { type ClusterAccess, reachCluster } from './cluster-access.ts';
+import { type ClusterRegistry, withCluster } from './cluster-access.ts';
 import { parseNode } from './cluster/parse-objects.ts';
-import { type Reach, withApi } from './connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from './connections/api/cluster-api.ts';
 import { isNotFound } from './connections/api/kubernetes-errors.ts';
 import type { ClusterConnection } from './connections/cluster.ts';
-import { approvedOnly, type NodeLane } from './connections/node/lane.ts';
+import { approvedOnly, type NodeTransport } from './connections/node/lane.ts';
 import type { NodeObject } from './connections/objects/objects.ts';
 import { readNode } from './connections/objects/reads.ts';
 import { failure } from './failure.ts';
@@ -16,21 +16,21 @@ export type WorkerAddresses = Record<string, { address: string }>;
  * Like `withCluster`, but the node may be a worker node. Throws `UnknownNode` for a node that is not in the cluster,
  * and for a master that is not in the inventory.
  */
-export function reachNode<T>(
-  access: ClusterAccess,
+export function withNode<T>(
+  registry: ClusterRegistry,
   { node, ...target }: { cluster: string; node: string; scripts?: Record<string, string> | undefined },
-  work: (reach: Reach) => Promise<T>,
+  work: (access: ClusterAccess) => Promise<T>,
 ): Promise<T> {
-  return reachCluster(access, target, async (reach) => {
-    if (Object.hasOwn(reach.cluster.masters, node)) return work(reach);
-    const object = await withApi(reach, (api) =>
+  return withCluster(registry, target, async (access) => {
+    if (Object.hasOwn(access.cluster.masters, node)) return work(access);
+    const object = await withApi(access, (api) =>
       readNode(api, node).catch((error: unknown) => {
         if (!isNotFound(error)) throw error;
         throw failure('UnknownNode', `the cluster ${target.cluster} has no Node ${node}`);
       }),
     );
-    const workers = { [node]: { address: workerAddress(reach.cluster, object) } };
-    return work(withWorkers(access, reach, workers, target.scripts));
+    const workers = { [node]: { address: workerAddress(access.cluster, object) } };
+    return work(withWorkers(registry, access, workers, target.scripts));
   });
 }
 
@@ -58,40 +58,40 @@ export function internalAddress(node: NodeObject): string | undefined {
 
 /** Extends the transport to these worker nodes. API routing is unchanged, because they run no API server. */
 export function withWorkers(
-  { laneOf }: Pick<ClusterAccess, 'laneOf'>,
-  reach: Reach,
+  { transportOf }: Pick<ClusterRegistry, 'transportOf'>,
+  access: ClusterAccess,
   workers: WorkerAddresses,
   scripts?: Record<string, string>,
-): Reach {
-  const { cluster, lane } = reach;
+): ClusterAccess {
+  const { cluster, transport } = access;
   const [master] = Object.keys(cluster.masters);
   const settings = master === undefined ? {} : { settingsOf: master };
   const toWorkers = approvedOnly(
-    laneOf({ ...cluster, masters: workers, ssh: { ...cluster.ssh, ...settings } }),
+    transportOf({ ...cluster, masters: workers, ssh: { ...cluster.ssh, ...settings } }),
     scripts,
   );
-  const laneFor = (node: string): NodeLane => {
-    if (!Object.hasOwn(workers, node)) return lane;
+  const transportFor = (node: string): NodeTransport => {
+    if (!Object.hasOwn(workers, node)) return transport;
     if (cluster.nodeAccess !== 'pod') return toWorkers;
-    const sentence = `${node} is a worker node: with \`nodeAccess: pod\` only masters can be reached`;
-    throw failure('NodeUnreachable', sentence);
+    const message = `${node} is a worker node: with \`nodeAccess: pod\` only masters can be reached`;
+    throw failure('NodeUnreachable', message);
   };
-  const explained = (node: string) => (error: Error) => {
+  const explainHostKeyError = (node: string) => (error: Error) => {
     const address = workers[node]?.address;
     if (address === undefined || !/host key verification failed/i.test(error.message)) throw error;
-    throw failure('NodeUnreachable', unknownKey(node, address));
+    throw failure('NodeUnreachable', unknownHostKeyMessage(node, address));
   };
   return {
-    ...reach,
-    lane: {
-      ...lane,
-      run: async (call) => laneFor(call.node).run(call).catch(explained(call.node)),
-      stream: async (call) => laneFor(call.node).stream(call).catch(explained(call.node)),
+    ...access,
+    transport: {
+      ...transport,
+      run: async (call) => transportFor(call.node).run(call).catch(explainHostKeyError(call.node)),
+      stream: async (call) => transportFor(call.node).stream(call).catch(explainHostKeyError(call.node)),
     },
   };
 }
 
-function unknownKey(node: string, address: string): string {
+function unknownHostKeyMessage(node: string, address: string): string {
   return (
     `${node}: the host key at ${address} is unknown or has changed. ` +
     `Fetch it with \`ssh-keyscan -t ed25519 ${address}\`, compare it with /etc/ssh/ssh_host_ed25519_key.pub ` +

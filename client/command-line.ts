@@ -5,7 +5,7 @@ import { type ExitCode, exitCodes } from './exit-codes.ts';
 import { type CommandFailure, failure, failureFrom } from './failure.ts';
 import type { Gateway } from './gateway.ts';
 import { buildProgram } from './program.ts';
-import { whereOf } from './render/place.ts';
+import { describeTarget } from './render/place.ts';
 import { printNote } from './terminal/output.ts';
 import { printFailure } from './terminal/print-failure.ts';
 
@@ -21,7 +21,7 @@ export async function runCommandLine(
   overrides: Overrides = {},
 ): Promise<ExitCode> {
   let exitCode: ExitCode = exitCodes.done;
-  let options: GlobalOptions = { output: outputFormatIn(argv), color: !argv.includes('--no-color') };
+  let options: GlobalOptions = { output: detectOutputFormat(argv), color: !argv.includes('--no-color') };
   const withContext: WithContext =
     (work) =>
     async (...given) => {
@@ -34,7 +34,7 @@ export async function runCommandLine(
         await close();
       }
     };
-  const program = printThrough(io, buildProgram(withContext));
+  const program = redirectOutput(io, buildProgram(withContext));
   try {
     await program.parseAsync(argv.length === 0 ? ['--help'] : argv, { from: 'user' });
     return exitCode;
@@ -42,7 +42,7 @@ export async function runCommandLine(
     if (!(error instanceof CommanderError)) return printFailure(io, options, failureFrom(error));
     return error.exitCode === 0
       ? exitCodes.done
-      : printFailure(io, options, usageFailure(error, commandIn(program, argv)));
+      : printFailure(io, options, usageFailure(error, findCommandName(program, argv)));
   }
 }
 
@@ -61,13 +61,13 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
     return temporal.openGateway({ profile, address, site, env, isDevServer });
   };
   /** If no server was configured, show which one is used: the default may be the wrong one. */
-  const openNoted = async () => {
+  const connectWithNote = async () => {
     const opened = await connect();
     const { assumed } = opened.place;
     if (assumed)
       printNote(
         { io, options },
-        `Using ${whereOf(opened.place)}: ${assumed}.\nTo select a server, use --profile, --address, or \`temporal.profile\` in\nclusters.yaml.`,
+        `Using ${describeTarget(opened.place)}: ${assumed}.\nTo select a server, use --profile, --address, or \`temporal.profile\` in\nclusters.yaml.`,
       );
     return opened;
   };
@@ -80,7 +80,7 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
     runCommand: runCommandLine,
     // Do not cache a failed connection: a long-running server must be able to retry.
     connect: () =>
-      (gateway ??= openNoted().catch((error: unknown) => {
+      (gateway ??= connectWithNote().catch((error: unknown) => {
         gateway = undefined;
         throw error;
       })),
@@ -95,15 +95,15 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
 }
 
 async function isDevServer(address: string): Promise<boolean> {
-  const [{ isHeld }, { devServerAt }] = await Promise.all([
+  const [{ isHeld }, { devServerLockName }] = await Promise.all([
     import('../lab/host/lock.ts'),
     import('../lab/temporal/dev-place.ts'),
   ]);
-  return isHeld(devServerAt(address));
+  return isHeld(devServerLockName(address));
 }
 
 /** Makes commander throw instead of exiting, and print help through `io`. `printFailure` prints the errors. */
-function printThrough(io: Io, command: Command): Command {
+function redirectOutput(io: Io, command: Command): Command {
   const width = Math.min(io.columns, 100);
   command.exitOverride().configureOutput({
     writeOut: (text) => io.out(text),
@@ -113,11 +113,11 @@ function printThrough(io: Io, command: Command): Command {
     getErrHelpWidth: () => width,
     getOutHasColors: () => false,
   });
-  for (const subcommand of command.commands) printThrough(io, subcommand);
+  for (const subcommand of command.commands) redirectOutput(io, subcommand);
   return command;
 }
 
-function commandIn(program: Command, argv: readonly string[]): string | undefined {
+function findCommandName(program: Command, argv: readonly string[]): string | undefined {
   return argv.find((word) => program.commands.some((command) => command.name() === word));
 }
 
@@ -136,7 +136,7 @@ function usageFailure(error: CommanderError, command: string | undefined): Comma
 }
 
 /** Runs before option parsing, so that parse errors also use the requested format. */
-function outputFormatIn(argv: readonly string[]): GlobalOptions['output'] {
+function detectOutputFormat(argv: readonly string[]): GlobalOptions['output'] {
   const match = /(?:^|\s)(?:-o|--output)[=\s]?(json|yaml)\b/.exec(argv.join(' '));
   return (match?.[1] as 'json' | 'yaml' | undefined) ?? 'text';
 }

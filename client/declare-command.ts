@@ -26,8 +26,8 @@ export function durationOption(
   initial?: string,
   minimum?: string,
 ): Option {
-  const parse = (written: string) => {
-    const ms = parseDuration(written);
+  const parse = (value: string) => {
+    const ms = parseDuration(value);
     if (ms === undefined) throw new InvalidArgumentError(`Expected ${durationExamples}.`);
     if (ms === 0) throw new InvalidArgumentError('Expected a duration greater than zero.');
     if (minimum !== undefined && ms < (parseDuration(minimum) ?? 0))

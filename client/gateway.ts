@@ -1,34 +1,34 @@
 import type { Check } from '../domain/check.ts';
-import type { BrakeReading, BrakeRelease, BrakeRequest, BrakeState } from '../domain/people/brake.ts';
-import type { Vote } from '../domain/people/gate.ts';
+import type { PauseReading, ResumeRequest, PauseRequest, PauseState } from '../domain/people/brake.ts';
+import type { ApprovalResponse } from '../domain/people/gate.ts';
 import type { AbortRequest, RecoveryRequest, ResolveStep, RunState } from '../domain/run/run.ts';
-import type { GatheredLook } from '../must-gather/gathered-look.ts';
+import type { GatheredObservation } from '../must-gather/gathered-look.ts';
 import type { CheckRef } from '../worker/scheduled-checks.ts';
-import type { Delivery, HealthCheckResult, RecoveryResult, VoteAnswer } from '../workflows/messages.ts';
+import type { Delivery, HealthCheckResult, RecoveryResult, ApprovalResult } from '../workflows/messages.ts';
 
 /**
  * The Temporal operations that commands use, implemented in `temporal/gateway.ts`. Commands do not import the SDK, so
  * `cpr --help` starts fast and tests need no server. Every function throws only `CommandFailure`.
  */
 export interface Gateway {
-  readonly place: TemporalPlace;
+  readonly place: TemporalTarget;
   /** Runs a health check that does not propose a recovery. Throws `NoWorker` if no worker is running. */
   diagnose(cluster: string, options: WaitOptions): Promise<HealthCheckResult>;
   /** The observation from a new health check, or from the earlier one identified by `check`. */
-  gather(cluster: string, options: WaitOptions & { check?: string | undefined }): Promise<GatheredLook>;
+  gather(cluster: string, options: WaitOptions & { check?: string | undefined }): Promise<GatheredObservation>;
   /** Health checks by cluster, in a few calls regardless of fleet size. Needs no worker. */
   checks(): Promise<Map<string, ClusterChecks>>;
   /** The latest health check result; undefined if there is none within retention. Needs no worker. */
-  newestLook(checks: ClusterChecks): Promise<HealthCheckResult | undefined>;
+  latestCheckResult(checks: ClusterChecks): Promise<HealthCheckResult | undefined>;
   /** Starts a recovery or joins the open one. Throws `AnotherRecoveryOpen` if its runbook or node differs. */
   startRecovery(request: RecoveryRequest, runbook: string): Promise<StartedRun>;
   /**
    * Starts a health check that proposes a recovery, or makes the running one recheck. Needs no worker: the check waits
    * for one, independently of the caller.
    */
-  callForCheck(cluster: string, calledBy: string): Promise<{ started: boolean }>;
+  requestHealthCheck(cluster: string, calledBy: string): Promise<{ started: boolean }>;
   /** Notifies an open run of resolved alerts. */
-  tellResolved(run: RunRef, alerts: string[]): Promise<void>;
+  notifyAlertsResolved(run: RunRef, alerts: string[]): Promise<void>;
   /** The latest recovery of a cluster, open or closed; undefined if there is none within retention. */
   newestRun(cluster: string): Promise<RunSummary | undefined>;
   /** The recovery with this run ID; undefined if there is none within retention. */
@@ -44,7 +44,7 @@ export interface Gateway {
   /** The interim report of an open run; needs a worker. */
   report(run: RunRef): Promise<string>;
   /** Returns a message instead of the run's response if the approval had to be sent as a signal. */
-  vote(run: RunRef, vote: Vote): Promise<VoteAnswer | string>;
+  vote(run: RunRef, vote: ApprovalResponse): Promise<ApprovalResult | string>;
   resolve(run: RunRef, decision: ResolveStep): Promise<string>;
   abort(run: RunRef, request: AbortRequest): Promise<string>;
   /** Ends a run that is waiting for approval, so that another can start. */
@@ -53,7 +53,7 @@ export interface Gateway {
   testNotifiers(cluster: string, options: WaitOptions & { by: string }): Promise<Delivery[]>;
   /** The latest notifications with failed deliveries. Needs no worker. */
   undelivered(cluster: string): Promise<Undelivered[]>;
-  brake: BrakeGateway;
+  brake: PauseGateway;
   schedule: ScheduleGateway;
   searchAttributes: SearchAttributeGateway;
   /** Whether a workflow with this ID is open. Needs no worker. */
@@ -62,7 +62,7 @@ export interface Gateway {
   close(): Promise<void>;
 }
 
-export interface TemporalPlace {
+export interface TemporalTarget {
   address: string;
   namespace: string;
   /** Base URL of the Web UI, if known. */
@@ -134,17 +134,17 @@ export interface SearchAttributeGateway {
   register(): Promise<void>;
 }
 
-export interface BrakeGateway {
+export interface PauseGateway {
   /** Whether recoveries are paused. Needs no worker. */
-  read(cluster: string): Promise<BrakeReading>;
+  read(cluster: string): Promise<PauseReading>;
   /** The full state of an active pause. Needs a worker. */
-  state(cluster: string): Promise<BrakeState>;
+  state(cluster: string): Promise<PauseState>;
   /**
    * `on already`: recoveries were already paused. `unconfirmed`: no worker has validated the request yet, and runs wait
    * until one does. Throws `RefusedByRun` if the request is invalid.
    */
-  putOn(request: BrakeRequest): Promise<'on' | 'on already' | 'unconfirmed'>;
-  release(cluster: string, release: BrakeRelease): Promise<string>;
+  pause(request: PauseRequest): Promise<'on' | 'on already' | 'unconfirmed'>;
+  resume(cluster: string, release: ResumeRequest): Promise<string>;
 }
 
 /** Read-only checks, apart from starting the workflow that runs the worker's access check. */

@@ -84,16 +84,16 @@ function keyOf(name: string): string {
 
 /** Replaces a link with the `cpr explain` command for its target. Web URLs are shown as is. */
 export function linkFrom(manual: readonly Topic[], page: string) {
-  return (target: string, words: string, before = ''): string | undefined => {
-    if (/^https?:/.test(target)) return `${words} (${target})`;
+  return (target: string, linkText: string, before = ''): string | undefined => {
+    if (/^https?:/.test(target)) return `${linkText} (${target})`;
     const [path = '', anchor = ''] = target.split('#');
     const on = manual.filter((topic) => topic.page === (path === '' ? page : pageAt(path)));
     const topic = on.find(({ name }) => keyOf(name) === keyOf(anchor)) ?? on.find(({ isPage }) => isPage);
     if (!topic) return undefined;
     const name = /^[\w-]+$/.test(topic.name) ? topic.name : anchor;
-    const isOnlyName = words === path || (words === topic.name && /[a-z][A-Z]/.test(words));
-    if (!isOnlyName) return `${words} (\`cpr explain ${name}\`)`;
-    return isWithinSentence(before) ? words : `\`cpr explain ${name}\``;
+    const isOnlyName = linkText === path || (linkText === topic.name && /[a-z][A-Z]/.test(linkText));
+    if (!isOnlyName) return `${linkText} (\`cpr explain ${name}\`)`;
+    return isWithinSentence(before) ? linkText : `\`cpr explain ${name}\``;
   };
 }
 

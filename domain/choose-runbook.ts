@@ -1,4 +1,4 @@
-import { isMendedBy } from './diagnosis/causes.ts';
+import { isFixedBy } from './diagnosis/causes.ts';
 import type { Finding } from './diagnosis/finding.ts';
 import type { Runbook } from './run/runbook.ts';
 import { runbooks } from './runbooks.ts';
@@ -18,10 +18,10 @@ export interface Choice {
 export function chooseRunbook(findings: Finding[], named?: string): Choice | undefined {
   const relevant = findingsOn(findings, named);
   const choices = runbooks.flatMap((runbook): Choice[] => {
-    const fitting = relevant.filter((finding) => isMendedBy(runbook.name, finding));
-    const [finding] = fitting;
-    if (!finding || findings.some(({ code }) => runbook.notBeside?.includes(code))) return [];
-    const nodes = [...new Set(fitting.flatMap(({ node }) => node ?? []))];
+    const matching = relevant.filter((finding) => isFixedBy(runbook.name, finding));
+    const [finding] = matching;
+    if (!finding || findings.some(({ code }) => runbook.blockedBy?.includes(code))) return [];
+    const nodes = [...new Set(matching.flatMap(({ node }) => node ?? []))];
     const node = nodes.length === 1 || runbook.oneAfterAnother ? nodes[0] : undefined;
     return [{ runbook, finding, ...(node === undefined ? {} : { node }) }];
   });

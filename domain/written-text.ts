@@ -3,12 +3,12 @@
  * tools may save UTF-16 or insert unusual spaces and invisible characters. Legacy code pages are not guessed: invalid
  * bytes become U+FFFD.
  */
-export function writtenText(bytes: Uint8Array): string {
-  return plainSpaces(decoded(bytes));
+export function decodeTextFile(bytes: Uint8Array): string {
+  return normalizeWhitespace(decodeText(bytes));
 }
 
 /** Detects the encoding from the byte order mark or, without one, from the zero bytes in UTF-16 plain text. */
-export function decoded(bytes: Uint8Array): string {
+export function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes;
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
@@ -16,7 +16,7 @@ export function decoded(bytes: Uint8Array): string {
 }
 
 /** Normalizes line endings to `\n` and all spaces to U+0020, and removes invisible marks. */
-export function plainSpaces(text: string): string {
+export function normalizeWhitespace(text: string): string {
   return text
     .replaceAll(/\r\n?/g, '\n')
     .replaceAll(/[\p{Zs}\p{Zl}\p{Zp}]/gu, ' ')

@@ -14,7 +14,7 @@ import { adminKubeconfig, type Lab, labOf, type LabState, labStatus, openLab, wr
 import { requireSpace } from './host/disk.ts';
 import { withLock } from './host/lock.ts';
 import { during, type Progress } from './host/progress.ts';
-import { noLabHere, thisMachine } from './host/requirements.ts';
+import { unsupportedHostReason, thisMachine } from './host/requirements.ts';
 import { saveAndRaiseLimits } from './node/host-state.ts';
 import { networkUp } from './node/network.ts';
 import { createNode, foreignLab, startNode } from './node/node.ts';
@@ -58,11 +58,11 @@ export async function labUp({
   chooseSource,
 }: UpOptions): Promise<Lab> {
   const settings = labSettings();
-  const impossible = noLabHere(thisMachine());
-  if (impossible) throw new Error(impossible);
+  const unsupportedReason = unsupportedHostReason(thisMachine());
+  if (unsupportedReason) throw new Error(unsupportedReason);
   return withLock(settings.dir, { what: 'lab up', progress, signal }, async () => {
     const running = await openLab(settings);
-    if (running && (await isWhole(running))) {
+    if (running && (await isIntact(running))) {
       requirePlatform(running, platform);
       requireOperator(running, etcdOperator);
       await startPlatform(running);
@@ -70,7 +70,7 @@ export async function labUp({
       progress.say(`The lab is already up${ready === true ? '' : `; ${ready}`}.`);
       return worker ? withWorker(running, { progress, signal }) : running;
     }
-    requireOwnName(settings);
+    requireUniqueName(settings);
     if (isAnythingLeft(settings)) {
       const what = 'partially started lab removed';
       await during(progress, what, () => clean(settings));
@@ -88,7 +88,7 @@ export async function labUp({
   });
 }
 
-function requireOwnName(settings: LabSettings): void {
+function requireUniqueName(settings: LabSettings): void {
   const other = foreignLab(settings);
   if (other === undefined) return;
   throw new Error(
@@ -113,7 +113,7 @@ function requireOperator(lab: Lab, wanted: EtcdOperator | undefined): void {
 }
 
 /** A lab with a powered-off node or an unresponsive API is rebuilt. */
-async function isWhole(lab: Lab): Promise<boolean> {
+async function isIntact(lab: Lab): Promise<boolean> {
   const { nodes } = await labStatus(lab.settings);
   if (nodes.some(({ running }) => !running)) return false;
   return lab.api.get('/readyz').then(

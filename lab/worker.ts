@@ -16,9 +16,9 @@ import { nodeDir, WORKER } from './settings.ts';
 
 /** Space for the worker node's container images. */
 const DISK_BYTES = 1e9;
-const JOINED_MS = 3 * 60_000;
+const JOIN_TIMEOUT_MS = 3 * 60_000;
 
-interface Joining {
+interface JoinOptions {
   progress: Progress;
   signal?: AbortSignal | undefined;
 }
@@ -27,7 +27,7 @@ interface Joining {
  * Adds a worker node to the lab if it has none. On interruption, removes the node again and leaves the masters
  * unchanged. Leftovers from a killed command are removed first.
  */
-export async function withWorker(lab: Lab, { progress, signal }: Joining): Promise<Lab> {
+export async function withWorker(lab: Lab, { progress, signal }: JoinOptions): Promise<Lab> {
   const { settings } = lab;
   const state = readState(settings);
   if (!state || state.worker) return lab;
@@ -44,7 +44,7 @@ export async function withWorker(lab: Lab, { progress, signal }: Joining): Promi
   return labOf(settings, complete);
 }
 
-async function addWorker(lab: Lab, state: LabState, { progress, signal }: Joining): Promise<void> {
+async function addWorker(lab: Lab, state: LabState, { progress, signal }: JoinOptions): Promise<void> {
   const { settings } = lab;
   await during(progress, `${WORKER} booted, SSH reachable`, async () => {
     await makeSshFiles(settings);
@@ -54,7 +54,7 @@ async function addWorker(lab: Lab, state: LabState, { progress, signal }: Joinin
     await startNode(settings, WORKER);
     await waitForSsh(settings, WORKER, signal);
   });
-  const options = { withinMs: JOINED_MS, signal, usually: '20 s' };
+  const options = { withinMs: JOIN_TIMEOUT_MS, signal, usually: '20 s' };
   await showWaiting(progress, `${WORKER} Ready and serving`, () => joined(lab), options);
 }
 

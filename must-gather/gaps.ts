@@ -1,6 +1,6 @@
 import { valueOf } from '../domain/cluster/reading.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
-import type { GatheredLook } from './gathered-look.ts';
+import type { GatheredObservation } from './gathered-look.ts';
 
 /** Information that a diagnosis needs but the must-gather lacks. Listed most useful first. */
 export interface Gap {
@@ -10,13 +10,13 @@ export interface Gap {
   ask: string;
 }
 
-export function gapsIn({ observation, etcd }: GatheredLook, findings: Finding[]): Gap[] {
+export function gapsIn({ observation, etcd }: GatheredObservation, findings: Finding[]): Gap[] {
   const { masters, platform } = observation;
   const members = [...masters.map(({ member }) => member), ...(etcd?.masters ?? []).map(({ view }) => view)];
   const unexplained = findings.flatMap(({ node, cause, severity }) =>
     cause || severity === 'info' ? [] : node,
   );
-  const silent = masters.filter(
+  const notReporting = masters.filter(
     ({ name, node, kubelet, kubeletLog }) =>
       unexplained.includes(name) &&
       valueOf(node)?.ready === 'Unknown' &&
@@ -37,7 +37,7 @@ export function gapsIn({ observation, etcd }: GatheredLook, findings: Finding[])
       what: 'the status of the etcd members',
       ask: `oc rsh -n openshift-etcd etcd-${masters[0]?.name ?? '<master>'} etcdctl endpoint status --cluster -w table`,
     },
-    ...silent.map(({ name }) => ({
+    ...notReporting.map(({ name }) => ({
       what: `why the kubelet on ${name} is not reporting`,
       ask: `ssh core@${name} sudo journalctl -u kubelet --since -1h`,
     })),

@@ -6,24 +6,24 @@ import { fieldsOf } from '../domain/people/input.ts';
 import { isNodeName } from './node-name.ts';
 
 /** All inputs of a diagnosis, saved in a cpr-specific file alongside the standard must-gather files. */
-export interface GatheredLook {
+export interface GatheredObservation {
   observation: Observation;
   open: Reading<OpenWork>;
   etcd?: EtcdObservation;
 }
 
-export const lookFile = 'cpr-look.json';
+export const observationFile = 'cpr-look.json';
 
 /** Throws if the text is not a saved observation. */
-export function parseLook(text: string): GatheredLook {
-  const look = fieldsOf(JSON.parse(text));
-  const { cluster, at, masters, platform } = fieldsOf(look?.observation) ?? {};
-  const isLook =
+export function parseGatheredObservation(text: string): GatheredObservation {
+  const gathered = fieldsOf(JSON.parse(text));
+  const { cluster, at, masters, platform } = fieldsOf(gathered?.observation) ?? {};
+  const isValid =
     typeof cluster === 'string' &&
     !Number.isNaN(Date.parse(String(at))) &&
     Array.isArray(masters) &&
     masters.every((master) => isNodeName(fieldsOf(master)?.name));
-  if (!isLook || !fieldsOf(platform) || !fieldsOf(look?.open)) throw new Error('not a cpr observation file');
+  if (!isValid || !fieldsOf(platform) || !fieldsOf(gathered?.open)) throw new Error('not a cpr observation file');
   // The reader validates the remaining fields by running a diagnosis before it relies on them.
-  return look as unknown as GatheredLook;
+  return gathered as unknown as GatheredObservation;
 }

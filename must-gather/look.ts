@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { unknown } from '../domain/cluster/reading.ts';
 import { diagnose } from '../domain/diagnosis/diagnose.ts';
 import { gapsIn } from './gaps.ts';
-import { type GatheredLook, lookFile, parseLook } from './gathered-look.ts';
+import { type GatheredObservation, observationFile, parseGatheredObservation } from './gathered-look.ts';
 import { dropBroken } from './observe/broken.ts';
 import { etcdObservationOf } from './observe/etcd.ts';
 import { nameOfCluster, observationOf } from './observe/observation.ts';
 import { entriesOfArchive } from './read/archive.ts';
 import { collect, type Collected, isEmpty } from './read/collect.ts';
 import { entriesOfDirectory } from './read/directory.ts';
-import type { Watch } from './read/entry.ts';
+import type { ReadHooks } from './read/entry.ts';
 
-export interface MustGatherLook extends GatheredLook {
+export interface MustGatherResult extends GatheredObservation {
   /** What could not be read, and why. */
   damage: string[];
   /** Bytes read from disk. */
@@ -31,13 +31,13 @@ class MustGatherError extends Error {
 }
 
 /** Reads a must-gather as an observation of its cluster. */
-export async function lookAtMustGather(
+export async function readMustGather(
   path: string,
-  { signal, progress }: Pick<Watch, 'signal' | 'progress'>,
-): Promise<MustGatherLook> {
+  { signal, progress }: Pick<ReadHooks, 'signal' | 'progress'>,
+): Promise<MustGatherResult> {
   const damage: string[] = [];
   let bytes = 0;
-  const watch: Watch = {
+  const watch: ReadHooks = {
     signal,
     progress: (read, of) => progress((bytes = read), of),
     damaged: (what) => void damage.push(what),
@@ -45,20 +45,20 @@ export async function lookAtMustGather(
   const entries = (await isDirectory(path)) ? entriesOfDirectory(path, watch) : entriesOfArchive(path, watch);
   const collected = await collect(entries, watch.damaged);
   await requireOne(path, collected, damage);
-  return { ...lookIn(collected, watch), damage, bytes };
+  return { ...observationIn(collected, watch), damage, bytes };
 }
 
 /** Uses the observation saved by `cpr gather`, if any. Otherwise builds one from the standard must-gather files. */
-function lookIn(collected: Collected, { damaged }: Watch): GatheredLook {
+function observationIn(collected: Collected, { damaged }: ReadHooks): GatheredObservation {
   try {
     if (collected.look !== undefined) {
-      const look = parseLook(collected.look);
+      const gathered = parseGatheredObservation(collected.look);
       // A file that was edited or written by another version may lack fields that a diagnosis needs.
-      gapsIn(look, diagnose(look.observation, look.open, look.etcd));
-      return look;
+      gapsIn(gathered, diagnose(gathered.observation, gathered.open, gathered.etcd));
+      return gathered;
     }
   } catch {
-    damaged(`${lookFile}: not readable by this version of cpr, so the other files were used instead`);
+    damaged(`${observationFile}: not readable by this version of cpr, so the other files were used instead`);
   }
   dropBroken(collected, damaged);
   const observation = observationOf(collected, nameOfCluster(collected));
@@ -97,17 +97,17 @@ async function requireOne(path: string, collected: Collected, damage: string[]):
   const unpack = await unpackerOf(path);
   const because = damage[0] === undefined ? '' : ` (${damage[0]})`;
   const inner = archive && join(path, archive);
-  throw new MustGatherError(`No must-gather found in ${path}${because}.`, nextIf(unpack, inner));
+  throw new MustGatherError(`No must-gather found in ${path}${because}.`, nextStepFor(unpack, inner));
 }
 
-function nextIf(unpack: string | undefined, archive: string | undefined): string {
+function nextStepFor(unpack: string | undefined, archive: string | undefined): string {
   if (unpack !== undefined) return `Extract it with \`${unpack}\`, then specify the directory.`;
   if (archive !== undefined) return `Specify an archive inside it, such as ${archive}.`;
   return 'A must-gather has directories such as cluster-scoped-resources and namespaces. Create one with `oc adm must-gather`.';
 }
 
 /** Magic bytes of the archive formats that need an external program. */
-const others: [magic: string, command: string][] = [
+const externalFormats: [magic: string, command: string][] = [
   ['fd377a585a00', 'tar -xJf'],
   ['425a68', 'tar -xjf'],
   ['28b52ffd', 'tar --zstd -xf'],
@@ -118,6 +118,6 @@ async function unpackerOf(path: string): Promise<string | undefined> {
   if (await isDirectory(path)) return undefined;
   await using file = await openFile(path);
   const { buffer } = await file.read(Buffer.alloc(6), 0, 6, 0);
-  const [, command] = others.find(([magic]) => buffer.toString('hex').startsWith(magic)) ?? [];
+  const [, command] = externalFormats.find(([magic]) => buffer.toString('hex').startsWith(magic)) ?? [];
   return command && `${command} ${path}`;
 }

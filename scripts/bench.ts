@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { abortOnInterrupt } from '../lab/host/interrupt.ts';
 import { terminalProgress } from '../lab/host/progress.ts';
-import { noLabHere, thisMachine } from '../lab/host/requirements.ts';
+import { unsupportedHostReason, thisMachine } from '../lab/host/requirements.ts';
 import { labDown, labUp, openLab } from '../lab/lab.ts';
 import { resolveTemporalBinary } from '../lab/temporal/binary.ts';
 import { type CheckRates, measureChecks } from './bench/checks.ts';
@@ -61,13 +61,13 @@ if (positionals[0] === 'start') {
   process.exit(0);
 }
 const progress = terminalProgress();
-const say = (text: string) => progress.say(text);
-const signal = abortOnInterrupt(() => say('Stopping and cleaning up.'));
+const log = (text: string) => progress.say(text);
+const signal = abortOnInterrupt(() => log('Stopping and cleaning up.'));
 if (positionals[0] === 'checks') {
-  printChecks(await measureChecks(await resolveTemporalBinary({ progress, signal }), { say, signal }));
+  printChecks(await measureChecks(await resolveTemporalBinary({ progress, signal }), { say: log, signal }));
   process.exit(0);
 }
-const reason = noLabHere(thisMachine());
+const reason = unsupportedHostReason(thisMachine());
 if (reason) {
   console.error(reason);
   process.exit(1);
@@ -79,14 +79,14 @@ try {
   const incident = incidents[positionals[0] ?? ''];
   if (incident) {
     const lab = await labUp({ progress, signal, worker: true });
-    printRunbook(await measureRunbook(incident, lab, say));
+    printRunbook(await measureRunbook(incident, lab, log));
   } else if (positionals[0] === 'etcd')
-    printEtcd(await measureEtcd(await labUp({ progress, signal, platform: 'main' }), say));
+    printEtcd(await measureEtcd(await labUp({ progress, signal, platform: 'main' }), log));
   else if (positionals[0] === 'quorum')
-    printQuorum(await measureQuorum(await labUp({ progress, signal, platform: 'main' }), say));
+    printQuorum(await measureQuorum(await labUp({ progress, signal, platform: 'main' }), log));
   else {
     await labUp({ progress, signal });
-    print(await measureResume(say), await measureKubelet(say));
+    print(await measureResume(log), await measureKubelet(log));
   }
 } finally {
   if (!ranBefore) await labDown({ progress });

@@ -10,7 +10,7 @@ import { workflowBundle } from '../worker/bundle.ts';
 const root = join(import.meta.dirname, '..');
 const dist = join(root, 'dist');
 /** The folders with files that the code reads or runs. */
-const besideCode = ['activities', 'deploy', 'lab'];
+const assetFolders = ['activities', 'deploy', 'lab'];
 
 await rm(dist, { recursive: true, force: true });
 const { code, stdout, stderr } = await run(
@@ -18,14 +18,14 @@ const { code, stdout, stderr } = await run(
   { cwd: root },
 );
 if (code !== 0) throw new Error(`Building dist/ failed. Compiler output:\n${stdout}${stderr}`);
-for (const folder of besideCode) {
-  await cp(join(root, folder), join(dist, folder), { recursive: true, filter: isNoCode });
+for (const folder of assetFolders) {
+  await cp(join(root, folder), join(dist, folder), { recursive: true, filter: isAsset });
 }
 const { codePath } = await workflowBundle();
 await cp(codePath, join(dist, 'worker', 'workflows.js'));
-await makeRoomForNpm();
+await replaceNpmLink();
 
-function isNoCode(file: string): boolean {
+function isAsset(file: string): boolean {
   return !file.endsWith('.ts');
 }
 
@@ -34,7 +34,7 @@ function isNoCode(file: string): boolean {
  * about to unpack the package (npm/cli#6984). This replaces the link with an empty folder. Nothing else is unpacked
  * yet, because npm handles packages with bundled dependencies first.
  */
-async function makeRoomForNpm(): Promise<void> {
+async function replaceNpmLink(): Promise<void> {
   const { npm_config_global: isGlobal, npm_config_global_prefix: prefix } = process.env;
   if (isGlobal !== 'true' || !prefix) return;
   const folder = join(prefix, 'lib', 'node_modules', 'control-plane-recovery');

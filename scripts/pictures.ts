@@ -1,8 +1,8 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommandLine } from '../client/command-line.ts';
-import { onSimulatedStage } from '../client/commands/demo/simulated-stage.ts';
-import type { Stage } from '../client/commands/demo/stage.ts';
+import { withSimulatedEnvironment } from '../client/commands/demo/simulated-stage.ts';
+import type { DemoEnvironment } from '../client/commands/demo/stage.ts';
 import { SHORT_DIGEST } from '../client/render/view.ts';
 import { openGateway } from '../client/temporal/gateway.ts';
 import { processIo } from '../client/terminal/process-io.ts';
@@ -20,17 +20,17 @@ const [begin, end] = ['<!-- session: npm run pictures -->\n', '<!-- end of sessi
 const progress = terminalProgress();
 const io = processIo();
 await ensureCommands([BROWSER], progress, io.signal);
-await onSimulatedStage({ progress, signal: io.signal }, async (stage) => {
+await withSimulatedEnvironment({ progress, signal: io.signal }, async (stage) => {
   const { cluster } = stage;
-  const looked = [await typed(stage, `diagnose ${cluster}`), await typed(stage, `recover ${cluster}`)];
-  const digest = await photograph(stage);
-  const approved = await typed(stage, `approve ${cluster} --digest ${digest} --wait`);
-  await writeSession([...looked, approved].join('\n'));
+  const transcripts = [await transcriptOf(stage, `diagnose ${cluster}`), await transcriptOf(stage, `recover ${cluster}`)];
+  const digest = await screenshotPlan(stage);
+  const approved = await transcriptOf(stage, `approve ${cluster} --digest ${digest} --wait`);
+  await writeSession([...transcripts, approved].join('\n'));
 });
 progress.say(`Wrote ${pictures}/run.png and the session in README.md.`);
 
 /** Returns a command and its output on an 80-column terminal. */
-async function typed({ temporal, inventory }: Stage, line: string): Promise<string> {
+async function transcriptOf({ temporal, inventory }: DemoEnvironment, line: string): Promise<string> {
   let shown = `$ cpr ${line}\n`;
   const env = { ...io.env, TEMPORAL_ADDRESS: temporal.address, CPR_CONFIG: inventory, CPR_USER: 'oncall' };
   const terminal = { live: false, interactive: false, color: false, columns: 80 };
@@ -40,7 +40,7 @@ async function typed({ temporal, inventory }: Stage, line: string): Promise<stri
 }
 
 /** Takes a screenshot of the plan awaiting approval, and returns the plan's short digest. */
-async function photograph({ temporal, cluster }: Stage): Promise<string> {
+async function screenshotPlan({ temporal, cluster }: DemoEnvironment): Promise<string> {
   const gateway = await openGateway({ address: temporal.address, env: io.env });
   try {
     const run = await gateway.newestRun(cluster);

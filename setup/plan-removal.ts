@@ -1,14 +1,14 @@
 import { rm } from 'node:fs/promises';
 import type { RealCluster } from '../worker/config/inventory.ts';
 import type { Admin } from './cluster/admin.ts';
-import { lookAtCluster } from './cluster/look.ts';
+import { inspectCluster } from './cluster/look.ts';
 import { stepsForRemoval } from './cluster/object-steps.ts';
-import { listMade, refuseOtherName } from './cluster/objects.ts';
-import { isAbout } from './cluster/same-cluster.ts';
+import { listManagedObjects, refuseOtherName } from './cluster/objects.ts';
+import { entryMatchesCluster } from './cluster/same-cluster.ts';
 import { setupError } from './error.ts';
 import { readEndpoint } from './files/kubeconfig.ts';
-import { type Places, placesOf } from './files/places.ts';
-import { changeFile, readIfThere } from './files/replace-file.ts';
+import { type ClusterPaths, clusterPaths } from './files/places.ts';
+import { changeFile, readIfExists } from './files/replace-file.ts';
 import { isOwnSshConfig } from './files/ssh-config.ts';
 import { withoutEntry } from './inventory/entry.ts';
 import { readClusters } from './inventory/read-entry.ts';
@@ -21,16 +21,16 @@ export async function planObjectRemoval(
   inventory: string,
 ): Promise<Step[]> {
   const entry = (await readClusters(inventory))[cluster];
-  const { uid, masters } = await lookAtCluster(api);
-  if (entry && !(await isAbout(entry, { uid, masters, endpoint }))) {
+  const { uid, masters } = await inspectCluster(api);
+  if (entry && !(await entryMatchesCluster(entry, { uid, masters, endpoint }))) {
     throw setupError('refused', `The kubeconfig points to a cluster other than ${cluster}.`, {
       where: endpoint.server,
       next: 'Select the correct cluster with --kubeconfig and --context.',
     });
   }
-  const made = await listMade(api);
-  refuseOtherName(made, cluster);
-  return stepsForRemoval(api, made);
+  const managed = await listManagedObjects(api);
+  refuseOtherName(managed, cluster);
+  return stepsForRemoval(api, managed);
 }
 
 /**
@@ -38,21 +38,21 @@ export async function planObjectRemoval(
  * still identify the cluster.
  */
 export async function planLocalRemoval(cluster: string, inventory: string): Promise<Step[]> {
-  const places = placesOf(inventory, cluster);
+  const paths = clusterPaths(inventory, cluster);
   const entry = (await readClusters(inventory))[cluster];
-  return [...(await removeEntry(places, cluster, entry)), ...(await removeFiles(places))];
+  return [...(await removeEntry(paths, cluster, entry)), ...(await removeFiles(paths))];
 }
 
-async function removeEntry(places: Places, cluster: string, entry: RealCluster | undefined): Promise<Step[]> {
+async function removeEntry(paths: ClusterPaths, cluster: string, entry: RealCluster | undefined): Promise<Step[]> {
   if (!entry) return [];
-  const { inventory } = places;
-  const isOurs = entry.api.kubeconfig === places.kubeconfig && (await isMade(places.kubeconfig));
+  const { inventory } = paths;
+  const isOurs = entry.api.kubeconfig === paths.kubeconfig && (await isCreatedBySetup(paths.kubeconfig));
   const step = { where: 'host', what: `${cluster} in ${inventory}` } as const;
   if (!isOurs) {
     const details = ['not created by cpr setup'];
-    return [{ ...step, change: 'left out', details, carryOut: async () => {} }];
+    return [{ ...step, change: 'left out', details, apply: async () => {} }];
   }
-  const carryOut = async () => {
+  const apply = async () => {
     let isEmpty = false;
     await changeFile(inventory, (bytes) => {
       const rest = withoutEntry(inventory, bytes, cluster);
@@ -62,27 +62,27 @@ async function removeEntry(places: Places, cluster: string, entry: RealCluster |
     // No user content is left, and an inventory without clusters is invalid.
     if (isEmpty) await rm(inventory);
   };
-  return [{ ...step, change: 'remove', details: [], carryOut }];
+  return [{ ...step, change: 'remove', details: [], apply: apply }];
 }
 
-async function removeFiles({ knownHosts, sshConfig, kubeconfig }: Places): Promise<Step[]> {
-  const ssh = await readIfThere(sshConfig);
+async function removeFiles({ knownHosts, sshConfig, kubeconfig }: ClusterPaths): Promise<Step[]> {
+  const ssh = await readIfExists(sshConfig);
   const isOurSsh = ssh !== undefined && isOwnSshConfig(ssh.toString('utf8'));
   const files = [
-    ...(isOurSsh && (await readIfThere(knownHosts)) ? [knownHosts] : []),
+    ...(isOurSsh && (await readIfExists(knownHosts)) ? [knownHosts] : []),
     ...(isOurSsh ? [sshConfig] : []),
-    ...((await isMade(kubeconfig)) ? [kubeconfig] : []),
+    ...((await isCreatedBySetup(kubeconfig)) ? [kubeconfig] : []),
   ];
   return files.map((what) => ({
     where: 'host',
     what,
     change: 'remove',
     details: [],
-    carryOut: () => rm(what, { force: true }),
+    apply: () => rm(what, { force: true }),
   }));
 }
 
-async function isMade(kubeconfig: string): Promise<boolean> {
-  const bytes = await readIfThere(kubeconfig);
+async function isCreatedBySetup(kubeconfig: string): Promise<boolean> {
+  const bytes = await readIfExists(kubeconfig);
   return bytes !== undefined && readEndpoint(bytes)?.madeFor !== undefined;
 }

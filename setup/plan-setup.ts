@@ -3,12 +3,12 @@ import { readManifests } from '../activities/access/manifests.ts';
 import { ownNamesOf } from '../activities/access/own-names.ts';
 import type { RealCluster } from '../worker/config/inventory.ts';
 import type { Admin } from './cluster/admin.ts';
-import { allAuthorities } from './cluster/authorities.ts';
-import { chooseAddresses, lookAtCluster, type SeenCluster } from './cluster/look.ts';
+import { buildCaBundle } from './cluster/authorities.ts';
+import { chooseAddresses, inspectCluster, type ClusterInfo } from './cluster/look.ts';
 import { stepsForObjects } from './cluster/object-steps.ts';
 import { compareObjects } from './cluster/objects.ts';
 import { credentialStep } from './files/credential-step.ts';
-import { type Places, placesOf } from './files/places.ts';
+import { type ClusterPaths, clusterPaths } from './files/places.ts';
 import { sshSteps } from './files/ssh-steps.ts';
 import type { Entry } from './inventory/entry.ts';
 import { inventoryStep } from './inventory/inventory-step.ts';
@@ -26,7 +26,7 @@ export interface SetupRequest {
 
 export interface SetupPlan {
   server: string;
-  seen: SeenCluster;
+  seen: ClusterInfo;
   masters: Record<string, string>;
   steps: Step[];
   /** Unresolved problems, one sentence each. */
@@ -42,8 +42,8 @@ export interface SetupPlan {
 /** Read-only. The steps are ordered so that an interrupted setup can be resumed. */
 export async function planSetup({ api, endpoint }: Admin, request: SetupRequest): Promise<SetupPlan> {
   const { cluster, inventory } = request;
-  const places = placesOf(inventory, cluster);
-  const seen = await lookAtCluster(api);
+  const paths = clusterPaths(inventory, cluster);
+  const seen = await inspectCluster(api);
   const identity = { uid: seen.uid, endpoint, masters: seen.masters };
   const written = await findEntry(inventory, cluster, identity);
   const masters = chooseAddresses(seen.masters, written?.masters);
@@ -51,20 +51,20 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const names = ownNamesOf(Object.keys(masters), seen.healthChecks);
   const manifests = [...readManifests(names, { pods }).values()].flat();
   const objects = stepsForObjects(api, await compareObjects(api, cluster, manifests));
-  const credential = await credentialStep(api, places.kubeconfig, {
+  const credential = await credentialStep(api, paths.kubeconfig, {
     cluster,
     uid: seen.uid,
-    endpoint: { ...endpoint, authorities: await allAuthorities(api, endpoint.authorities) },
+    endpoint: { ...endpoint, authorities: await buildCaBundle(api, endpoint.authorities) },
     master: Object.keys(masters)[0] ?? '',
   });
-  const isOwnSsh = !pods && !keepsSsh(written, places.sshConfig, request);
+  const isOwnSsh = !pods && !keepsSsh(written, paths.sshConfig, request);
   const ssh = isOwnSsh
-    ? await sshSteps(places, masters, { ...request, workers: seen.workers })
+    ? await sshSteps(paths, masters, { ...request, workers: seen.workers })
     : { steps: [], open: [], skippedWorkers: [], hostKeys: [] };
   const entry: Entry = {
-    api: apiIn(places, written, cluster),
+    api: apiIn(paths, written, cluster),
     ssh: {
-      ...(isOwnSsh && written?.ssh.config !== places.sshConfig && { config: beside(places.sshConfig) }),
+      ...(isOwnSsh && written?.ssh.config !== paths.sshConfig && { config: relativeToInventory(paths.sshConfig) }),
       ...userIn(request, written),
     },
     masters,
@@ -93,12 +93,12 @@ function userIn({ user }: SetupRequest, written: RealCluster | undefined): { use
 }
 
 /** If the entry sets a context, that context must exist in the new kubeconfig. */
-function apiIn({ kubeconfig }: Places, written: RealCluster | undefined, cluster: string): Entry['api'] {
+function apiIn({ kubeconfig }: ClusterPaths, written: RealCluster | undefined, cluster: string): Entry['api'] {
   if (written?.api.kubeconfig === kubeconfig) return {};
-  return { kubeconfig: beside(kubeconfig), ...(written?.api.context && { context: cluster }) };
+  return { kubeconfig: relativeToInventory(kubeconfig), ...(written?.api.context && { context: cluster }) };
 }
 
 /** The path relative to the inventory's directory. */
-function beside(file: string): string {
+function relativeToInventory(file: string): string {
   return `./${basename(file)}`;
 }

@@ -7,14 +7,14 @@ export interface Step {
   /** Details to review before confirming. */
   details: string[];
   /** Safe to repeat after an interruption. Called only if a change is needed. */
-  carryOut(): Promise<void>;
+  apply(): Promise<void>;
 }
 
-export function isToDo({ change }: Pick<Step, 'change'>): boolean {
+export function needsChange({ change }: Pick<Step, 'change'>): boolean {
   return change !== 'already so' && change !== 'left out';
 }
 
 /** A step that needs no change. */
 export function done(where: Step['where'], what: string, details: string[] = []): Step {
-  return { where, what, change: 'already so', details, carryOut: async () => {} };
+  return { where, what, change: 'already so', details, apply: async () => {} };
 }

@@ -1,24 +1,24 @@
-import type { CloserLooks, ObserveActivities, VerifyInput, VerifyResult } from '../activities/contract.ts';
+import type { DetailedObservations, ObserveActivities, VerifyInput, VerifyResult } from '../activities/contract.ts';
 import type { EtcdObserveActivities } from '../activities/etcd/contract.ts';
 import { failure } from '../activities/failure.ts';
-import type { LeaseActivities } from '../activities/lease/contract.ts';
-import type { QuorumActs } from '../domain/etcd-quorum-restore/acts.ts';
-import type { EtcdActs } from '../domain/etcd-recovery/acts.ts';
-import type { EtcdSpaceActs } from '../domain/etcd-space/acts.ts';
-import type { KubeletActs } from '../domain/kubelet-auth-recovery/acts.ts';
-import { proveGraduated, proveRecovered, proveServing } from '../domain/kubelet-auth-recovery/proof.ts';
-import type { KubeletRestartActs } from '../domain/kubelet-restart/acts.ts';
-import type { NodeCertificateActs } from '../domain/node-certificates/acts.ts';
-import { provePlatform } from '../domain/run/proof/platform.ts';
-import { simulatedActs } from './acts.ts';
+import type { OverrideActivities } from '../activities/lease/contract.ts';
+import type { QuorumActivities } from '../domain/etcd-quorum-restore/acts.ts';
+import type { EtcdRecoveryActivities } from '../domain/etcd-recovery/acts.ts';
+import type { EtcdSpaceActivities } from '../domain/etcd-space/acts.ts';
+import type { KubeletActivities } from '../domain/kubelet-auth-recovery/acts.ts';
+import { verifyFinalized, verifyRecovered, verifyNodeServing } from '../domain/kubelet-auth-recovery/proof.ts';
+import type { KubeletRestartActivities } from '../domain/kubelet-restart/acts.ts';
+import type { NodeCertificateActivities } from '../domain/node-certificates/acts.ts';
+import { verifyPlatformOperators } from '../domain/run/proof/platform.ts';
+import { simulatedKubeletActions } from './acts.ts';
 import { simulatedEtcdSpace } from './etcd-space.ts';
-import { simulatedEtcdActs, simulatedEtcdObserve } from './etcd/activities.ts';
-import { simulatedQuorumActs } from './etcd/quorum-acts.ts';
+import { simulatedEtcdActions, simulatedEtcdObserve } from './etcd/activities.ts';
+import { simulatedQuorumActions } from './etcd/quorum-acts.ts';
 import type { EtcdModel } from './etcd/state.ts';
-import { surveyOf } from './etcd/survey.ts';
+import { inspectionOf } from './etcd/survey.ts';
 import { simulatedKubeletRestart } from './kubelet-restart.ts';
-import { simulatedLadder } from './ladder.ts';
-import { simulatedLeases } from './leases.ts';
+import { simulatedStrategies } from './ladder.ts';
+import { simulatedOverrides } from './leases.ts';
 import { masterOf } from './looks/control-plane.ts';
 import { simulatedNodeCertificate } from './node-certificates.ts';
 import { evidenceOf, observationOf } from './observe.ts';
@@ -26,15 +26,15 @@ import type { SimulatedCluster } from './state.ts';
 
 /** All activities that access a cluster. Policy and approvers come from the real activities. */
 export type SimulatedActivities = Omit<ObserveActivities, 'readPolicy'> &
-  KubeletActs &
-  LeaseActivities &
+  KubeletActivities &
+  OverrideActivities &
   EtcdObserveActivities &
-  EtcdActs &
-  CloserLooks &
-  KubeletRestartActs &
-  NodeCertificateActs &
-  EtcdSpaceActs &
-  QuorumActs;
+  EtcdRecoveryActivities &
+  DetailedObservations &
+  KubeletRestartActivities &
+  NodeCertificateActivities &
+  EtcdSpaceActivities &
+  QuorumActivities;
 
 /** Activities for one simulated cluster, with the same contract as the real ones. */
 export function activitiesOn(
@@ -43,16 +43,16 @@ export function activitiesOn(
 ): SimulatedActivities {
   return {
     ...simulatedObservation(cluster, clock),
-    ...simulatedActs(cluster, clock),
+    ...simulatedKubeletActions(cluster, clock),
     ...simulatedEtcdObserve(() => withModel(cluster), clock),
-    ...simulatedEtcdActs(() => withModel(cluster)),
-    ...simulatedLadder(cluster, clock),
-    ...simulatedLeases(cluster),
+    ...simulatedEtcdActions(() => withModel(cluster)),
+    ...simulatedStrategies(cluster, clock),
+    ...simulatedOverrides(cluster),
     ...simulatedKubeletRestart(cluster, clock),
     ...simulatedNodeCertificate(cluster, clock),
     ...simulatedEtcdSpace(cluster),
-    ...simulatedQuorumActs(() => withModel(cluster), clock),
-    surveyEtcd: async () => surveyOf(withModel(cluster), clock()),
+    ...simulatedQuorumActions(() => withModel(cluster), clock),
+    surveyEtcd: async () => inspectionOf(withModel(cluster), clock()),
   };
 }
 
@@ -70,7 +70,7 @@ function simulatedObservation(
     observeKubelet: async ({ node }) => evidenceOf(cluster, node, clock()),
     verifyKubeletRecovery: async (input) => verify(cluster, input, clock()),
     verifyPlatform: async ({ node }) => {
-      const { proofs, missing } = provePlatform(observationOf(cluster, clock()), node);
+      const { proofs, missing } = verifyPlatformOperators(observationOf(cluster, clock()), node);
       if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
       return { proofs };
     },
@@ -84,7 +84,7 @@ function verify(cluster: SimulatedCluster, input: VerifyInput, now: Date): Verif
   const { kubelet, node, mirrorPods, etcd, apiServer } = master;
   if (!kubelet.known || !node.known || !mirrorPods.known || !etcd.known || !apiServer.known)
     throw failure('NotYetHealthy', `${name} could not be observed`);
-  const prove = { graduated: proveGraduated, recovered: proveRecovered, serving: proveServing }[stage];
+  const check = { graduated: verifyFinalized, recovered: verifyRecovered, serving: verifyNodeServing }[stage];
   const seen = {
     kubelet: kubelet.value,
     node: node.value,
@@ -92,7 +92,7 @@ function verify(cluster: SimulatedCluster, input: VerifyInput, now: Date): Verif
     etcd: etcd.value,
     apiServer: apiServer.value,
   };
-  const { proofs, missing } = prove(seen, { node: name, server, since, bootstrapOwed, etcdWasUnhealthy });
+  const { proofs, missing } = check(seen, { node: name, server, since, bootstrapOwed, etcdWasUnhealthy });
   if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
   return { proofs, evidence: kubelet.value };
 }

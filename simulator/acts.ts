@@ -2,13 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { failure } from '../activities/failure.ts';
 import { codeWithHash, nodeScripts } from '../activities/node-scripts/scripts.ts';
 import { matchCsr } from '../domain/cluster/kubelet/csr.ts';
-import type { KubeletActs } from '../domain/kubelet-auth-recovery/acts.ts';
+import type { KubeletActivities } from '../domain/kubelet-auth-recovery/acts.ts';
 import type { NodeRef } from '../domain/run/acts.ts';
 import { kubeletCsr } from './looks/control-plane.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 
 /** Simulated KubeletAuthRecovery actions. Like the real ones, they check first, so they are idempotent. */
-export function simulatedActs(cluster: SimulatedCluster, clock: () => Date) {
+export function simulatedKubeletActions(cluster: SimulatedCluster, clock: () => Date) {
   return {
     backUpKubelet: async (input) => {
       const { node: name, runId } = input;
@@ -61,7 +61,7 @@ export function simulatedActs(cluster: SimulatedCluster, clock: () => Date) {
     },
 
     approveKubeletCsr: async ({ node: name, ...approval }) => {
-      if (reachNode(cluster, name).certificate === 'present')
+      if (reachableNode(cluster, name).certificate === 'present')
         return { ...unchanged(`${name} already has its own certificate.`), name: '', uid: '' };
       const found = matchCsr(cluster.csrs, approval);
       if (found.match === 'none') throw failure('CsrNotYetThere', `no CSR from ${name} since the restart`);
@@ -122,10 +122,10 @@ export function simulatedActs(cluster: SimulatedCluster, clock: () => Date) {
       // Not recorded as an effect, because it does not change the control plane.
       return { changed: true, sentence: `Run ${runId} is marked as "${how}".` };
     },
-  } satisfies Partial<KubeletActs>;
+  } satisfies Partial<KubeletActivities>;
 }
 
-export function reachNode(cluster: SimulatedCluster, name: string): SimulatedNode {
+export function reachableNode(cluster: SimulatedCluster, name: string): SimulatedNode {
   const node = nodeIn(cluster, name);
   if (!node.sshReachable) throw failure('NodeUnreachable', `ssh ${name}: connect: Connection refused`);
   return node;
@@ -136,14 +136,14 @@ export function approvedNode(
   cluster: SimulatedCluster,
   { node: name, scripts }: NodeRef & { scripts?: Record<string, string> },
 ): SimulatedNode {
-  const node = reachNode(cluster, name);
-  if (isDeepStrictEqual(scripts, cluster.scripts) || areKept(scripts)) return node;
+  const node = reachableNode(cluster, name);
+  if (isDeepStrictEqual(scripts, cluster.scripts) || areAvailable(scripts)) return node;
   const sentence = `${name}: this worker does not have the approved node scripts; start a worker of the approved version, then retry`;
   throw failure('PreconditionFailed', sentence);
 }
 
 /** After a worker upgrade, the approved scripts may be from an earlier release. */
-function areKept(approved: Record<string, string> = {}): boolean {
+function areAvailable(approved: Record<string, string> = {}): boolean {
   const names = nodeScripts.filter((name) => approved[name] !== undefined);
   return names.length > 0 && names.every((name) => codeWithHash(name, approved[name]) !== undefined);
 }

@@ -1,11 +1,11 @@
-import type { CloserLooks } from '../activities/contract.ts';
+import type { DetailedObservations } from '../activities/contract.ts';
 import { failure } from '../activities/failure.ts';
 import { snapshotDirectory } from '../domain/cluster/etcd/names.ts';
 import { known, unknown } from '../domain/cluster/reading.ts';
-import type { EtcdSpaceActs } from '../domain/etcd-space/acts.ts';
+import type { EtcdSpaceActivities } from '../domain/etcd-space/acts.ts';
 import { outlookOf } from '../domain/etcd-space/outlook.ts';
-import type { EtcdSpacePins } from '../domain/etcd-space/pins.ts';
-import { isFilledBy, largestOf, roomForCopy } from '../domain/etcd-space/room.ts';
+import type { EtcdSpaceParameters } from '../domain/etcd-space/pins.ts';
+import { isFilledBy, largestOf, spaceForDefragmentation } from '../domain/etcd-space/room.ts';
 import { sizeOf } from '../domain/text.ts';
 import { change, unchanged } from './acts.ts';
 import { kindsIn, spaceOn } from './etcd/database.ts';
@@ -17,7 +17,7 @@ import type { SimulatedCluster } from './state.ts';
 /** Simulated EtcdSpace activities. Like the real ones, they check first, so they are idempotent. */
 export function simulatedEtcdSpace(
   cluster: SimulatedCluster,
-): Pick<CloserLooks, 'measureEtcdSpace'> & EtcdSpaceActs {
+): Pick<DetailedObservations, 'measureEtcdSpace'> & EtcdSpaceActivities {
   return {
     measureEtcdSpace: async () => {
       const model = 'model' in cluster ? (cluster as EtcdModel).model : {};
@@ -34,7 +34,7 @@ export function simulatedEtcdSpace(
     },
 
     saveEtcdSnapshot: async ({ pins }) => {
-      const { model } = askAll(cluster, pins);
+      const { model } = requireAllMembers(cluster, pins);
       const taken = { path: `${snapshotDirectory(pins.runId)}/snapshot.db`, revision: 80_050 };
       if (model.snapshots.includes(pins.runId))
         return { ...unchanged(`${taken.path} already exists.`), ...taken };
@@ -46,14 +46,14 @@ export function simulatedEtcdSpace(
     },
 
     compactEtcd: async ({ pins }) => {
-      const { database } = askAll(cluster, pins).model;
+      const { database } = requireAllMembers(cluster, pins).model;
       if (!database || database.historyBytes === 0) return unchanged('There is no history to compact.');
       database.historyBytes = 0;
       return change(cluster, 'compact', 'Compacted the history of all objects.');
     },
 
     proveObjectsFit: async ({ pins }) => {
-      const { model } = askAll(cluster, pins);
+      const { model } = requireAllMembers(cluster, pins);
       const space = spaceOn(model, pins.executor.node);
       const { inUseBytes, quotaBytes } = space;
       const filled = `${sizeOf(inUseBytes)} of the ${sizeOf(quotaBytes)} quota is in use after compaction`;
@@ -63,7 +63,7 @@ export function simulatedEtcdSpace(
     },
 
     defragmentNext: async ({ pins }) => {
-      const etcd = askAll(cluster, pins);
+      const etcd = requireAllMembers(cluster, pins);
       const { database } = etcd.model;
       const [next, ...others] = toDefragment(etcd, pins);
       if (!database || next === undefined)
@@ -74,7 +74,7 @@ export function simulatedEtcdSpace(
           'PreconditionFailed',
           `etcd on ${database.defragmenting} is currently being defragmented`,
         );
-      if (space.freeBytes < roomForCopy(space))
+      if (space.freeBytes < spaceForDefragmentation(space))
         throw failure(
           'PreconditionFailed',
           `${next} does not have enough space for defragmentation: ${sizeOf(space.freeBytes)} free`,
@@ -85,7 +85,7 @@ export function simulatedEtcdSpace(
     },
 
     disarmNoSpace: async ({ pins }) => {
-      const { model } = askAll(cluster, pins);
+      const { model } = requireAllMembers(cluster, pins);
       if (model.alarms === undefined) return unchanged('No NOSPACE alarm is active.');
       const full = pins.members.find(({ node }) => isFull(model, node));
       if (full)
@@ -95,7 +95,7 @@ export function simulatedEtcdSpace(
     },
 
     proveSpace: async ({ pins }) => {
-      const { model } = askAll(cluster, pins);
+      const { model } = requireAllMembers(cluster, pins);
       if (model.alarms) throw failure('NotYetHealthy', `the ${model.alarms} alarm is active`);
       const proofs = ['no member reports an alarm', 'etcd commits writes', 'all members have the same hash'];
       const space = spaceOn(model, pins.executor.node);
@@ -106,23 +106,23 @@ export function simulatedEtcdSpace(
 }
 
 /** Every action requires all members in the plan to respond. */
-function askAll(cluster: SimulatedCluster, { members }: EtcdSpacePins): EtcdModel {
+function requireAllMembers(cluster: SimulatedCluster, { members }: EtcdSpaceParameters): EtcdModel {
   if (!('model' in cluster)) throw failure('PreconditionFailed', `${cluster.name} has no alarm`);
   const etcd = cluster as EtcdModel;
-  const silent = members.find(({ node, memberId }) => serving(etcd, node)?.id !== memberId);
-  if (!silent) return etcd;
-  const because = `member ${silent.memberId} on ${silent.node} does not respond, so no other member is changed`;
+  const unresponsive = members.find(({ node, memberId }) => serving(etcd, node)?.id !== memberId);
+  if (!unresponsive) return etcd;
+  const because = `member ${unresponsive.memberId} on ${unresponsive.node} does not respond, so no other member is changed`;
   throw failure('PreconditionFailed', because);
 }
 
 /** The leader goes last. */
-function toDefragment(etcd: EtcdModel, { members }: EtcdSpacePins): string[] {
-  const due = members.filter(({ node }) => {
+function toDefragment(etcd: EtcdModel, { members }: EtcdSpaceParameters): string[] {
+  const fragmented = members.filter(({ node }) => {
     const { fileBytes, inUseBytes } = spaceOn(etcd.model, node);
     return fileBytes > inUseBytes;
   });
   const leads = ({ memberId }: (typeof members)[number]) => Number(memberId === leaderOf(etcd)?.id);
-  return due.toSorted((one, other) => leads(one) - leads(other)).map(({ node }) => node);
+  return fragmented.toSorted((one, other) => leads(one) - leads(other)).map(({ node }) => node);
 }
 
 function isFull({ database }: EtcdModel['model'], node: string): boolean {

@@ -7,8 +7,8 @@ import { healthyCluster, type SimulatedCluster } from './state.ts';
 type Name = keyof SimulatedActivities;
 
 /** Actions are slowed down so that a person can watch and interrupt the run. */
-const actTakesMs = 1_500;
-const lookTakesMs = 200;
+const actionDelayMs = 1_500;
+const observationDelayMs = 200;
 
 /** The activities of simulated clusters. `fileOf`: the file that holds a cluster's state. */
 export function createSimulatedActivities(fileOf: (cluster: string) => string): SimulatedActivities {
@@ -16,7 +16,7 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
   const activity = (name: Name) => (input: { cluster: string }) =>
     heartbeating(async (signal) => {
       await pause(
-        /^(observe|read|record|examine|measure|survey)/.test(name) ? lookTakesMs : actTakesMs,
+        /^(observe|read|record|examine|measure|survey)/.test(name) ? observationDelayMs : actionDelayMs,
         signal,
       );
       const file = { path: fileOf(input.cluster), name: input.cluster, scripts: scriptHashes() };
@@ -31,7 +31,7 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
 /** Marks every result as simulated, since the readers of a report may not know where it comes from. */
 function markSimulated(result: unknown): unknown {
   return JSON.parse(JSON.stringify(result), (key, value: unknown) => {
-    if (key === 'cost') return { apiCalls: 0, bytes: 0, milliseconds: lookTakesMs };
+    if (key === 'cost') return { apiCalls: 0, bytes: 0, milliseconds: observationDelayMs };
     if (typeof value !== 'string') return value;
     if (key === 'source') return `simulated ${value}`;
     // Changes daily, because `KubeletFollowUp` completes only after it has seen a rotated certificate.

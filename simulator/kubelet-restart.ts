@@ -1,8 +1,8 @@
-import type { CloserLooks } from '../activities/contract.ts';
+import type { DetailedObservations } from '../activities/contract.ts';
 import { failure } from '../activities/failure.ts';
 import { known, type Reading, unknown, valueOf } from '../domain/cluster/reading.ts';
-import type { KubeletRestartActs } from '../domain/kubelet-restart/acts.ts';
-import type { ExaminedNode, KubeletExamined } from '../domain/kubelet-restart/look.ts';
+import type { KubeletRestartActivities } from '../domain/kubelet-restart/acts.ts';
+import type { InspectedNode, InspectedKubelet } from '../domain/kubelet-restart/look.ts';
 import type { RunRef } from '../domain/run/acts.ts';
 import { approvedNode, change, startKubelet, unchanged } from './acts.ts';
 import { observationOf, readyOf } from './observe.ts';
@@ -14,14 +14,14 @@ const runtime = 'crio';
 export function simulatedKubeletRestart(
   cluster: SimulatedCluster,
   clock: () => Date,
-): Pick<CloserLooks, 'examineKubelets'> & KubeletRestartActs {
+): Pick<DetailedObservations, 'examineKubelets'> & KubeletRestartActivities {
   const examine = (name: string) => examined(cluster, name, clock());
   return {
     examineKubelets: async ({ node }) => {
       const workers = Object.entries(cluster.workers ?? {});
-      const silent = workers.filter(([, worker]) => readyOf(worker) !== 'True').map(([name]) => name);
-      const looked = [...Object.keys(cluster.nodes), ...silent];
-      if (node === undefined) return { nodes: looked.map(examine), notExamined: 0 };
+      const notReady = workers.filter(([, worker]) => readyOf(worker) !== 'True').map(([name]) => name);
+      const names = [...Object.keys(cluster.nodes), ...notReady];
+      if (node === undefined) return { nodes: names.map(examine), notExamined: 0 };
       const isNode = cluster.nodes[node] !== undefined || cluster.workers?.[node] !== undefined;
       return { nodes: isNode ? [examine(node)] : [], notExamined: 0 };
     },
@@ -72,20 +72,20 @@ function serves(node: SimulatedNode, { node: name, runId }: RunRef) {
   return { changed: false, sentence: `Verified: ${proofs.join('; ')}.`, proofs };
 }
 
-function examined(cluster: SimulatedCluster, name: string, now: Date): ExaminedNode {
+function examined(cluster: SimulatedCluster, name: string, now: Date): InspectedNode {
   const node = nodeIn(cluster, name);
   const isMaster = cluster.nodes[name] !== undefined;
   return { name, isMaster, cordoned: false, ready: readyOf(node), kubelet: kubeletOf(node, name, now) };
 }
 
-function kubeletOf(node: SimulatedNode, name: string, now: Date): Reading<KubeletExamined> {
+function kubeletOf(node: SimulatedNode, name: string, now: Date): Reading<InspectedKubelet> {
   const source = `ssh ${name}: examine-kubelet.sh`;
   if (!node.sshReachable) return unknown('connect: Connection refused', source, 'NodeUnreachable');
   const { kubeletActive: runs, hangs, certificate } = node;
   const unit = runs
     ? { activeState: 'active', subState: 'running' }
     : { activeState: 'inactive', subState: 'dead' };
-  const seen: KubeletExamined = {
+  const seen: InspectedKubelet = {
     nodeTime: now.toISOString(),
     unit: {
       ...unit,
@@ -106,7 +106,7 @@ function kubeletOf(node: SimulatedNode, name: string, now: Date): Reading<Kubele
   return known(seen, source);
 }
 
-function healthzOf({ kubeletActive, hangs }: SimulatedNode): KubeletExamined['healthz'] {
+function healthzOf({ kubeletActive, hangs }: SimulatedNode): InspectedKubelet['healthz'] {
   if (!kubeletActive) return 'refused';
   return hangs === 'kubelet' ? 'silent' : 'answers';
 }

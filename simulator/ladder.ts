@@ -1,16 +1,16 @@
 import { failure } from '../activities/failure.ts';
-import { ownRequestName } from '../domain/cluster/kubelet/names.ts';
-import type { KubeletActs } from '../domain/kubelet-auth-recovery/acts.ts';
-import { approvedNode, change, reachNode, unchanged } from './acts.ts';
+import { manualCsrName } from '../domain/cluster/kubelet/names.ts';
+import type { KubeletActivities } from '../domain/kubelet-auth-recovery/acts.ts';
+import { approvedNode, change, reachableNode, unchanged } from './acts.ts';
 import { kubeletCsr } from './looks/control-plane.ts';
 import { keptFile } from './observe.ts';
 import type { SimulatedCluster } from './state.ts';
 
 /** Simulated actions for the other KubeletAuthRecovery strategies. */
-export function simulatedLadder(cluster: SimulatedCluster, clock: () => Date) {
+export function simulatedStrategies(cluster: SimulatedCluster, clock: () => Date) {
   return {
     noteWaitingRequest: async ({ node: name, csr }) => {
-      const { startedAt } = reachNode(cluster, name);
+      const { startedAt } = reachableNode(cluster, name);
       const own = cluster.csrs.filter(({ commonName }) => commonName === csr.commonName);
       const waiting = own.filter(({ createdAt }) => Date.parse(createdAt) >= Date.parse(startedAt));
       const [newest, ...more] = waiting;
@@ -42,7 +42,7 @@ export function simulatedLadder(cluster: SimulatedCluster, clock: () => Date) {
     fileKubeletRequest: async ({ csr, publicKeySha256, ...input }) => {
       if (approvedNode(cluster, input).key !== publicKeySha256)
         throw failure('PreconditionFailed', `the key on ${input.node} changed`);
-      const name = ownRequestName(input.runId, input.node);
+      const name = manualCsrName(input.runId, input.node);
       const request = { name, uid: `uid-${name}` };
       if (cluster.csrs.some(({ uid }) => uid === request.uid))
         return { ...unchanged(`${name} was already submitted.`), ...request };
@@ -98,5 +98,5 @@ export function simulatedLadder(cluster: SimulatedCluster, clock: () => Date) {
         `Installed a temporary cluster-admin credential on ${input.node}.`,
       );
     },
-  } satisfies Partial<KubeletActs>;
+  } satisfies Partial<KubeletActivities>;
 }

@@ -1,22 +1,22 @@
-import type { CloserLooks } from '../activities/contract.ts';
+import type { DetailedObservations } from '../activities/contract.ts';
 import { failure, messageOf } from '../activities/failure.ts';
 import type { ClientCsr } from '../domain/cluster/observation.ts';
 import { known, unknown } from '../domain/cluster/reading.ts';
-import type { LeftNode, NodeCertificateActs } from '../domain/node-certificates/acts.ts';
-import { awaitedBy } from '../domain/node-certificates/awaited.ts';
-import { chooseClientRequest, chooseServingRequest } from '../domain/node-certificates/choice.ts';
-import { judgeFor } from '../domain/node-certificates/predicate.ts';
+import type { UnrecoveredNode, NodeCertificateActivities } from '../domain/node-certificates/acts.ts';
+import { summarizePendingCsrs } from '../domain/node-certificates/awaited.ts';
+import { chooseClientCsr, chooseServingCsr } from '../domain/node-certificates/choice.ts';
+import { createCsrMatcher } from '../domain/node-certificates/predicate.ts';
 import { approvedNode, startKubelet } from './acts.ts';
 import { nodeIn, type SimulatedCluster } from './state.ts';
-import { knownNodesIn, requestsIn, servingCsr } from './waiting-requests.ts';
+import { knownNodesIn, csrsIn, servingCsr } from './waiting-requests.ts';
 
-type Approving = Parameters<NodeCertificateActs['approveNodes']>[0];
+type ApproveNodesInput = Parameters<NodeCertificateActivities['approveNodes']>[0];
 
 /** Simulated NodeCertificates activities. */
 export function simulatedNodeCertificate(
   cluster: SimulatedCluster,
   clock: () => Date,
-): Pick<CloserLooks, 'readAwaitedCertificates'> & NodeCertificateActs {
+): Pick<DetailedObservations, 'readAwaitedCertificates'> & NodeCertificateActivities {
   return {
     readAwaitedCertificates: async () => {
       const source = 'GET nodes, certificatesigningrequests';
@@ -24,14 +24,14 @@ export function simulatedNodeCertificate(
         const unread = unknown('connect ECONNREFUSED', source);
         return { nodes: unread, strangers: [], powers: unread };
       }
-      const { nodes, strangers } = awaitedBy(knownNodesIn(cluster), requestsIn(cluster), clock().getTime());
+      const { nodes, strangers } = summarizePendingCsrs(knownNodesIn(cluster), csrsIn(cluster), clock().getTime());
       const powers = { approveClient: cluster.mayApprove, approveServing: cluster.mayApprove };
       return { nodes: known(nodes, source), strangers, powers: known(powers, 'SelfSubjectAccessReview') };
     },
 
     approveNodes: async (input) => {
       if (!cluster.apiReachable) throw failure('ApiUnreachable', 'connect ECONNREFUSED');
-      const left: LeftNode[] = [];
+      const left: UnrecoveredNode[] = [];
       const before = cluster.effects.length;
       for (const node of input.nodes)
         try {
@@ -57,18 +57,18 @@ export function simulatedNodeCertificate(
   };
 }
 
-function approveClient(cluster: SimulatedCluster, input: Approving, name: string, now: Date): void {
+function approveClient(cluster: SimulatedCluster, input: ApproveNodesInput, name: string, now: Date): void {
   const node = approvedNode(cluster, { ...input, node: name });
   if (!node.kubeletActive)
     throw failure('PreconditionFailed', `${name}: the kubelet is not running, so it cannot submit a CSR`);
   if (node.certificate === 'present') return;
   const since = Date.parse(node.startedAt);
-  let found = chooseClientRequest(fittingIn(cluster, name), (csr) => Date.parse(csr.createdAt) >= since);
+  let found = chooseClientCsr(matchingCsrs(cluster, name), (csr) => Date.parse(csr.createdAt) >= since);
   if (found.choice !== 'one') {
     const before = cluster.csrs.map(({ uid }) => uid);
     startKubelet(cluster, name, now);
     cluster.effects.push(`restart ${name}`);
-    found = chooseClientRequest(fittingIn(cluster, name), ({ uid }) => !before.includes(uid));
+    found = chooseClientCsr(matchingCsrs(cluster, name), ({ uid }) => !before.includes(uid));
   }
   if (found.choice !== 'one')
     throw failure('TwoMatchingCsrs', `${found.choice} of the node's CSRs may be the kubelet's`);
@@ -81,9 +81,9 @@ function approveClient(cluster: SimulatedCluster, input: Approving, name: string
   cluster.effects.push(`approve client ${name}`);
 }
 
-function fittingIn(cluster: SimulatedCluster, name: string): ClientCsr[] {
-  const judge = judgeFor(knownNodesIn(cluster));
-  return requestsIn(cluster).filter((request) => {
+function matchingCsrs(cluster: SimulatedCluster, name: string): ClientCsr[] {
+  const judge = createCsrMatcher(knownNodesIn(cluster));
+  return csrsIn(cluster).filter((request) => {
     const judgement = judge(request);
     return judgement.fits && judgement.node === name && judgement.kind === 'client';
   });
@@ -91,7 +91,7 @@ function fittingIn(cluster: SimulatedCluster, name: string): ClientCsr[] {
 
 function approveServing(cluster: SimulatedCluster, name: string): void {
   const node = nodeIn(cluster, name);
-  if (chooseServingRequest(node.servingRequests ?? []).choice !== 'one') return;
+  if (chooseServingCsr(node.servingRequests ?? []).choice !== 'one') return;
   delete node.servingRequests;
   cluster.effects.push(`approve serving ${name}`);
 }

@@ -3,11 +3,11 @@ import type {
   MasterObservation,
   Observation,
   RunOnNode,
-  Traces,
+  NodeLeftovers,
   WorkerNode,
 } from '../domain/cluster/observation.ts';
 import { known } from '../domain/cluster/reading.ts';
-import { readLeaseIn } from '../domain/lease/rules.ts';
+import { readOverrideIn } from '../domain/lease/rules.ts';
 import { remediatorsIn, viewOf } from './etcd/observe.ts';
 import { serving } from './etcd/operator.ts';
 import type { EtcdModel } from './etcd/state.ts';
@@ -25,28 +25,28 @@ import {
 } from './looks/control-plane.ts';
 import { yearsAfter } from './looks/etcd.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
-import { waitingRequestsIn } from './waiting-requests.ts';
+import { pendingCsrsIn } from './waiting-requests.ts';
 
 /** The observation at `now`: a healthy control plane, modified by the model's state. */
 export function observationOf(cluster: SimulatedCluster, now: Date): Observation {
   const healthy = shifted(healthyObservation(), now.getTime() - Date.parse(observedAt));
-  let seen: Observation = { ...healthy, cluster: cluster.name, at: now.toISOString() };
-  for (const name of Object.keys(cluster.nodes)) seen = withNode(seen, cluster, name, now);
-  if (seen.csrs.known) seen.csrs.value = structuredClone(cluster.csrs);
-  if (seen.waitingRequests?.known) seen.waitingRequests.value = waitingRequestsIn(cluster);
-  if (seen.signer.known) seen.signer.value.alive = cluster.signerAlive;
-  if (seen.bootstrapSecret.known) seen.bootstrapSecret.value.hasToken = cluster.bootstrapSecret;
-  if (seen.powers.known)
-    Object.assign(seen.powers.value, { approveRequests: cluster.mayApprove, fileRequests: cluster.mayFile });
-  describeWorkers(seen, cluster);
-  if ('model' in cluster) describeEtcd(seen, cluster as EtcdModel);
+  let observation: Observation = { ...healthy, cluster: cluster.name, at: now.toISOString() };
+  for (const name of Object.keys(cluster.nodes)) observation = withNode(observation, cluster, name, now);
+  if (observation.csrs.known) observation.csrs.value = structuredClone(cluster.csrs);
+  if (observation.waitingRequests?.known) observation.waitingRequests.value = pendingCsrsIn(cluster);
+  if (observation.signer.known) observation.signer.value.alive = cluster.signerAlive;
+  if (observation.bootstrapSecret.known) observation.bootstrapSecret.value.hasToken = cluster.bootstrapSecret;
+  if (observation.powers.known)
+    Object.assign(observation.powers.value, { approveRequests: cluster.mayApprove, fileRequests: cluster.mayFile });
+  describeWorkers(observation, cluster);
+  if ('model' in cluster) describeEtcd(observation, cluster as EtcdModel);
   const target = 'etcd-unsafe-override';
-  seen.lentSettings = [
-    { target, lease: known(readLeaseIn(cluster.etcdObject, target), 'GET etcds/cluster') },
+  observation.lentSettings = [
+    { target, lease: known(readOverrideIn(cluster.etcdObject, target), 'GET etcds/cluster') },
   ];
-  if (seen.api.known && cluster.detour !== undefined)
-    seen.api.value.through = { master: cluster.detour, because: 'connect ECONNREFUSED' };
-  return cluster.apiReachable ? seen : apiUnreachable(seen);
+  if (observation.api.known && cluster.detour !== undefined)
+    observation.api.value.through = { master: cluster.detour, because: 'connect ECONNREFUSED' };
+  return cluster.apiReachable ? observation : apiUnreachable(observation);
 }
 
 function describeWorkers({ workers }: Observation, cluster: SimulatedCluster): void {
@@ -64,48 +64,48 @@ export function readyOf({ kubeletActive, hangs }: SimulatedNode): WorkerNode['re
   return hangs === 'runtime' ? 'False' : 'True';
 }
 
-function describeEtcd(seen: Observation, cluster: EtcdModel): void {
-  seen.platform.remediators = remediatorsIn(cluster);
-  for (const { name, etcd } of seen.masters)
+function describeEtcd(observation: Observation, cluster: EtcdModel): void {
+  observation.platform.remediators = remediatorsIn(cluster);
+  for (const { name, etcd } of observation.masters)
     if (etcd.known && !serving(cluster, name)) etcd.value.healthy = false;
   // A member cannot be queried on a master that is unreachable over SSH.
-  for (const master of seen.masters) if (master.member) master.member = viewOf(cluster, master.name);
+  for (const master of observation.masters) if (master.member) master.member = viewOf(cluster, master.name);
 }
 
 export function evidenceOf(cluster: SimulatedCluster, name: string, now: Date): KubeletEvidence {
   return kubeletOf(observationOf(cluster, now), name);
 }
 
-function withNode(seen: Observation, cluster: SimulatedCluster, name: string, now: Date): Observation {
+function withNode(observation: Observation, cluster: SimulatedCluster, name: string, now: Date): Observation {
   const node = nodeIn(cluster, name);
   if (node.certificate === 'missing' && !node.runsAsAdmin) {
     const times = shifted(incidentOn(name), now.getTime() - Date.parse(observedAt));
     const broken = masterOf(times, name);
-    Object.assign(masterOf(seen, name), {
+    Object.assign(masterOf(observation, name), {
       node: broken.node,
       mirrorPods: broken.mirrorPods,
       kubelet: broken.kubelet,
     });
   }
-  return withState(seen, node, name, now);
+  return withState(observation, node, name, now);
 }
 
-function withState(seen: Observation, node: SimulatedNode, name: string, now: Date): Observation {
-  const master = masterOf(seen, name);
+function withState(observation: Observation, node: SimulatedNode, name: string, now: Date): Observation {
+  const master = masterOf(observation, name);
   if (master.node.known && (node.certificate === 'present' || node.runsAsAdmin)) {
-    const silentMs = readyOf(node) === 'Unknown' ? 300_000 : 0;
-    master.node.value.leaseRenewedAt = new Date(now.getTime() - silentMs).toISOString();
+    const leaseAgeMs = readyOf(node) === 'Unknown' ? 300_000 : 0;
+    master.node.value.leaseRenewedAt = new Date(now.getTime() - leaseAgeMs).toISOString();
   }
   if (master.kubelet.known) {
     describeKubelet(master.kubelet.value, node, now);
     describeAdmin(master.kubelet.value, node, now);
-    if (node.kept && node.certificate === 'missing') master.kubelet.value.clientFiles = [keptOn(name, now)];
+    if (node.kept && node.certificate === 'missing') master.kubelet.value.clientFiles = [olderCertificateOn(name, now)];
   }
   if (master.mirrorPods.known) {
     for (const pod of master.mirrorPods.value) pod.statusTime = node.mirrorPodsSince ?? observedAt;
   }
   describeHealth(master, node);
-  return node.sshReachable ? seen : unreachableBySsh(seen, name);
+  return node.sshReachable ? observation : unreachableBySsh(observation, name);
 }
 
 function describeHealth({ etcd, apiServer, node: status }: MasterObservation, node: SimulatedNode): void {
@@ -119,7 +119,7 @@ function describeKubelet(kubelet: KubeletEvidence, node: SimulatedNode, now: Dat
   kubelet.unit.invocationId = `start-${node.starts}`;
   if (!node.kubeletActive) Object.assign(kubelet.unit, { activeState: 'inactive', subState: 'dead' });
   if (node.hangs !== undefined) kubelet[node.hangs === 'kubelet' ? 'healthz' : 'runtime'] = 'silent';
-  kubelet.traces = tracesOn(node);
+  kubelet.traces = runRecordsOn(node);
   const { bootstrap } = kubelet;
   if (bootstrap.file.state === 'present') bootstrap.file.sha256 = node.bootstrap.sha256;
   bootstrap.accepted = node.bootstrap.kind === 'rejected' ? 'rejected' : 'yes';
@@ -137,7 +137,7 @@ export const keptFile = {
 };
 
 /** Always valid. Shifted by whole weeks, so that consecutive observations see the same certificate. */
-function keptOn(name: string, now: Date): ReturnType<typeof clientFile> {
+function olderCertificateOn(name: string, now: Date): ReturnType<typeof clientFile> {
   const sinceMs = now.getTime() - Date.parse(observedAt);
   return shifted(clientFile(name, { isCurrent: false, ...keptFile }), sinceMs - (sinceMs % (7 * 86_400_000)));
 }
@@ -171,13 +171,13 @@ function describeAdmin(
   if (runsAsAdmin && clientCertificate.state === 'present') Object.assign(clientCertificate, admin);
 }
 
-function tracesOn(node: SimulatedNode): Traces {
+function runRecordsOn(node: SimulatedNode): NodeLeftovers {
   const ids = [...new Set([...Object.keys(node.backups), ...Object.keys(node.halfWritten)])];
-  const runs = ids.map((runId) => traceOf(node, runId));
+  const runs = ids.map((runId) => runRecordOf(node, runId));
   return { runs, lockHeld: node.lockHeld };
 }
 
-function traceOf(node: SimulatedNode, runId: string): RunOnNode {
+function runRecordOf(node: SimulatedNode, runId: string): RunOnNode {
   const concluded = node.concluded[runId];
   return {
     runId,

@@ -1,12 +1,12 @@
 import { servingSigner } from '../domain/cluster/kubelet/names.ts';
-import type { ClientCsr, WaitingRequest } from '../domain/cluster/observation.ts';
-import type { KnownNode, KubeletRequest } from '../domain/node-certificates/predicate.ts';
+import type { ClientCsr, PendingKubeletCsr } from '../domain/cluster/observation.ts';
+import type { KnownNode, KubeletCsr } from '../domain/node-certificates/predicate.ts';
 import { kubeletCsr } from './looks/control-plane.ts';
 import type { SimulatedCluster, SimulatedNode } from './state.ts';
 
 /** Kubelet CSRs and their Nodes. */
 
-export function requestsIn(cluster: SimulatedCluster): KubeletRequest[] {
+export function csrsIn(cluster: SimulatedCluster): KubeletCsr[] {
   const client = cluster.csrs.map((csr) => ({ ...csr, names: { dnsNames: [], addresses: [], others: 0 } }));
   const serving = nodesOf(cluster).flatMap(([name, { servingRequests = [] }]) =>
     servingRequests.map((csr) => ({ ...csr, names: { dnsNames: [name], addresses: [], others: 0 } })),
@@ -27,8 +27,8 @@ function nodesOf({ nodes, workers = {} }: SimulatedCluster): [string, SimulatedN
   return [...Object.entries(nodes), ...Object.entries(workers)];
 }
 
-export function waitingRequestsIn(cluster: SimulatedCluster): WaitingRequest[] {
-  return requestsIn(cluster)
+export function pendingCsrsIn(cluster: SimulatedCluster): PendingKubeletCsr[] {
+  return csrsIn(cluster)
     .filter(({ state }) => state === 'Pending')
     .map(({ name, requester, createdAt, commonName, signerName }) => ({
       name,

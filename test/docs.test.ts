@@ -6,14 +6,14 @@ import { test } from 'node:test';
 import { nodeScripts, scriptHashes } from '../activities/node-scripts/scripts.ts';
 import { kubeletClasses } from '../domain/cluster/kubelet/classification/classes.ts';
 import { findingCodes } from '../domain/diagnosis/finding.ts';
-import { rungs } from '../domain/kubelet-auth-recovery/rungs/rung.ts';
+import { kubeletStrategies } from '../domain/kubelet-auth-recovery/rungs/rung.ts';
 import {
-  type BrakeRefusal,
+  type PauseRefusal,
   type CommandRefusal,
   commandRefusals,
   signatureRefusals,
   verificationRefusals,
-  voteRefusals,
+  approvalRefusals,
 } from '../domain/people/refusals.ts';
 import { activityErrorTypes } from '../domain/run/error-types.ts';
 import { recoveries, runbooks } from '../domain/runbooks.ts';
@@ -71,7 +71,7 @@ test('the runbook’s page has the classes and the ladder as the code has them',
   const several = /^C9$/;
   assert.deepEqual(
     rows.filter(([name = '']) => !several.test(name)),
-    [...Object.entries(kubeletClasses), ...Object.entries(rungs)],
+    [...Object.entries(kubeletClasses), ...Object.entries(kubeletStrategies)],
   );
 });
 
@@ -98,22 +98,22 @@ test('docs/node-access.md says how the hash of every node script is made', () =>
 });
 
 /** Beside those that others may meet too. The type has them all. */
-const onlyOfBrakes: Record<Exclude<BrakeRefusal, CommandRefusal>, true> = {
+const onlyOfBrakes: Record<Exclude<PauseRefusal, CommandRefusal>, true> = {
   BrakeNotOn: true,
   BrakeReleased: true,
   ValidTooLong: true,
 };
 
 test('docs/approvals.md has each refusal of a vote, a decision and a brake once, with those that it concerns, and none left over', () => {
-  const votes = new Set<string>(voteRefusals);
+  const votes = new Set<string>(approvalRefusals);
   const decisions = new Set<string>(commandRefusals);
   const expected = {
     'Why it did not count': [
-      ...voteRefusals.filter((name) => decisions.has(name)),
+      ...approvalRefusals.filter((name) => decisions.has(name)),
       ...signatureRefusals,
       ...verificationRefusals,
     ],
-    'Why a vote did not count': voteRefusals.filter((name) => !decisions.has(name)),
+    'Why a vote did not count': approvalRefusals.filter((name) => !decisions.has(name)),
     'Why a decision did not count': commandRefusals.filter((name) => !votes.has(name)),
     'Why a pause or a resume did not count': Object.keys(onlyOfBrakes),
   };

@@ -1,11 +1,11 @@
 import { type AccessOptions, createAccessActivities } from '../activities/access/index.ts';
-import { checkReach } from '../activities/access/reach.ts';
+import { checkClusterAccess } from '../activities/access/reach.ts';
 import { createApproveActivities } from '../activities/approve/index.ts';
 import { createPolicyActivities } from '../activities/cluster/read-policy.ts';
 import { clusterOf } from '../activities/connections/cluster.ts';
 import type { Activities } from '../activities/contract.ts';
 import { createDecideActivities } from '../activities/decide/index.ts';
-import { createClusterActivities, laneTo } from '../activities/index.ts';
+import { createClusterActivities, transportTo } from '../activities/index.ts';
 import { createNotifyActivities } from '../activities/notify/notify.ts';
 import { createReportActivities } from '../activities/reports/keep-report.ts';
 import { runHistoryActivities } from '../activities/temporal/activities.ts';
@@ -17,7 +17,7 @@ import { type Inventory, realClusters } from './config/inventory.ts';
 export function createActivities(inventory: Inventory): Activities {
   const lookup = lookupIn(inventory.clusters);
   return {
-    ...createReachingActivities(inventory),
+    ...createRoutedActivities(inventory),
     // Simulated clusters use real policy and approvals.
     ...createPolicyActivities(lookup),
     ...createApproveActivities({ inventory: lookup }),
@@ -29,7 +29,7 @@ export function createActivities(inventory: Inventory): Activities {
       inventory: lookup,
       notifiers: inventory.notify ?? {},
       reports: inventory.reports,
-      checkReach: reachCheckOf(inventory),
+      checkClusterAccess: createConnectivityCheck(inventory),
     }),
     ...createDecideActivities(),
     ...createReportActivities(inventory.reports),
@@ -38,7 +38,7 @@ export function createActivities(inventory: Inventory): Activities {
 }
 
 /** Routes each call to the real or the simulated activity, depending on the cluster's inventory entry. */
-function createReachingActivities(inventory: Inventory) {
+function createRoutedActivities(inventory: Inventory) {
   const fileOf = (name: string) => lookupIn(inventory.clusters)(name)?.simulated;
   const real = createClusterActivities(lookupIn(realClusters(inventory)));
   const simulated = createSimulatedActivities((name) => fileOf(name) ?? '');
@@ -52,13 +52,13 @@ function createReachingActivities(inventory: Inventory) {
   return { ...real, ...(Object.fromEntries(either) as unknown as typeof simulated) };
 }
 
-function reachCheckOf(inventory: Inventory): AccessOptions['checkReach'] {
+function createConnectivityCheck(inventory: Inventory): AccessOptions['checkClusterAccess'] {
   const reachable = lookupIn(realClusters(inventory));
   return (name, signal) => {
     const { simulated } = inventory.clusters[name] ?? {};
     if (simulated !== undefined) return checkSimulated(simulated);
     const cluster = clusterOf(reachable, name);
-    return checkReach({ cluster, lane: laneTo(cluster), signal });
+    return checkClusterAccess({ cluster, transport: transportTo(cluster), signal });
   };
 }
 

@@ -5,19 +5,19 @@ import { heartbeating } from '../activities/heartbeat.ts';
 import { readBrake } from '../activities/temporal/brake.ts';
 import { pausedBy } from '../domain/people/brake.ts';
 import { brakeWorkflowId } from '../workflows/messages.ts';
-import { obeysBrake } from './braked-activities.ts';
+import { isBlockedByPause } from './braked-activities.ts';
 
 /**
  * A run checks for a pause before each step, but the activity may then wait in its queue or for a retry. This
  * interceptor checks again immediately before each attempt.
  */
-export function guardBrake(cluster: string): ActivityInterceptorsFactory {
+export function guardPause(cluster: string): ActivityInterceptorsFactory {
   return () => ({
     inbound: {
       async execute(input, next) {
-        if (!obeysBrake(Context.current().info.activityType)) return await next(input);
+        if (!isBlockedByPause(Context.current().info.activityType)) return await next(input);
         // Temporal may take longer to respond than the activity's heartbeat timeout.
-        await heartbeating(() => refuseWhileBraked(cluster));
+        await heartbeating(() => refuseWhilePaused(cluster));
         const { cancellationSignal, cancelled } = Context.current();
         if (cancellationSignal.aborted) await cancelled;
         return await next(input);
@@ -26,7 +26,7 @@ export function guardBrake(cluster: string): ActivityInterceptorsFactory {
   });
 }
 
-async function refuseWhileBraked(cluster: string): Promise<void> {
+async function refuseWhilePaused(cluster: string): Promise<void> {
   const reading = await readBrake({ workflowId: brakeWorkflowId(cluster) });
   if (reading.state === 'off') return;
   const { by, reason } = pausedBy(reading, new Date().toISOString());

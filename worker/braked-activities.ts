@@ -4,7 +4,7 @@ import type { Activities } from '../activities/contract.ts';
  * Activities that still run while recoveries are paused: reads, and those that resume remediators or revert overrides.
  * Any activity not listed here is blocked, so an omission fails safe.
  */
-const unbraked: readonly (keyof Activities)[] = [
+const allowedWhilePaused: readonly (keyof Activities)[] = [
   'readPolicy',
   'observeControlPlane',
   'observeKubelet',
@@ -35,6 +35,6 @@ const unbraked: readonly (keyof Activities)[] = [
   'restoreLease',
 ];
 
-export function obeysBrake(activityType: string): boolean {
-  return !unbraked.some((name) => name === activityType);
+export function isBlockedByPause(activityType: string): boolean {
+  return !allowedWhilePaused.some((name) => name === activityType);
 }

@@ -6,31 +6,31 @@ import { registerSearchAttributes } from './search-attributes.ts';
 type Service = Connection['workflowService'];
 
 /** A client's or worker's connection and namespace. */
-interface Asked {
+interface NamespaceConnection {
   connection: { workflowService: Service };
   namespace: string;
 }
 
-interface Place extends Asked {
+interface NamespaceInfo extends NamespaceConnection {
   connection: Pick<Connection, 'workflowService' | 'operatorService'>;
-  keepsRunsForMs: number;
+  retentionMs: number;
 }
 
 const grpcInvalidArgument = 3;
 
 /** Returns one warning, with a fix, per namespace problem. Registers missing search attributes if permitted. */
-export async function checkNamespace(place: Place, { clusters }: Inventory): Promise<string[]> {
-  const found = [await missingAttributes(place), await updatesOff(place), forgetsEarly(place, clusters)];
+export async function checkNamespace(target: NamespaceInfo, { clusters }: Inventory): Promise<string[]> {
+  const found = [await missingAttributes(target), await updatesOff(target), shortRetentionWarning(target, clusters)];
   return found.filter((sentence) => sentence !== undefined);
 }
 
 /** Temporal Cloud and strict authorizers forbid registration, but a query still shows whether the attributes exist. */
-async function missingAttributes({ connection, namespace }: Place): Promise<string | undefined> {
+async function missingAttributes({ connection, namespace }: NamespaceInfo): Promise<string | undefined> {
   try {
     await registerSearchAttributes(connection, namespace);
     return undefined;
   } catch (error) {
-    const found = await areAttributesThere({ connection, namespace });
+    const found = await hasSearchAttributes({ connection, namespace });
     if (found) return undefined;
     const state = found === false ? 'are missing' : 'could not be checked';
     return `The search attributes of ${namespace} ${state}, and this worker is not permitted to register them (${(error as Error).message}). Without them, every run stalls. See \`cpr explain temporal\` for the commands.`;
@@ -38,23 +38,23 @@ async function missingAttributes({ connection, namespace }: Place): Promise<stri
 }
 
 /** Read-only. Returns undefined if the server's response is inconclusive. */
-export async function areAttributesThere({ connection, namespace }: Asked): Promise<boolean | undefined> {
+export async function hasSearchAttributes({ connection, namespace }: NamespaceConnection): Promise<boolean | undefined> {
   const query = searchAttributeNames.map((name) => `${name} = 'x'`).join(' OR ');
   const answer = await codeOf(connection.workflowService.countWorkflowExecutions({ namespace, query }));
   if (answer === undefined) return true;
   return answer === grpcInvalidArgument ? false : undefined;
 }
 
-async function updatesOff(place: Place): Promise<string | undefined> {
-  if (!(await areUpdatesOff(place))) return undefined;
-  return `Updates are disabled in ${place.namespace} (the default before Temporal 1.25). \`cpr approve\`, \`cpr abort\` and similar commands work, but get no response. ${howToSwitchOn}`;
+async function updatesOff(target: NamespaceInfo): Promise<string | undefined> {
+  if (!(await areUpdatesDisabled(target))) return undefined;
+  return `Updates are disabled in ${target.namespace} (the default before Temporal 1.25). \`cpr approve\`, \`cpr abort\` and similar commands work, but get no response. ${howToEnableUpdates}`;
 }
 
-export const howToSwitchOn =
+export const howToEnableUpdates =
   'Set frontend.enableUpdateWorkflowExecution and frontend.enableUpdateWorkflowExecutionAsyncAccepted to true on the server.';
 
 /** Probes with an update to a nonexistent workflow, which is harmless and fails differently if updates are disabled. */
-export async function areUpdatesOff({ connection, namespace }: Asked): Promise<boolean> {
+export async function areUpdatesDisabled({ connection, namespace }: NamespaceConnection): Promise<boolean> {
   const request = {
     namespace,
     workflowExecution: { workflowId: 'no-such-workflow' },
@@ -75,13 +75,13 @@ type Stage = NonNullable<NonNullable<UpdateRequest['waitPolicy']>['lifecycleStag
 const accepted = 2 as Stage;
 
 /** Damping relies on closed runs to find rejected plans, so retention must cover it. */
-function forgetsEarly(
-  { namespace, keepsRunsForMs }: Place,
+function shortRetentionWarning(
+  { namespace, retentionMs }: NamespaceInfo,
   clusters: Inventory['clusters'],
 ): string | undefined {
   const [longest] = Object.values(clusters).toSorted((a, b) => b.policy.dampingMs - a.policy.dampingMs);
-  if (!longest || keepsRunsForMs === 0 || keepsRunsForMs >= longest.policy.dampingMs) return undefined;
-  const [kept, wanted] = [keepsRunsForMs, longest.policy.dampingMs].map((ms) => Math.ceil(ms / 3_600_000));
+  if (!longest || retentionMs === 0 || retentionMs >= longest.policy.dampingMs) return undefined;
+  const [kept, wanted] = [retentionMs, longest.policy.dampingMs].map((ms) => Math.ceil(ms / 3_600_000));
   return `${namespace} deletes closed runs, including the record of declined plans, after ${kept} hours, but \`damping\` for ${longest.name} needs ${wanted} hours. Extend the retention with \`temporal operator namespace update -n ${namespace} --retention ${wanted}h\`.`;
 }
 

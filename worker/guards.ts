@@ -1,11 +1,11 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import type { ActivityExecuteInput, ActivityInterceptorsFactory } from '@temporalio/worker';
-import { guardBrake } from './brake-guard.ts';
+import { guardPause } from './brake-guard.ts';
 import { removeSecrets } from './secrets.ts';
 
 /** Interceptors for a cluster's queue. The first is outermost, so it also redacts errors thrown by the others. */
 export function guards(cluster: string): ActivityInterceptorsFactory[] {
-  return [guardPayloads(), guardCluster(cluster), guardBrake(cluster)];
+  return [guardPayloads(), guardCluster(cluster), guardPause(cluster)];
 }
 
 /** Redacts secrets from every activity result and error before they reach Temporal. */
@@ -28,16 +28,16 @@ export function guardCluster(cluster: string): ActivityInterceptorsFactory {
   return () => ({
     inbound: {
       execute(input, next) {
-        const asked = askedCluster(input);
-        if (asked === cluster) return next(input);
-        const message = `this queue serves ${cluster}, but the activity targets ${asked ?? 'no cluster'}`;
+        const requested = requestedCluster(input);
+        if (requested === cluster) return next(input);
+        const message = `this queue serves ${cluster}, but the activity targets ${requested ?? 'no cluster'}`;
         throw ApplicationFailure.nonRetryable(message, 'UnknownCluster');
       },
     },
   });
 }
 
-function askedCluster({ args }: ActivityExecuteInput): string | undefined {
+function requestedCluster({ args }: ActivityExecuteInput): string | undefined {
   const [argument] = args as [{ cluster?: unknown } | undefined];
   return typeof argument?.cluster === 'string' ? argument.cluster : undefined;
 }

@@ -4,39 +4,39 @@ import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { heartbeating } from '../activities/heartbeat.ts';
 
 /** A check is mostly I/O wait: up to half a minute if its cluster is down. */
-const LOOKS_AT_ONCE = 16 * availableParallelism();
+const MAX_CONCURRENT_CHECKS = 16 * availableParallelism();
 
 /**
  * Limits concurrent health checks. After a worker outage, checks for all clusters are due together; they would compete
  * for CPU until their calls time out and healthy clusters appear unreachable. Recovery activities are never limited.
  */
-export function limitChecks(places: Places = ofThisProcess): ActivityInterceptorsFactory {
+export function limitChecks(semaphore: Semaphore = processSemaphore): ActivityInterceptorsFactory {
   return () => ({
     inbound: {
       async execute(input, next) {
         if (Context.current().info.workflowType !== 'HealthCheck') return await next(input);
-        await heartbeating((signal) => places.take(signal));
+        await heartbeating((signal) => semaphore.acquire(signal));
         try {
           return await next(input);
         } finally {
-          places.leave();
+          semaphore.release();
         }
       },
     },
   });
 }
 
-interface Places {
+interface Semaphore {
   /** Resolves when a slot is free, in FIFO order. Throws when `signal` aborts. */
-  take(signal: AbortSignal): Promise<void>;
-  leave(): void;
+  acquire(signal: AbortSignal): Promise<void>;
+  release(): void;
 }
 
-export function createPlaces(count: number): Places {
+export function createSemaphore(count: number): Semaphore {
   let free = count;
   const waiting = new Set<() => void>();
   return {
-    async take(signal) {
+    async acquire(signal) {
       signal.throwIfAborted();
       if (free > 0) {
         free -= 1;
@@ -51,7 +51,7 @@ export function createPlaces(count: number): Places {
       signal.addEventListener('abort', giveUp, { once: true });
       await promise.finally(() => signal.removeEventListener('abort', giveUp));
     },
-    leave() {
+    release() {
       const [next] = waiting;
       if (!next) {
         free += 1;
@@ -63,4 +63,4 @@ export function createPlaces(count: number): Places {
   };
 }
 
-const ofThisProcess = createPlaces(LOOKS_AT_ONCE);
+const processSemaphore = createSemaphore(MAX_CONCURRENT_CHECKS);

@@ -9,9 +9,9 @@ type Poller = NonNullable<Awaited<ReturnType<Service['describeTaskQueue']>>['pol
 export const queueTypes = { workflow: 1 as QueueType, activity: 2 as QueueType };
 
 /** A worker polls at least once a minute; the server lists pollers for five minutes. */
-export const SILENT_MS = 75_000;
+export const POLLER_TIMEOUT_MS = 75_000;
 
 /** Whether a poller that Temporal lists for a queue is still alive. */
-export function asksForWork({ lastAccessTime }: Poller, silentMs = SILENT_MS): boolean {
-  return Date.now() - Number(lastAccessTime?.seconds ?? 0) * 1000 < silentMs;
+export function isPolling({ lastAccessTime }: Poller, timeoutMs = POLLER_TIMEOUT_MS): boolean {
+  return Date.now() - Number(lastAccessTime?.seconds ?? 0) * 1000 < timeoutMs;
 }

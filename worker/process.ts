@@ -9,7 +9,7 @@ import { keepTokensRenewed } from './credentials/keep-renewed.ts';
 import { type Logger, temporalLogger } from './logger.ts';
 import { buckets } from './metrics/buckets.ts';
 import { type Endpoint, openEndpoint } from './metrics/endpoint.ts';
-import { startInTurn } from './start-in-turn.ts';
+import { startWithHandover } from './start-in-turn.ts';
 import { connectToTemporal, type WorkerConnection } from './temporal.ts';
 import { workerVersion } from './version.ts';
 
@@ -74,7 +74,7 @@ async function serve(
   for (const sentence of await checkNamespace(temporal, inventory)) logger.warn(sentence);
   const bundle = options.bundle ?? (await workflowBundle({ logger: temporalLogger(logger) }));
   if (signal.aborted) return;
-  const workers = await startInTurn({ ...options, connection, namespace, bundle });
+  const workers = await startWithHandover({ ...options, connection, namespace, bundle });
   const { queues } = workers;
   const stop = () => void workers.stop().catch(() => {});
   logger.info({ address, namespace, queues, inventory: inventory.file }, 'worker ready');

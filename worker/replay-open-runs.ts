@@ -26,7 +26,7 @@ export interface ReplayLimits {
   historyBytes: number;
 }
 
-const usualLimits: ReplayLimits = { withinMs: 15_000, historyBytes: 10_000_000 };
+const defaultLimits: ReplayLimits = { withinMs: 15_000, historyBytes: 10_000_000 };
 
 /** Replay order in case time runs out: recoveries first, then override watchdogs, then pauses. */
 const urgent = [recoveryWorkflowId(''), watchdogId(''), brakeWorkflowId('')];
@@ -39,7 +39,7 @@ export async function replayOpenRuns(
   client: Client,
   bundle: WorkflowBundle,
   codeId: string,
-  limits: ReplayLimits = usualLimits,
+  limits: ReplayLimits = defaultLimits,
 ): Promise<OpenRuns> {
   const found: OpenRuns = { fine: 0, stuck: [], unknown: [] };
   const until = performance.now() + limits.withinMs;
@@ -82,7 +82,7 @@ async function replay(
   const options = { workflowBundle, replayName: 'open-runs', debugMode: false, reuseV8Context: false };
   for await (const { error } of Worker.runReplayHistories(options, histories())) {
     if (error === undefined) found.fine += 1;
-    else if (isOtherCode(error)) found.stuck.push(last);
+    else if (isIncompatibleCode(error)) found.stuck.push(last);
     else found.unknown.push(`${last.workflowId}: ${error.message}`);
   }
 }
@@ -127,7 +127,7 @@ async function withoutReplay(
 }
 
 /** Distinguishes incompatible code from a task that timed out on a busy machine. */
-function isOtherCode(error: Error): boolean {
+function isIncompatibleCode(error: Error): boolean {
   if (error instanceof DeterminismViolationError) return true;
   return /workflow task failure/.test(error.message) && !/timed out/i.test(error.message);
 }

@@ -130,13 +130,13 @@ function chooseClusters(inventory: Inventory, wanted: readonly string[] | undefi
 }
 
 /** Activities that need no cluster credentials run on the workflow queue. */
-const besideWorkflows = { ...createDecideActivities(), ...runHistoryActivities };
+const workflowQueueActivities = { ...createDecideActivities(), ...runHistoryActivities };
 
 /** `touch` holds the activities that need cluster credentials. */
 function split(activities: Activities): { decide: object; touch: object } {
   const all = Object.entries(activities);
   return {
-    decide: Object.fromEntries(all.filter(([name]) => Object.hasOwn(besideWorkflows, name))),
-    touch: Object.fromEntries(all.filter(([name]) => !Object.hasOwn(besideWorkflows, name))),
+    decide: Object.fromEntries(all.filter(([name]) => Object.hasOwn(workflowQueueActivities, name))),
+    touch: Object.fromEntries(all.filter(([name]) => !Object.hasOwn(workflowQueueActivities, name))),
   };
 }

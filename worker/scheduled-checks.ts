@@ -18,7 +18,7 @@ export interface ScheduledChecks {
 /** Page size for Temporal list calls. */
 export const PAGE = 1000;
 /** A namespace may contain many unrelated schedules. */
-const MOST_SCHEDULES = 10 * PAGE;
+const MAX_SCHEDULES = 10 * PAGE;
 
 /** Uses each schedule's recent actions, to avoid listing the thousands of checks that a fleet runs per hour. */
 export async function listScheduledChecks({
@@ -30,7 +30,7 @@ export async function listScheduledChecks({
   for await (const summary of schedules.list({ pageSize: PAGE })) {
     const { scheduleId } = summary;
     if (scheduleId.startsWith(prefix)) found.set(scheduleId.slice(prefix.length), checksOf(summary));
-    if (++listed === MOST_SCHEDULES) break;
+    if (++listed === MAX_SCHEDULES) break;
   }
   return found;
 }
@@ -57,28 +57,28 @@ const closeEvent = 2 as NonNullable<HistoryRequest['historyEventFilterType']>;
 const grpcNotFound = 5;
 
 /** Reads only the close event. Returns undefined if the check is still running, failed, or is past retention. */
-export async function readLook(
+export async function readCheckResult(
   { workflowService }: Pick<Client, 'workflowService'>,
   namespace: string,
   execution: CheckRef,
 ): Promise<HealthCheckResult | undefined> {
   const request = { namespace, execution, historyEventFilterType: closeEvent };
-  const answer = await workflowService
+  const response = await workflowService
     .getWorkflowExecutionHistory(request)
     .catch((error: { code?: number }) => {
       if (error.code === grpcNotFound) return undefined;
       throw error;
     });
   const [payload] =
-    answer?.history?.events?.at(-1)?.workflowExecutionCompletedEventAttributes?.result?.payloads ?? [];
-  return payload ? lookIn(defaultPayloadConverter.fromPayload(payload)) : undefined;
+    response?.history?.events?.at(-1)?.workflowExecutionCompletedEventAttributes?.result?.payloads ?? [];
+  return payload ? parseCheckResult(defaultPayloadConverter.fromPayload(payload)) : undefined;
 }
 
 /** Validates the result, because anyone with Temporal access can start a workflow with this name. */
-function lookIn(result: unknown): HealthCheckResult | undefined {
+function parseCheckResult(result: unknown): HealthCheckResult | undefined {
   const { at, findings } = fieldsOf(result) ?? {};
-  const isLook = typeof at === 'string' && Array.isArray(findings) && findings.every(isFinding);
-  return isLook ? (result as HealthCheckResult) : undefined;
+  const isValid = typeof at === 'string' && Array.isArray(findings) && findings.every(isFinding);
+  return isValid ? (result as HealthCheckResult) : undefined;
 }
 
 function isFinding(value: unknown): boolean {

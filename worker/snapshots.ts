@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import type { ReadableStream as NodeReadableStream } from 'node:stream/web';
 import { Decrypter } from 'age-encryption';
 import { digestOf, listCopies, type StoredCopy, writeAll } from '../activities/connections/copy-store.ts';
-import { writtenText } from '../domain/written-text.ts';
+import { decodeTextFile } from '../domain/written-text.ts';
 
 /** Lists, verifies and decrypts encrypted snapshot copies on the worker's host. */
 
@@ -57,7 +57,7 @@ export async function decryptCopy(copy: StoredCopy, identities: string[], to: st
 
 /** Reads the private keys from an `age-keygen` file. Throws if there are none. */
 export async function readIdentities(path: string): Promise<string[]> {
-  const lines = writtenText(await readFile(path))
+  const lines = decodeTextFile(await readFile(path))
     .split('\n')
     .map((line) => line.trim());
   const keys = lines.filter((line) => line.startsWith('AGE-SECRET-KEY-'));

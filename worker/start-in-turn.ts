@@ -3,27 +3,27 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '@temporalio/client';
 import { runbookQueue } from '../workflows/messages.ts';
 import type { Logger } from './logger.ts';
-import { asksForWork, queueTypes, SILENT_MS } from './pollers.ts';
+import { isPolling, queueTypes, POLLER_TIMEOUT_MS } from './pollers.ts';
 import { type OpenRun, replayOpenRuns } from './replay-open-runs.ts';
 import { type RunningWorkers, startWorkers, type WorkersOptions } from './run-worker.ts';
 import { workflowsHash } from './version.ts';
 
-interface Turns {
-  askEveryMs: number;
+interface HandoverTimings {
+  checkIntervalMs: number;
   /** A worker that has not polled for this long is considered gone. */
-  silentMs: number;
+  pollerTimeoutMs: number;
   /** A backlog this old means that no worker is taking tasks, even if the server still lists pollers. */
-  waitingMs: number;
+  maxBacklogAgeMs: number;
 }
 
-const usualTurns: Turns = { askEveryMs: 2_000, silentMs: SILENT_MS, waitingMs: 10_000 };
+const defaultTimings: HandoverTimings = { checkIntervalMs: 2_000, pollerTimeoutMs: POLLER_TIMEOUT_MS, maxBacklogAgeMs: 10_000 };
 
-interface Place {
+interface HandoverContext {
   client: Client;
   options: WorkersOptions & { logger: Logger };
   /** The version suffix shared by workers with the same workflow code. */
   codeId: string;
-  turns: Turns;
+  timings: HandoverTimings;
 }
 
 /**
@@ -31,27 +31,27 @@ interface Place {
  * Otherwise both versions would take tasks of the same run. The older version may fail to replay what the newer one
  * wrote, and the server backs off after each failed task, for up to ten minutes.
  */
-export async function startInTurn(
+export async function startWithHandover(
   options: WorkersOptions & { logger: Logger },
-  turns = usualTurns,
+  timings = defaultTimings,
 ): Promise<RunningWorkers> {
   const { connection, namespace, bundle, logger } = options;
   const client = new Client({ connection, namespace });
-  const place = { client, options, codeId: `+${workflowsHash(bundle)}`, turns };
-  const others = await otherWorkers(place).catch(() => []);
-  const stuck = await stuckRuns(place);
+  const context = { client, options, codeId: `+${workflowsHash(bundle)}`, timings };
+  const others = await otherWorkers(context).catch(() => []);
+  const stuck = await stuckRuns(context);
   if (others.length === 0) {
-    if (stuck.length > 0) logger.warn(standStill(stuck));
+    if (stuck.length > 0) logger.warn(stalledRunsWarning(stuck));
     return startWorkers(options);
   }
-  logger.warn(leftToOthers(stuck, others));
+  logger.warn(otherVersionWarning(stuck, others));
   const clusters = await startWorkers({ ...options, only: 'clusters' });
   const stopping = new AbortController();
-  const runs = ourTurn(place, stopping.signal).then(async (comes) => {
+  const runs = awaitHandover(context, stopping.signal).then(async (comes) => {
     if (!comes) return undefined;
-    const left = await stuckRuns(place);
+    const left = await stuckRuns(context);
     if (stopping.signal.aborted) return undefined;
-    if (left.length > 0) logger.warn(standStill(left));
+    if (left.length > 0) logger.warn(stalledRunsWarning(left));
     const workers = await startWorkers({ ...options, only: 'runbooks' });
     logger.info({ queues: workers.queues }, 'worker now also serves runs');
     return workers;
@@ -67,17 +67,17 @@ export async function startInTurn(
 }
 
 /** Returns true once no other version serves the runs, or false if `signal` aborts first. */
-async function ourTurn(place: Place, signal: AbortSignal): Promise<boolean> {
+async function awaitHandover(context: HandoverContext, signal: AbortSignal): Promise<boolean> {
   for (;;) {
-    await sleep(place.turns.askEveryMs, undefined, { signal }).catch(() => {});
+    await sleep(context.timings.checkIntervalMs, undefined, { signal }).catch(() => {});
     if (signal.aborted) return false;
     // Do not take over while Temporal is unresponsive.
-    const others = await otherWorkers(place).catch(() => undefined);
+    const others = await otherWorkers(context).catch(() => undefined);
     if (others?.length === 0) return true;
   }
 }
 
-async function stuckRuns({ client, options: { bundle, logger }, codeId }: Place): Promise<OpenRun[]> {
+async function stuckRuns({ client, options: { bundle, logger }, codeId }: HandoverContext): Promise<OpenRun[]> {
   try {
     const { stuck, unknown } = await replayOpenRuns(client, bundle, codeId);
     for (const sentence of unknown)
@@ -92,16 +92,16 @@ async function stuckRuns({ client, options: { bundle, logger }, codeId }: Place)
 }
 
 /** Returns the identities of workers that serve the runs with different workflow code. */
-async function otherWorkers({ client, options, codeId, turns }: Place): Promise<string[]> {
+async function otherWorkers({ client, options, codeId, timings }: HandoverContext): Promise<string[]> {
   const { pollers, stats } = await client.workflowService.describeTaskQueue({
     namespace: options.namespace,
     taskQueue: { name: runbookQueue },
     taskQueueType: queueTypes.workflow,
     reportStats: true,
   });
-  if (Number(stats?.approximateBacklogAge?.seconds ?? 0) * 1000 >= turns.waitingMs) return [];
+  if (Number(stats?.approximateBacklogAge?.seconds ?? 0) * 1000 >= timings.maxBacklogAgeMs) return [];
   return (pollers ?? [])
-    .filter((poller) => asksForWork(poller, turns.silentMs))
+    .filter((poller) => isPolling(poller, timings.pollerTimeoutMs))
     .filter(({ workerVersionCapabilities: version }) => !version?.buildId?.endsWith(codeId))
     .map(({ identity }) => identity || 'an unnamed worker')
     .filter((identity) => !wasOnThisHost(identity));
@@ -121,15 +121,15 @@ function wasOnThisHost(identity: string): boolean {
   }
 }
 
-function leftToOthers(stuck: readonly OpenRun[], others: readonly string[]): string {
+function otherVersionWarning(stuck: readonly OpenRun[], others: readonly string[]): string {
   const turn = `Workers of another version are serving the runs: ${others.join(', ')}. This worker serves only its clusters and takes over the runs once those workers stop.`;
-  return stuck.length === 0 ? turn : `${turn} Before you stop them, let these runs finish: ${cannot(stuck)}`;
+  return stuck.length === 0 ? turn : `${turn} Before you stop them, let these runs finish: ${listIncompatibleRuns(stuck)}`;
 }
 
-function standStill(stuck: readonly OpenRun[]): string {
-  return `These runs are stalled until a worker of the version that started them is available: ${cannot(stuck)} See \`cpr explain upgrade\`.`;
+function stalledRunsWarning(stuck: readonly OpenRun[]): string {
+  return `These runs are stalled until a worker of the version that started them is available: ${listIncompatibleRuns(stuck)} See \`cpr explain upgrade\`.`;
 }
 
-function cannot(stuck: readonly OpenRun[]): string {
+function listIncompatibleRuns(stuck: readonly OpenRun[]): string {
   return `${stuck.map(({ workflowId }) => workflowId).join(', ')}. This version cannot continue them.`;
 }

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { clientCertificate, type Handshake, placeIn, shakeHands, type TlsSettings } from './temporal-tls.ts';
+import { clientCertificate, type Handshake, parseAddress, probeTls, type TlsSettings } from './temporal-tls.ts';
 
 /** The actual cause of a Temporal connection failure. The SDK reports the same error for all of them. */
 export interface TemporalFault {
@@ -16,18 +16,18 @@ export async function findFault(
   settings: TlsSettings,
   now = new Date(),
 ): Promise<TemporalFault | undefined> {
-  const seen = await shakeHands(address, settings);
-  if (isNobody(seen)) return undefined;
+  const seen = await probeTls(address, settings);
+  if (isUnreachable(seen)) return undefined;
   if (!settings) return seen.server || isAlert(seen) ? needsTls : undefined;
-  if (!seen.server) return isAlert(seen) ? refusedClient(settings, now) : speaksNoTls(seen);
-  if (seen.distrust !== undefined) return distrusted(address, settings, seen.server, seen.distrust, now);
+  if (!seen.server) return isAlert(seen) ? refusedClient(settings, now) : plaintextServerFault(seen);
+  if (seen.distrust !== undefined) return untrustedServerFault(address, settings, seen.server, seen.distrust, now);
   return seen.ended === undefined ? undefined : refusedClient(settings, now);
 }
 
-const nobody = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH'];
+const unreachableCodes = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH'];
 
-function isNobody({ server, ended = '' }: Handshake): boolean {
-  return server === undefined && nobody.includes(ended);
+function isUnreachable({ server, ended = '' }: Handshake): boolean {
+  return server === undefined && unreachableCodes.includes(ended);
 }
 
 function isAlert({ ended = '' }: Handshake): boolean {
@@ -39,7 +39,7 @@ const needsTls: TemporalFault = {
   next: 'Add `tls` to the profile, with the certificates that the server requires.',
 };
 
-function speaksNoTls({ ended = '' }: Handshake): TemporalFault | undefined {
+function plaintextServerFault({ ended = '' }: Handshake): TemporalFault | undefined {
   if (!/WRONG_VERSION|PACKET_LENGTH|RECORD|ECONNRESET/.test(ended)) return undefined;
   return {
     reason: 'the server does not use TLS, but the profile requires it',
@@ -47,7 +47,7 @@ function speaksNoTls({ ended = '' }: Handshake): TemporalFault | undefined {
   };
 }
 
-function distrusted(
+function untrustedServerFault(
   address: string,
   settings: TlsSettings,
   server: X509Certificate,
@@ -56,7 +56,7 @@ function distrusted(
 ): TemporalFault {
   const own = typeof settings === 'object' ? settings : undefined;
   if (why === 'ERR_TLS_CERT_ALTNAME_INVALID') {
-    const name = own?.serverNameOverride ?? placeIn(address).host;
+    const name = own?.serverNameOverride ?? parseAddress(address).host;
     return {
       reason: `the server's certificate is for ${namesOf(server)}, not for ${name}`,
       next: 'If this is the correct server, set `server_name` under `tls` in the profile to a name in its certificate.',

@@ -15,11 +15,11 @@ export interface Handshake {
   ended?: string;
 }
 
-const ANSWER_MS = 3000;
+const HANDSHAKE_TIMEOUT_MS = 3000;
 /** With TLS 1.3, a server rejects a client certificate only after the handshake. */
 const REFUSAL_MS = 1000;
 
-export function shakeHands(address: string, settings: TlsSettings): Promise<Handshake> {
+export function probeTls(address: string, settings: TlsSettings): Promise<Handshake> {
   const seen: Handshake = {};
   return new Promise((resolve) => {
     let socket: TLSSocket | undefined;
@@ -28,7 +28,7 @@ export function shakeHands(address: string, settings: TlsSettings): Promise<Hand
       socket?.destroy();
       resolve({ ...seen, ...(ended === undefined ? {} : { ended }) });
     };
-    let timer = setTimeout(end, ANSWER_MS, 'ETIMEDOUT');
+    let timer = setTimeout(end, HANDSHAKE_TIMEOUT_MS, 'ETIMEDOUT');
     try {
       socket = connect(optionsFor(address, settings));
     } catch (error) {
@@ -50,7 +50,7 @@ export function shakeHands(address: string, settings: TlsSettings): Promise<Hand
 }
 
 function optionsFor(address: string, settings: TlsSettings): ConnectionOptions {
-  const { host, port } = placeIn(address);
+  const { host, port } = parseAddress(address);
   const tls = typeof settings === 'object' && settings !== null ? settings : {};
   const name = tls.serverNameOverride ?? host;
   const pair = tls.clientCertPair;
@@ -66,7 +66,7 @@ function optionsFor(address: string, settings: TlsSettings): ConnectionOptions {
   };
 }
 
-export function placeIn(address: string): { host: string; port: number } {
+export function parseAddress(address: string): { host: string; port: number } {
   const { hostname, port } = new URL(`tcp://${address}`);
   return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || 7233 };
 }

@@ -8,7 +8,7 @@ import { findFault } from './temporal-fault.ts';
 const defaultAddress = 'localhost:7233';
 const connectTimeoutMs = 10_000;
 
-export interface TemporalPlace {
+export interface TemporalOptions {
   profile?: string | undefined;
   env?: NodeJS.ProcessEnv;
   /** Its `temporal.profile` is used unless the user selects another profile. */
@@ -22,7 +22,7 @@ export interface WorkerConnection {
   address: string;
   namespace: string;
   /** The namespace's retention period for closed runs; 0 if unknown. */
-  keepsRunsForMs: number;
+  retentionMs: number;
   /** Warnings about profile settings that have no effect. */
   ignored: string[];
 }
@@ -31,7 +31,7 @@ export interface WorkerConnection {
  * Connects with the profile that the `temporal` CLI would use. Throws a `WorkerError` with the address, profile and
  * fix, because the SDK's errors are hard to read.
  */
-export async function connectToTemporal(place: TemporalPlace): Promise<WorkerConnection> {
+export async function connectToTemporal(options: TemporalOptions): Promise<WorkerConnection> {
   const {
     connectionOptions,
     namespace = 'default',
@@ -39,11 +39,11 @@ export async function connectToTemporal(place: TemporalPlace): Promise<WorkerCon
     cli,
     ignored: withoutEffect,
     assumed,
-  } = place.address ? devServer(place.address) : readProfile(place);
+  } = options.address ? devServer(options.address) : readProfile(options);
   const address = connectionOptions.address ?? defaultAddress;
   const ignored = [...(assumed ? [`${assumed}; using ${address}`] : []), ...withoutEffect];
   const where = [`${address}, namespace ${namespace}, ${label}`, ...ignored].join('; ');
-  const connection = await inTime(NativeConnection.connect({ ...connectionOptions, address })).catch(
+  const connection = await withConnectTimeout(NativeConnection.connect({ ...connectionOptions, address })).catch(
     async (error: unknown) => {
       const fault = await findFault(address, connectionOptions.tls);
       if (!fault) throw connectFailure(error, where);
@@ -58,16 +58,16 @@ export async function connectToTemporal(place: TemporalPlace): Promise<WorkerCon
       throw noNamespace(error, where, { namespace, cli });
     throw connectFailure(error, where);
   });
-  const keepsRunsForMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1000;
-  return { connection, address, namespace, keepsRunsForMs, ignored };
+  const retentionMs = Number(config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1000;
+  return { connection, address, namespace, retentionMs, ignored };
 }
 
 function devServer(address: string): TemporalProfile {
   return { connectionOptions: { address }, name: '', label: 'dev server', cli: 'temporal', ignored: [] };
 }
 
-function readProfile({ profile, inventory, env = process.env }: TemporalPlace): TemporalProfile {
-  const search: ProfileSearch = { profile, ofInventory: inventory?.temporal?.profile, env };
+function readProfile({ profile, inventory, env = process.env }: TemporalOptions): TemporalProfile {
+  const search: ProfileSearch = { profile, inventoryProfile: inventory?.temporal?.profile, env };
   try {
     return readTemporalProfile(search);
   } catch (error) {
@@ -80,7 +80,7 @@ function readProfile({ profile, inventory, env = process.env }: TemporalPlace): 
 }
 
 /** The SDK would wait for minutes if a firewall drops packets. */
-async function inTime<T>(connecting: Promise<T>): Promise<T> {
+async function withConnectTimeout<T>(connecting: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(
@@ -136,6 +136,6 @@ function reason(message: string): string {
   // The CLI accepts such a certificate, but the worker does not.
   if (message.includes('CaUsedAsEndEntity'))
     return "the server's certificate is a CA certificate; the worker accepts only a leaf certificate signed by a CA";
-  const said = /(?:message|error): "([^"]+)"/.exec(message)?.[1] ?? message;
-  return said.charAt(0).toLowerCase() + said.slice(1);
+  const detail = /(?:message|error): "([^"]+)"/.exec(message)?.[1] ?? message;
+  return detail.charAt(0).toLowerCase() + detail.slice(1);
 }

@@ -10,26 +10,26 @@ import {
   uuid4,
   workflowInfo,
 } from '@temporalio/workflow';
-import { renderBrake } from '../domain/pages/brake-page.ts';
-import { brakeMemo, type BrakeRequest, type BrakeState } from '../domain/people/brake.ts';
-import { judgePause, pausePayload } from '../domain/people/judge-brake.ts';
+import { renderPausePage } from '../domain/pages/brake-page.ts';
+import { pauseMemoKey, type PauseRequest, type PauseState } from '../domain/people/brake.ts';
+import { validatePause, pausePayload } from '../domain/people/judge-brake.ts';
 import type { SearchAttributeName } from '../domain/search-attributes.ts';
 import { brakeWorkflowId } from './messages.ts';
-import { listenForRelease } from './people/release-brake.ts';
+import { listenForResume } from './people/release-brake.ts';
 import { verifiedPause } from './people/verify-pause.ts';
-import { now, rendered } from './run/run.ts';
+import { now, renderSafely } from './run/run.ts';
 import { randomnessSeed } from './temporal/seed.ts';
 
 /**
  * Pauses recoveries of one cluster. While this workflow is open, no run on the cluster starts another action; a valid
  * `release` ends it. If approvals are signed, an unsigned pause fails immediately and never takes effect.
  */
-export async function Brake(input: BrakeRequest): Promise<BrakeState> {
+export async function Brake(input: PauseRequest): Promise<PauseState> {
   const request = readPause(input);
-  const state = openBrake(request);
+  const state = initialPauseState(request);
   const seed = randomnessSeed();
-  const show = () => setCurrentDetails(rendered(() => renderBrake(state)));
-  const refuseCancel = listenForRelease(state, show);
+  const show = () => setCurrentDetails(renderSafely(() => renderPausePage(state)));
+  const refuseCancel = listenForResume(state, show);
   // A cancel request has no name or signature, so it cannot resume recoveries.
   CancellationScope.current().cancelRequested.catch(refuseCancel);
   return await CancellationScope.nonCancellable(async () => {
@@ -38,8 +38,8 @@ export async function Brake(input: BrakeRequest): Promise<BrakeState> {
     state.mode = mode;
     state.phase = 'on';
     if (proof) state.brake.proof = proof;
-    upsertMemo({ [brakeMemo]: state.brake });
-    mark(request.cluster, 'paused');
+    upsertMemo({ [pauseMemoKey]: state.brake });
+    setSearchAttributes(request.cluster, 'paused');
     show();
     await condition(() => state.released !== undefined);
     await condition(allHandlersFinished);
@@ -49,14 +49,14 @@ export async function Brake(input: BrakeRequest): Promise<BrakeState> {
         'This pause workflow was reset, so its resume request may be stale: pause again, then resume',
         'BrakeReset',
       );
-    mark(request.cluster, 'released');
+    setSearchAttributes(request.cluster, 'released');
     show();
     return state;
   });
 }
 
-function readPause(input: unknown): BrakeRequest {
-  const judged = judgePause(input);
+function readPause(input: unknown): PauseRequest {
+  const judged = validatePause(input);
   if ('refused' in judged)
     throw ApplicationFailure.nonRetryable(`Expected ${judged.expected}\n${judged.sentence}`, judged.refused);
   const { cluster } = judged.counts;
@@ -66,7 +66,7 @@ function readPause(input: unknown): BrakeRequest {
   throw ApplicationFailure.nonRetryable(`${sentence}. Example input: ${pausePayload(cluster)}`, 'BadRequest');
 }
 
-function openBrake({ cluster, by, reason }: BrakeRequest): BrakeState {
+function initialPauseState({ cluster, by, reason }: PauseRequest): PauseState {
   const { workflowId, firstExecutionRunId } = workflowInfo();
   return {
     cluster,
@@ -81,10 +81,10 @@ function openBrake({ cluster, by, reason }: BrakeRequest): BrakeState {
   };
 }
 
-function mark(cluster: string, stands: 'paused' | 'released'): void {
+function setSearchAttributes(cluster: string, status: 'paused' | 'released'): void {
   upsertSearchAttributes([
     { key: keyword('ClusterId'), value: cluster },
-    { key: keyword('IncidentState'), value: stands },
+    { key: keyword('IncidentState'), value: status },
   ]);
 }
 

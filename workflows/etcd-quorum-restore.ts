@@ -1,6 +1,6 @@
 import { etcdQuorumRestore } from '../domain/etcd-quorum-restore/runbook.ts';
-import { lookForQuorum } from './etcd-quorum-restore/look.ts';
-import { quorumStages } from './etcd-quorum-restore/stages.ts';
+import { createQuorumObserver } from './etcd-quorum-restore/look.ts';
+import { quorumContext } from './etcd-quorum-restore/stages.ts';
 import type { RecoveryInput, RecoveryResult } from './messages.ts';
 import { runRunbook } from './run/run-runbook.ts';
 
@@ -9,8 +9,8 @@ export function EtcdQuorumRestore(input: RecoveryInput): Promise<RecoveryResult>
   return runRunbook(
     {
       runbook: etcdQuorumRestore,
-      look: lookForQuorum(),
-      stages: quorumStages,
+      observe: createQuorumObserver(),
+      context: quorumContext,
       // Longer than any wait that the inventory can configure for the decision.
       pace: () => ({ everyMs: 20_000, atMostMs: 2 * 3_600_000 }),
     },

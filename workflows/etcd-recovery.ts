@@ -1,6 +1,6 @@
 import { etcdRecovery } from '../domain/etcd-recovery/runbook.ts';
-import { lookAtEtcd, type Memory, paceOf } from './etcd-recovery/look.ts';
-import { etcdStages } from './etcd-recovery/stages.ts';
+import { observeAndDecide, type Memory, paceOf } from './etcd-recovery/look.ts';
+import { etcdContext } from './etcd-recovery/stages.ts';
 import type { RecoveryInput, RecoveryResult } from './messages.ts';
 import { runRunbook } from './run/run-runbook.ts';
 
@@ -10,8 +10,8 @@ export function EtcdRecovery(input: RecoveryInput): Promise<RecoveryResult> {
   return runRunbook(
     {
       runbook: etcdRecovery,
-      look: (run) => lookAtEtcd(run, memory),
-      stages: (run, plan) => etcdStages(run, plan, memory),
+      observe: (run) => observeAndDecide(run, memory),
+      context: (run, plan) => etcdContext(run, plan, memory),
       pace: () => paceOf(memory),
     },
     input,

@@ -9,48 +9,48 @@ import { watchdogId } from '../domain/lease/lease.ts';
 import { pausedBy } from '../domain/people/brake.ts';
 import { fieldsOf, textOf } from '../domain/people/input.ts';
 import { recoveryWorkflowId } from '../domain/run/run.ts';
-import { listenForCalls, lookOnceMore } from './health-check/called.ts';
+import { listenForTriggers, recheckAfterDebounce } from './health-check/called.ts';
 import { sinceIn } from './health-check/last-check.ts';
-import { type Looks, type Proposal, proposeRecovery } from './health-check/proposal.ts';
-import { lookAtMembers, seenIn } from './health-check/second-look.ts';
+import { type Observations, type Proposal, proposeRecovery } from './health-check/proposal.ts';
+import { observeMembers, sightingToStore } from './health-check/second-look.ts';
 import { clusterQueue, type HealthCheckInput, type HealthCheckResult } from './messages.ts';
 import { readBrake } from './run/act/hold.ts';
-import { decisions, handsOn, labelled, runHistory } from './temporal/activities.ts';
+import { decisions, clusterActivities, labelled, runHistory } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';
-import { countLook } from './temporal/metrics.ts';
+import { countHealthCheck } from './temporal/metrics.ts';
 
 /**
  * Checks a cluster once and returns the findings. With `propose`, starts the runbook for a finding, which then waits
  * for approval. Only one recovery runs at a time, because its workflow ID is the cluster's lock.
  */
 export async function HealthCheck(input: HealthCheckInput): Promise<HealthCheckResult> {
-  const asked = readInput(input);
-  const { cluster } = asked;
-  const calls = listenForCalls(asked);
-  const result = await check(asked);
-  countLook(result);
+  const request = readInput(input);
+  const { cluster } = request;
+  const triggers = listenForTriggers(request);
+  const result = await check(request);
+  countHealthCheck(result);
   Object.assign(result, sinceIn(result));
   const brake = await readBrake(cluster);
   if (brake.state !== 'off') result.paused = pausedBy(brake, result.at);
   // Checked last so that no trigger is lost: Temporal does not close a run that has unprocessed messages.
-  return calls.again && !result.recovery ? lookOnceMore(asked) : result;
+  return triggers.again && !result.recovery ? recheckAfterDebounce(request) : result;
 }
 
-async function check(asked: HealthCheckInput): Promise<HealthCheckResult> {
-  const { cluster } = asked;
+async function check(request: HealthCheckInput): Promise<HealthCheckResult> {
+  const { cluster } = request;
   const at = new Date().toISOString();
-  const seen = await look(cluster);
+  const seen = await observeCluster(cluster);
   if ('failed' in seen)
     return {
       cluster,
       at,
       healthy: false,
       findings: [clusterUnreachable(cluster, seen.failed)],
-      cost: nothing,
+      cost: zeroCost,
     };
 
   const { observation } = seen;
-  const [history, etcd] = await Promise.all([readHistory(cluster), lookAtMembers(observation)]);
+  const [history, etcd] = await Promise.all([readHistory(cluster), observeMembers(observation)]);
   const open = history.known ? known(openWork(history.value), history.source) : history;
   const findings = await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [
     { observation, open, ...(etcd === undefined ? {} : { etcd }) },
@@ -60,11 +60,11 @@ async function check(asked: HealthCheckInput): Promise<HealthCheckResult> {
     at: observation.at,
     healthy: findings.every((finding) => finding.severity === 'info'),
     findings,
-    ...seenIn(etcd),
+    ...sightingToStore(etcd),
     cost: etcd === undefined ? observation.cost : sumOf(observation.cost, etcd.cost),
   };
-  const looks = { observation, ...(etcd === undefined ? {} : { etcd }) };
-  return Object.assign(result, await proposeOrSayWhyNot(looks, findings, history, asked));
+  const observations = { observation, ...(etcd === undefined ? {} : { etcd }) };
+  return Object.assign(result, await tryPropose(observations, findings, history, request));
 }
 
 function sumOf(one: ObservationCost, other: ObservationCost): ObservationCost {
@@ -78,18 +78,18 @@ function sumOf(one: ObservationCost, other: ObservationCost): ObservationCost {
 }
 
 /** A failed proposal must not discard the findings. */
-async function proposeOrSayWhyNot(
-  looks: Looks,
+async function tryPropose(
+  observations: Observations,
   findings: Finding[],
   history: Reading<RecoveryHistory>,
-  asked: HealthCheckInput,
+  request: HealthCheckInput,
 ): Promise<Proposal> {
   const choice = chooseRunbook(findings);
   if (!choice) return {};
   if (!history.known)
     return { notProposed: `Could not determine whether a recovery is open: ${history.why}` };
   try {
-    return await proposeRecovery(looks, choice, history.value, asked);
+    return await proposeRecovery(observations, choice, history.value, request);
   } catch (error) {
     if (isCancellation(error)) throw error;
     const { message } = describeFailure(error);
@@ -119,11 +119,11 @@ async function readHistory(cluster: string): Promise<Reading<RecoveryHistory>> {
 }
 
 /** An unresponsive cluster is reported as a finding rather than waited for; the next check tries again. */
-async function look(cluster: string): Promise<{ observation: Observation } | { failed: string }> {
+async function observeCluster(cluster: string): Promise<{ observation: Observation } | { failed: string }> {
   const options = { ...labelled(`Observe ${cluster}`), scheduleToCloseTimeout: '60s' as const };
   try {
     return {
-      observation: await handsOn(cluster).observe.observeControlPlane.executeWithOptions(options, [
+      observation: await clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(options, [
         { cluster, briefIfWell: true },
       ]),
     };
@@ -133,7 +133,7 @@ async function look(cluster: string): Promise<{ observation: Observation } | { f
   }
 }
 
-const nothing: ObservationCost = { apiCalls: 0, bytes: 0, milliseconds: 0 };
+const zeroCost: ObservationCost = { apiCalls: 0, bytes: 0, milliseconds: 0 };
 
 function clusterUnreachable(cluster: string, why: string): Finding {
   return {

@@ -1,7 +1,7 @@
 import { workflowInfo } from '@temporalio/workflow';
 import { runbookNamed } from '../domain/runbooks.ts';
 import type { RecoveryInput, RecoveryResult } from './messages.ts';
-import { lookAtMasters } from './run/look/look-at-masters.ts';
+import { observeMasters } from './run/look/look-at-masters.ts';
 import { runRunbook } from './run/run-runbook.ts';
 
 /** Workflow types, named as in the Web UI. The default export serves all other runbooks. */
@@ -25,5 +25,5 @@ export default function runbookOfThisType(input: RecoveryInput): Promise<Recover
   const runbook = runbookNamed(workflowType);
   // Fails the task, not the workflow: the task is retried, and a newer worker may support the type.
   if (!runbook) throw new TypeError(`this worker does not support workflow type ${workflowType}`);
-  return runRunbook({ runbook, look: lookAtMasters(runbook) }, input);
+  return runRunbook({ runbook, observe: observeMasters(runbook) }, input);
 }

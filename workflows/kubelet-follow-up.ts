@@ -6,20 +6,20 @@ import {
   setHandler,
   workflowInfo,
 } from '@temporalio/workflow';
-import type { Debt } from '../domain/kubelet-auth-recovery/debt.ts';
+import type { FollowUpStatus } from '../domain/kubelet-auth-recovery/debt.ts';
 import { plain } from '../domain/pages/markdown.ts';
 import { fieldsOf } from '../domain/people/input.ts';
 import type { RecoveryRequest } from '../domain/run/run.ts';
 import {
-  debtQuery,
+  followUpStateQuery,
   type FollowUpInput,
   type FollowUpState,
   recoveredSignal,
   recoveryWorkflowId,
 } from './messages.ts';
-import { decisions, handsOn, labelled } from './temporal/activities.ts';
+import { decisions, clusterActivities, labelled } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';
-import { startBeside } from './temporal/start-beside.ts';
+import { startDetached } from './temporal/start-beside.ts';
 
 /** Nothing changes immediately after a recovery, so the first check is delayed. */
 const firstMs = 20_000;
@@ -27,7 +27,7 @@ const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 /** A one-month certificate is first rotated after three weeks, so a daily check is enough. */
 const watchMs = { least: 6 * hourMs, most: 24 * hourMs };
-const looksAtMost = 20;
+const maxChecksPerRun = 20;
 
 /**
  * Monitors a node after a recovery, without the cluster's lock, until the kubelet has rotated its certificate and any
@@ -36,39 +36,39 @@ const looksAtMost = 20;
  * node faults are left to the health check.
  */
 export async function KubeletFollowUp(input: FollowUpInput): Promise<FollowUpState> {
-  const state = begin(input);
+  const state = initialState(input);
   // Counts recoveries of this node. Observations from before the latest one are stale.
   let recoveries = 0;
-  setHandler(debtQuery, () => state, { description: 'The follow-up still required on this node, as JSON.' });
+  setHandler(followUpStateQuery, () => state, { description: 'The follow-up still required on this node, as JSON.' });
   setHandler(recoveredSignal, (recovered) => {
     recoveries += 1;
     // A manually sent signal may have no fields.
-    Object.assign(state, { lent: fieldsOf(recovered)?.lent === true, debt: unseen });
+    Object.assign(state, { lent: fieldsOf(recovered)?.lent === true, debt: notChecked });
     delete state.first;
-    tell(state);
+    publishDetails(state);
   });
-  for (let looks = 1; ; looks++) {
+  for (let checks = 1; ; checks++) {
     const since = recoveries;
     const isNew = () => recoveries !== since;
     if (await condition(isNew, pauseMs(state), { summary: 'Waiting to recheck' })) continue;
-    const debt = await look(state);
+    const debt = await checkNode(state);
     if (isNew()) continue;
     state.debt = debt;
     if (debt.certificate !== undefined) {
       const isFirst = state.first === undefined || debt.state === 'watching';
       if (isFirst) state.first = debt.certificate;
     }
-    tell(state);
+    publishDetails(state);
     if (debt.state === 'paid') return state;
     if (debt.state === 'owed' && state.lent) await propose(state, input.requester);
-    if (looks >= looksAtMost || workflowInfo().continueAsNewSuggested) await goOn(state, input.requester);
+    if (checks >= maxChecksPerRun || workflowInfo().continueAsNewSuggested) await continueInNewRun(state, input.requester);
   }
 }
 
-const unseen: Debt = { state: 'waiting', because: 'the node has not been checked yet' };
+const notChecked: FollowUpStatus = { state: 'waiting', because: 'the node has not been checked yet' };
 
 function pauseMs({ debt, lent, first }: FollowUpState): number {
-  if (debt === unseen) return first === undefined ? firstMs : watchMs.least;
+  if (debt === notChecked) return first === undefined ? firstMs : watchMs.least;
   if (debt.state === 'watching') {
     const left = Date.parse(debt.notBefore ?? '') - Date.now();
     return Math.min(Math.max(left || 0, watchMs.least), watchMs.most);
@@ -77,9 +77,9 @@ function pauseMs({ debt, lent, first }: FollowUpState): number {
   return (debt.state === 'owed' ? 15 : 5) * minuteMs;
 }
 
-async function look({ cluster, node, first }: FollowUpState): Promise<Debt> {
+async function checkNode({ cluster, node, first }: FollowUpState): Promise<FollowUpStatus> {
   try {
-    const observation = await handsOn(cluster).observe.observeControlPlane.executeWithOptions(
+    const observation = await clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(
       labelled(`Observe ${node}`),
       [{ cluster }],
     );
@@ -95,26 +95,26 @@ async function propose(state: FollowUpState, requester: string): Promise<void> {
   const { cluster, node } = state;
   const request: RecoveryRequest = { cluster, node, requester, origin: 'health-check' };
   // If another recovery holds the lock, the next check retries.
-  const started = await startBeside('KubeletAuthRecovery', recoveryWorkflowId(cluster), request, [
+  const started = await startDetached('KubeletAuthRecovery', recoveryWorkflowId(cluster), request, [
     `KubeletAuthRecovery ${cluster}: ${node}`,
     `Follow-up required after a recovery of ${node}: ${plain(state.debt.because)}`,
   ]);
   if (started) state.proposals += 1;
-  tell(state);
+  publishDetails(state);
 }
 
-function goOn({ cluster, node, lent, first, proposals }: FollowUpState, requester: string): Promise<never> {
+function continueInNewRun({ cluster, node, lent, first, proposals }: FollowUpState, requester: string): Promise<never> {
   const seen = first === undefined ? {} : { first };
   return continueAsNew<typeof KubeletFollowUp>({ cluster, node, requester, lent, proposals, ...seen });
 }
 
-function tell({ node, debt, proposals }: FollowUpState): void {
-  const asked = proposals === 0 ? '' : ` Recoveries proposed: ${proposals}.`;
+function publishDetails({ node, debt, proposals }: FollowUpState): void {
+  const proposed = proposals === 0 ? '' : ` Recoveries proposed: ${proposals}.`;
   const labels = { waiting: 'waiting', watching: 'monitoring', owed: 'follow-up required', paid: 'done' };
-  setCurrentDetails(`**${labels[debt.state]}** ${plain(node)}: ${plain(debt.because, 500)}.${asked}`);
+  setCurrentDetails(`**${labels[debt.state]}** ${plain(node)}: ${plain(debt.because, 500)}.${proposed}`);
 }
 
-function begin(input: unknown): FollowUpState {
+function initialState(input: unknown): FollowUpState {
   const given: Partial<FollowUpInput> = fieldsOf(input) ?? {};
   const { cluster, node, lent, first, proposals = 0 } = given;
   if (typeof cluster !== 'string' || cluster === '' || typeof node !== 'string' || node === '')
@@ -123,5 +123,5 @@ function begin(input: unknown): FollowUpState {
       'BadRequest',
     );
   const seen = first === undefined ? {} : { first };
-  return { cluster, node, lent: lent === true, debt: unseen, proposals, ...seen };
+  return { cluster, node, lent: lent === true, debt: notChecked, proposals, ...seen };
 }

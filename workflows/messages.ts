@@ -2,14 +2,14 @@ import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import type { Sighting } from '../domain/cluster/etcd/sighting.ts';
 import type { ObservationCost } from '../domain/cluster/observation.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
-import type { Debt, Watched } from '../domain/kubelet-auth-recovery/debt.ts';
-import type { LeaseState } from '../domain/lease/state.ts';
-import type { Notice, NotifierKind } from '../domain/notices/notice.ts';
-import type { BrakeRelease, BrakeState } from '../domain/people/brake.ts';
-import type { Vote } from '../domain/people/gate.ts';
+import type { FollowUpStatus, WatchedCertificate } from '../domain/kubelet-auth-recovery/debt.ts';
+import type { OverrideState } from '../domain/lease/state.ts';
+import type { RunNotification, NotifierKind } from '../domain/notices/notice.ts';
+import type { ResumeRequest, PauseState } from '../domain/people/brake.ts';
+import type { ApprovalResponse } from '../domain/people/gate.ts';
 import type {
   AbortRequest,
-  Brake,
+  RecoveryPause,
   Outcome,
   RecoveryRequest,
   ResolveStep,
@@ -20,8 +20,8 @@ import type {
  * Messages that every runbook accepts. Each is both a signal and an update with the same payload. The update returns a
  * result or validation error immediately; the signal works from any client, and the server records its sender.
  */
-export const voteSignal = defineSignal<[Vote | undefined]>('vote');
-export const voteUpdate = defineUpdate<VoteAnswer, [Vote | undefined]>('vote');
+export const voteSignal = defineSignal<[ApprovalResponse | undefined]>('vote');
+export const voteUpdate = defineUpdate<ApprovalResult, [ApprovalResponse | undefined]>('vote');
 export const resolveStepSignal = defineSignal<[ResolveStep | undefined]>('resolveStep');
 export const resolveStepUpdate = defineUpdate<string, [ResolveStep | undefined]>('resolveStep');
 export const abortSignal = defineSignal<[AbortRequest | undefined]>('abort');
@@ -39,16 +39,16 @@ export const stateQuery = defineQuery<RunState>('state');
 export const reportQuery = defineQuery<string>('report');
 
 /** `Brake` workflow: resumes the cluster's recoveries. */
-export const releaseSignal = defineSignal<[BrakeRelease | undefined]>('release');
-export const releaseUpdate = defineUpdate<string, [BrakeRelease | undefined]>('release');
-export const brakeStateQuery = defineQuery<BrakeState>('state');
+export const releaseSignal = defineSignal<[ResumeRequest | undefined]>('release');
+export const releaseUpdate = defineUpdate<string, [ResumeRequest | undefined]>('release');
+export const brakeStateQuery = defineQuery<PauseState>('state');
 
 /** `OverrideLease` workflow: reverts the override now. Anyone may send it, as it only restores the original value. */
 export const releasedSignal = defineSignal('released');
-export const leaseStateQuery = defineQuery<LeaseState>('state');
+export const leaseStateQuery = defineQuery<OverrideState>('state');
 
 /** `KubeletFollowUp` workflow. */
-export const debtQuery = defineQuery<FollowUpState>('debt');
+export const followUpStateQuery = defineQuery<FollowUpState>('debt');
 /** The node was recovered again and has a new certificate. */
 export const recoveredSignal = defineSignal<[{ lent: boolean }]>('recovered');
 
@@ -60,18 +60,18 @@ export interface FollowUpInput {
   /** The kubelet has temporary cluster-admin. Credential finalization starts as soon as it can be removed. */
   lent?: boolean;
   /** The node's own certificate when first observed. */
-  first?: Watched;
+  first?: WatchedCertificate;
   proposals?: number;
 }
 
 export interface FollowUpState extends Omit<FollowUpInput, 'requester'> {
   lent: boolean;
-  debt: Debt;
+  debt: FollowUpStatus;
   /** The number of recoveries started to complete the follow-up. */
   proposals: number;
 }
 
-export interface VoteAnswer {
+export interface ApprovalResult {
   have: number;
   need: number;
   sentence: string;
@@ -124,13 +124,13 @@ export interface HealthCheckResult {
   /** Why no recovery was started although a runbook applies: it would be refused, or was recently declined. */
   notProposed?: string;
   /** Recoveries of the cluster are paused: a run would request approval but make no changes. */
-  paused?: Brake;
+  paused?: RecoveryPause;
   cost: ObservationCost;
 }
 
 /** Input of the `Notification` workflow. */
 export interface NotificationInput {
-  notice: Notice;
+  notice: RunNotification;
   /** Notifier names from the inventory. Defaults to the cluster's notifiers. */
   names?: string[];
   /** After this time, the message is stale and is no longer sent. Defaults to one day. */
@@ -163,7 +163,7 @@ export function brakeWorkflowId(cluster: string): string {
 }
 
 /** One triggered check per cluster at a time, however many alerts fire. */
-export function calledCheckId(cluster: string): string {
+export function triggeredCheckId(cluster: string): string {
   return `alert/${cluster}`;
 }
 

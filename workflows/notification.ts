@@ -1,14 +1,14 @@
 import { ApplicationFailure, log, proxyActivities, sleep } from '@temporalio/workflow';
 import type { NotifyActivities } from '../activities/contract.ts';
-import type { Notice } from '../domain/notices/notice.ts';
+import type { RunNotification } from '../domain/notices/notice.ts';
 import { fieldsOf } from '../domain/people/input.ts';
 import { clusterQueue, type Delivery, type NotificationInput } from './messages.ts';
-import { handsOn, labelled } from './temporal/activities.ts';
+import { clusterActivities, labelled } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';
 
 const dayMs = 24 * 3_600_000;
 /** Longer than one delivery attempt. */
-const onItsWayMs = 15_000;
+const inFlightMs = 15_000;
 /** Short limits, because a user is waiting at a terminal. */
 const test = { goodForMs: 30_000, maximumAttempts: 2 };
 
@@ -30,7 +30,7 @@ export async function Notification(input: NotificationInput): Promise<Delivery[]
 
 type Notify = (name: string) => Promise<Delivery>;
 
-function notifierOf(notice: Notice, goodForMs: number): Notify {
+function notifierOf(notice: RunNotification, goodForMs: number): Notify {
   const { cluster, event } = notice;
   const isTest = event === 'test';
   const { notify } = proxyActivities<NotifyActivities>({
@@ -61,13 +61,13 @@ function notifierOf(notice: Notice, goodForMs: number): Notify {
 async function resolveTwice(name: string, notify: Notify): Promise<Delivery> {
   const delivery = await notify(name);
   if (delivery.kind !== 'pagerduty' || delivery.state !== 'arrived') return delivery;
-  await sleep(onItsWayMs);
+  await sleep(inFlightMs);
   return await notify(name);
 }
 
 async function namesOf(cluster: string): Promise<string[]> {
   const read = { ...labelled('Read the policy'), scheduleToCloseTimeout: test.goodForMs };
-  const { policy } = await handsOn(cluster).observe.readPolicy.executeWithOptions(read, [{ cluster }]);
+  const { policy } = await clusterActivities(cluster).observe.readPolicy.executeWithOptions(read, [{ cluster }]);
   return policy.notify ?? [];
 }
 

@@ -6,13 +6,13 @@ import {
   sleep,
   workflowInfo,
 } from '@temporalio/workflow';
-import type { QuorumActInput } from '../domain/etcd-quorum-restore/acts.ts';
+import type { QuorumActivityInput } from '../domain/etcd-quorum-restore/acts.ts';
 import { joining, joiningLater } from '../domain/etcd-quorum-restore/plan/pins.ts';
 import { upTo } from '../domain/etcd-quorum-restore/stage.ts';
 import { list, safe } from '../domain/pages/markdown.ts';
 import { fieldsOf } from '../domain/people/input.ts';
 import { listOf } from '../domain/text.ts';
-import { handsOn, labelled } from './temporal/activities.ts';
+import { clusterActivities, labelled } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';
 
 interface Watch {
@@ -26,7 +26,7 @@ interface Watch {
  * Fences and readmits masters that were unreachable, or whose kubelet had no certificate, during a quorum restore. Runs
  * as long as needed, without the cluster's lock. The plan, approved by two people, lists them. Returns its action log.
  */
-export async function OldMemberGuard(input: QuorumActInput & { watch?: Watch }): Promise<string[]> {
+export async function OldMemberGuard(input: QuorumActivityInput & { watch?: Watch }): Promise<string[]> {
   if (!Array.isArray(fieldsOf(fieldsOf(input)?.['pins'])?.['silent']))
     throw ApplicationFailure.nonRetryable(
       'This workflow is started only by EtcdQuorumRestore.',
@@ -38,7 +38,7 @@ export async function OldMemberGuard(input: QuorumActInput & { watch?: Watch }):
       return continueAsNew<typeof OldMemberGuard>({ cluster, pins, watch });
     show(watch);
     try {
-      if (watch.silent.length > 0) await fenceWhoIsBack({ cluster, pins }, watch);
+      if (watch.silent.length > 0) await fenceReturnedMasters({ cluster, pins }, watch);
       if (watch.fenced.length > 0) await admit({ cluster, pins }, watch);
     } catch (error) {
       if (isCancellation(error)) throw error;
@@ -50,15 +50,15 @@ export async function OldMemberGuard(input: QuorumActInput & { watch?: Watch }):
   return watch.told;
 }
 
-async function fenceWhoIsBack(approved: QuorumActInput, watch: Watch): Promise<void> {
-  const { act } = handsOn(approved.cluster);
-  const { back, over } = await act.awaitOldMembers.executeWithOptions(
+async function fenceReturnedMasters(approved: QuorumActivityInput, watch: Watch): Promise<void> {
+  const { change } = clusterActivities(approved.cluster);
+  const { back, over } = await change.awaitOldMembers.executeWithOptions(
     { ...labelled(`Wait for ${listOf(watch.silent)}`), ...upTo(35) },
     [{ ...approved, nodes: watch.silent, forMs: watch.fenced.length > 0 ? 0 : 30 * 60_000 }],
   );
   if (over !== undefined) Object.assign(watch, { silent: [], told: [...watch.told, over] });
   for (const node of back) {
-    const { sentence } = await act.fenceOldMember.executeWithOptions(
+    const { sentence } = await change.fenceOldMember.executeWithOptions(
       { ...labelled(`Fence ${node}`), ...upTo(6) },
       [{ ...approved, node }],
     );
@@ -68,10 +68,10 @@ async function fenceWhoIsBack(approved: QuorumActInput, watch: Watch): Promise<v
   }
 }
 
-async function admit(approved: QuorumActInput, watch: Watch): Promise<void> {
+async function admit(approved: QuorumActivityInput, watch: Watch): Promise<void> {
   // Include the run's own masters, which may not have joined yet, so that two never join at the same time.
   const nodes = [...joining(approved.pins), ...watch.fenced];
-  const { waiting } = await handsOn(approved.cluster).act.admitNext.executeWithOptions(
+  const { waiting } = await clusterActivities(approved.cluster).change.admitNext.executeWithOptions(
     { ...labelled(`Add ${listOf(watch.fenced)} to the etcd cluster`), ...upTo(5) },
     [{ ...approved, nodes }],
   );

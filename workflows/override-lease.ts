@@ -10,36 +10,36 @@ import {
   upsertMemo,
   workflowInfo,
 } from '@temporalio/workflow';
-import { type Lease, leaseEndingMemo } from '../domain/lease/lease.ts';
+import { type Override, overrideEndingMemo } from '../domain/lease/lease.ts';
 import {
-  judgeLeaseRequest,
+  parseOverrideRequest,
   type LeaseEnd,
-  type LeaseEnding,
-  type LeaseRequest,
-  type LeaseState,
-  objectionToNewLease,
-  renderLease,
+  type OverrideEndReason,
+  type OverrideRequest,
+  type OverrideState,
+  checkNewOverride,
+  renderOverride,
 } from '../domain/lease/state.ts';
-import { leaseHands, ownerWatch } from './lease/lease-hands.ts';
+import { overrideActivities, ownerWatch } from './lease/lease-hands.ts';
 import { leaseStateQuery, releasedSignal } from './messages.ts';
-import { rendered } from './run/run.ts';
+import { renderSafely } from './run/run.ts';
 import { labelled } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';
-import { beginLook } from './temporal/looking.ts';
+import { startInBackground } from './temporal/looking.ts';
 
-const lookAgainAfterMs = 30_000;
-const tryAgainAfterMs = 15_000;
+const recheckDelayMs = 30_000;
+const retryDelayMs = 15_000;
 
 /**
  * The watchdog of a temporary override. It starts before the setting is changed and reverts it when the owner releases
  * it, when the owner's run ends, or at the deadline. It retries indefinitely, needs no approval and ignores pauses,
  * because it only restores the original value.
  */
-export async function OverrideLease(input: LeaseRequest): Promise<LeaseState> {
+export async function OverrideLease(input: OverrideRequest): Promise<OverrideState> {
   const request = readRequest(input);
   const { cluster, target, owner, deadline } = request;
-  const lease: Lease = { target, id: workflowInfo().firstExecutionRunId, owner, deadline };
-  const state: LeaseState = { ...lease, cluster, phase: 'watching' };
+  const lease: Override = { target, id: workflowInfo().firstExecutionRunId, owner, deadline };
+  const state: OverrideState = { ...lease, cluster, phase: 'watching' };
   setHandler(leaseStateQuery, () => state, {
     description: 'The full state of this temporary override, as JSON.',
   });
@@ -50,19 +50,19 @@ export async function OverrideLease(input: LeaseRequest): Promise<LeaseState> {
   CancellationScope.current().cancelRequested.catch(() => void (state.because ??= 'cancelled'));
   return await CancellationScope.nonCancellable(async () => {
     enter(state, 'watching');
-    state.because = request.because ?? (await endingOf(state));
+    state.because = request.because ?? (await awaitEndReason(state));
     state.end = await finish(state, lease, request);
     enter(state, 'over');
     return state;
   });
 }
 
-function readRequest(input: unknown): LeaseRequest {
-  const judged = judgeLeaseRequest(input, workflowInfo().workflowId, Date.now());
+function readRequest(input: unknown): OverrideRequest {
+  const judged = parseOverrideRequest(input, workflowInfo().workflowId, Date.now());
   if ('wrong' in judged) throw badRequest(judged.wrong);
-  const objection = objectionToNewLease(judged);
+  const rejection = checkNewOverride(judged);
   // Watchdogs started by an earlier release have no patch marker and run to completion.
-  if (objection !== undefined && patched('retired-lease-targets')) throw badRequest(objection);
+  if (rejection !== undefined && patched('retired-lease-targets')) throw badRequest(rejection);
   return judged;
 }
 
@@ -72,9 +72,9 @@ function badRequest(why: string): ApplicationFailure {
 }
 
 /** If Temporal cannot report the owner's status, the override ends at its deadline. */
-async function endingOf(state: LeaseState): Promise<LeaseEnding> {
+async function awaitEndReason(state: OverrideState): Promise<OverrideEndReason> {
   const forMs = Math.max(1, Date.parse(state.deadline) - Date.now());
-  const owner = beginLook(() =>
+  const owner = startInBackground(() =>
     ownerWatch.awaitRunOver.executeWithOptions(labelled(`Wait for ${state.owner.workflow} to end`), [
       { ...state.owner, forMs },
     ]),
@@ -91,23 +91,23 @@ async function endingOf(state: LeaseState): Promise<LeaseEnding> {
  * Writes the memo before reading the object, so that no new attempt can set this override. An attempt already past that
  * check still could, so if there was nothing to revert, the watchdog outwaits any such attempt and rechecks.
  */
-async function finish(state: LeaseState, lease: Lease, request: LeaseRequest): Promise<LeaseEnd> {
-  upsertMemo({ [leaseEndingMemo]: state.because });
+async function finish(state: OverrideState, lease: Override, request: OverrideRequest): Promise<LeaseEnd> {
+  upsertMemo({ [overrideEndingMemo]: state.because });
   enter(state, 'putting-back');
-  const first = await putBack(state, lease, request);
+  const first = await revertOverride(state, lease, request);
   if (first.changed) return first;
   enter(state, 'looking-again');
-  await sleep(request.lookAgainMs ?? lookAgainAfterMs, { summary: 'Waiting to recheck' });
-  const second = await putBack(state, lease, request);
+  await sleep(request.lookAgainMs ?? recheckDelayMs, { summary: 'Waiting to recheck' });
+  const second = await revertOverride(state, lease, request);
   return second.changed ? second : first;
 }
 
 /** Retries indefinitely, even through an overnight API server outage. */
-async function putBack(state: LeaseState, lease: Lease, request: LeaseRequest): Promise<LeaseEnd> {
+async function revertOverride(state: OverrideState, lease: Override, request: OverrideRequest): Promise<LeaseEnd> {
   const { cluster } = state;
   for (;;) {
     try {
-      return await leaseHands(cluster).patient.restoreLease.executeWithOptions(
+      return await overrideActivities(cluster).patient.restoreLease.executeWithOptions(
         labelled(`Revert ${lease.target}`),
         [{ cluster, lease }],
       );
@@ -117,11 +117,11 @@ async function putBack(state: LeaseState, lease: Lease, request: LeaseRequest): 
     }
     if (workflowInfo().continueAsNewSuggested)
       await continueAsNew<typeof OverrideLease>({ ...request, because: state.because! });
-    await sleep(tryAgainAfterMs, { summary: 'Waiting to retry the revert' });
+    await sleep(retryDelayMs, { summary: 'Waiting to retry the revert' });
   }
 }
 
-function enter(state: LeaseState, phase: LeaseState['phase']): void {
+function enter(state: OverrideState, phase: OverrideState['phase']): void {
   state.phase = phase;
-  setCurrentDetails(rendered(() => renderLease(state)));
+  setCurrentDetails(renderSafely(() => renderOverride(state)));
 }

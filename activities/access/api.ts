@@ -1,26 +1,26 @@
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { type Reach, withApi } from '../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { isFailure, messageOf } from '../failure.ts';
 import { verbatim } from '../redact.ts';
 import { checkCredential } from './credential.ts';
-import { checkRights } from './rights.ts';
+import { checkPermissions } from './rights.ts';
 
-const PATIENCE_MS = 25_000;
+const TIMEOUT_MS = 25_000;
 
 /** Checks the worker's own kubeconfig: authentication, credential expiry and RBAC permissions. */
-export async function checkApi(reach: Reach): Promise<Check[]> {
-  const { cluster, signal } = reach;
+export async function checkApi(access: ClusterAccess): Promise<Check[]> {
+  const { cluster, signal } = access;
   // Each call has its own timeout, but an unresponsive cluster is tried over several routes.
-  const limited = { ...reach, signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]) };
+  const limited = { ...access, signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]) };
   const credential = await checkCredential(cluster);
   try {
     const checks = await withApi(limited, async (api) => [
-      await checkAnswer(api, cluster.name),
-      ...(await checkRights(api, cluster)),
+      await checkIdentity(api, cluster.name),
+      ...(await checkPermissions(api, cluster)),
     ]);
-    const [answer, ...rights] = checks;
-    return [answer!, ...credential, ...rights];
+    const [identity, ...permissions] = checks;
+    return [identity!, ...credential, ...permissions];
   } catch (error) {
     signal.throwIfAborted();
     return [refusal(error, cluster.name), ...credential];
@@ -31,17 +31,17 @@ interface Review {
   status?: { userInfo?: { username?: string; groups?: string[] } };
 }
 
-async function checkAnswer(api: Kubernetes, cluster: string): Promise<Check> {
+async function checkIdentity(api: Kubernetes, cluster: string): Promise<Check> {
   const { status } = await api.review<Review>('/apis/authentication.k8s.io/v1/selfsubjectreviews', {
     apiVersion: 'authentication.k8s.io/v1',
     kind: 'SelfSubjectReview',
   });
   const { username = '', groups = [] } = status?.userInfo ?? {};
-  const who = verbatim(username, 120);
+  const user = verbatim(username, 120);
   if (groups.includes('system:masters'))
     return warning(
       'api',
-      `The kubeconfig has admin credentials (${who})`,
+      `The kubeconfig has admin credentials (${user})`,
       `\`cpr setup ${cluster}\` creates an account with only the permissions that recoveries need.`,
     );
   const detour = api.detour();
@@ -51,7 +51,7 @@ async function checkAnswer(api: Kubernetes, cluster: string): Promise<Check> {
       `${api.server} does not respond; the API is reached through ${detour.master}`,
       'Check the load balancer and the network path from the worker. Recoveries still work.',
     );
-  return good('api', `API: ${api.server}, as ${who}`);
+  return good('api', `API: ${api.server}, as ${user}`);
 }
 
 function refusal(error: unknown, cluster: string): Check {

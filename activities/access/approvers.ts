@@ -1,6 +1,6 @@
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { writtenText } from '../../domain/written-text.ts';
-import { namesIn, readGuarded } from '../approve/allowed-signers.ts';
+import { decodeTextFile } from '../../domain/written-text.ts';
+import { namesIn, readProtectedFile } from '../approve/allowed-signers.ts';
 import { signatureCheckFault } from '../approve/ssh-keygen.ts';
 import { runBounded } from '../connections/bounded-command.ts';
 import type { Approvers, ClusterConnection } from '../connections/cluster.ts';
@@ -24,7 +24,7 @@ export async function checkApprovers(
 }
 
 /** The first OpenSSH version that supports `valid-before` and `valid-after`. Older ones reject such lines. */
-const KNOWS_DATES = [8, 7] as const;
+const MIN_VERSION_FOR_DATES = [8, 7] as const;
 
 async function checkSignatures({ allowedSigners }: Approvers, signal: AbortSignal): Promise<Check> {
   const name = 'signatures';
@@ -36,21 +36,21 @@ async function checkSignatures({ allowedSigners }: Approvers, signal: AbortSigna
       'Install OpenSSH 8.2 or newer on the worker.',
     );
   const [, version = '', major = 0, minor = 0] =
-    /OpenSSH_((\d+)\.(\d+)\w*)/.exec(await toldBySsh(signal)) ?? [];
-  const read = await readGuarded(allowedSigners);
-  const hasDates = 'text' in read && /\bvalid-(before|after)=/.test(writtenText(read.text));
-  const isOld = Number(major) * 100 + Number(minor) < KNOWS_DATES[0] * 100 + KNOWS_DATES[1];
+    /OpenSSH_((\d+)\.(\d+)\w*)/.exec(await readSshVersion(signal)) ?? [];
+  const read = await readProtectedFile(allowedSigners);
+  const hasDates = 'text' in read && /\bvalid-(before|after)=/.test(decodeTextFile(read.text));
+  const isOld = Number(major) * 100 + Number(minor) < MIN_VERSION_FOR_DATES[0] * 100 + MIN_VERSION_FOR_DATES[1];
   if (hasDates && version !== '' && isOld)
     return wrong(
       name,
       `Signatures: OpenSSH ${version} on the worker does not support the validity dates in ${allowedSigners}`,
-      `Install OpenSSH ${KNOWS_DATES.join('.')} or newer on the worker, or remove valid-before and valid-after.`,
+      `Install OpenSSH ${MIN_VERSION_FOR_DATES.join('.')} or newer on the worker, or remove valid-before and valid-after.`,
     );
   return good(name, `Signatures: verified with OpenSSH ${version}`.trimEnd());
 }
 
 /** `ssh-keygen` cannot print its version, so ask `ssh`. Some systems package the two separately. */
-async function toldBySsh(signal: AbortSignal): Promise<string> {
+async function readSshVersion(signal: AbortSignal): Promise<string> {
   const limits = { timeoutMs: 5000, stdoutBytes: 1000, signal };
   return runBounded(['ssh', '-V'], '', limits).then(
     ({ stderr }) => stderr,
@@ -64,7 +64,7 @@ async function checkSigners(
 ): Promise<Check> {
   const name = 'approvers';
   for (const file of [allowedSigners, ...(revoked === undefined ? [] : [revoked])]) {
-    const read = await readGuarded(file);
+    const read = await readProtectedFile(file);
     if ('unusable' in read)
       return wrong(
         name,
@@ -72,8 +72,8 @@ async function checkSigners(
         'Fix the file on the worker.',
       );
   }
-  const read = await readGuarded(allowedSigners);
-  const names = 'text' in read ? namesIn(writtenText(read.text)) : [];
+  const read = await readProtectedFile(allowedSigners);
+  const names = 'text' in read ? namesIn(decodeTextFile(read.text)) : [];
   // A CA can issue certificates to any number of people.
   if (names === 'any') return good(name, 'Approvers: anyone with a certificate from your CA');
   const people = `${names.length} ${names.length === 1 ? 'person' : 'people'}`;

@@ -1,13 +1,13 @@
 import { Encrypter } from 'age-encryption';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { roomForSnapshot } from '../../domain/etcd-recovery/guards/target.ts';
+import { spaceForSnapshot } from '../../domain/etcd-recovery/guards/target.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
-import { readCopyPlace } from '../etcd/observe/read-copy-place.ts';
+import { readCopyDestination } from '../etcd/observe/read-copy-place.ts';
 import { messageOf } from '../failure.ts';
 import { writeFault } from './write-fault.ts';
 
 /** Checks that an etcd snapshot could be stored. `sizes`: the database size on each master that reported one. */
-export async function checkCopies(cluster: ClusterConnection, sizes: readonly number[]): Promise<Check> {
+export async function checkSnapshotStorage(cluster: ClusterConnection, sizes: readonly number[]): Promise<Check> {
   const name = 'snapshots';
   const { snapshots } = cluster;
   if (!snapshots)
@@ -30,9 +30,9 @@ export async function checkCopies(cluster: ClusterConnection, sizes: readonly nu
       `Snapshots: the worker cannot write to ${directory} (${fault})`,
       'Make the directory writable for the user that runs the worker.',
     );
-  const place = await readCopyPlace(cluster);
-  const free = place.known ? place.value.freeBytes : 0;
-  const needed = sizes.length === 0 ? undefined : roomForSnapshot(Math.max(...sizes));
+  const storage = await readCopyDestination(cluster);
+  const free = storage.known ? storage.value.freeBytes : 0;
+  const needed = sizes.length === 0 ? undefined : spaceForSnapshot(Math.max(...sizes));
   if (needed !== undefined && free < needed)
     return wrong(
       name,

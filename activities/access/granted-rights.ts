@@ -1,28 +1,28 @@
-import type { Attributes } from '../cluster/read-powers.ts';
+import type { ResourceAttributes } from '../cluster/read-powers.ts';
 import { readManifests } from './manifests.ts';
 import type { Manifest, OwnNames, Rule } from './own-names.ts';
 
-export interface Right {
+export interface Permission {
   /** The file in deploy/rbac/ that grants the permission. */
   file: string;
-  asked: Attributes;
+  attributes: ResourceAttributes;
 }
 
 /** The manifests that an observe-only cluster needs; see deploy/rbac/README.md. */
-const forLooks = /^(05-|10-|15-|40-|pod-lane\/)/;
+const readOnlyManifests = /^(05-|10-|15-|40-|pod-lane\/)/;
 
 /** Every permission that the manifests grant. `acts`: cpr may change the cluster, not only observe it. */
-export function grantedRights(own: OwnNames, { pods, acts }: { pods: boolean; acts: boolean }): Right[] {
+export function grantedPermissions(own: OwnNames, { pods, acts }: { pods: boolean; acts: boolean }): Permission[] {
   return [...readManifests(own, { pods })].flatMap(([file, manifests]) =>
-    acts || forLooks.test(file) ? manifests.flatMap((manifest) => rightsOf(manifest, file)) : [],
+    acts || readOnlyManifests.test(file) ? manifests.flatMap((manifest) => permissionsOf(manifest, file)) : [],
   );
 }
 
-function rightsOf({ metadata: { namespace }, rules = [] }: Manifest, file: string): Right[] {
-  const place = namespace === undefined ? {} : { namespace };
+function permissionsOf({ metadata: { namespace }, rules = [] }: Manifest, file: string): Permission[] {
+  const scope = namespace === undefined ? {} : { namespace };
   return rules.flatMap((rule) =>
     objectsOf(rule).flatMap((object) =>
-      rule.verbs.map((verb) => ({ file, asked: Object.assign({ verb }, place, object) })),
+      rule.verbs.map((verb) => ({ file, attributes: Object.assign({ verb }, scope, object) })),
     ),
   );
 }

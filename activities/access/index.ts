@@ -14,18 +14,18 @@ export interface AccessOptions {
   /** Where reports are stored, if configured. */
   reports: { directory: string } | undefined;
   /** Checks masters, API and snapshot storage of a real or simulated cluster. */
-  checkReach: (cluster: string, signal: AbortSignal) => Promise<Check[]>;
+  checkClusterAccess: (cluster: string, signal: AbortSignal) => Promise<Check[]>;
 }
 
 /** Approvers, keys and notifiers are real even for simulated clusters. */
 export function createAccessActivities(options: AccessOptions): AccessActivities {
-  const { inventory, notifiers, reports, checkReach } = options;
+  const { inventory, notifiers, reports, checkClusterAccess } = options;
   return {
     checkAccess({ cluster: name }) {
       const cluster = clusterOf(inventory, name);
       return heartbeating(async (signal) => {
         const checks = await Promise.all([
-          checkReach(name, signal),
+          checkClusterAccess(name, signal),
           checkApprovers(cluster, signal),
           checkNotifiers(cluster.policy, notifiers),
           reports ? checkReports(reports.directory) : [],

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Check, good, wrong } from '../../domain/check.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
-import { type CommandEnd, lastLine, runBounded } from '../connections/bounded-command.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import { type CommandResult, lastLine, runBounded } from '../connections/bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../connections/cluster.ts';
 import { sshArguments } from '../connections/node/ssh-arguments.ts';
 import { messageOf } from '../failure.ts';
-import { lookAtHealth } from '../kubelet/observe-kubelet.ts';
+import { observeNodeHealth } from '../kubelet/observe-kubelet.ts';
 import { requiredPrograms } from '../node-scripts/programs.ts';
 import { redact } from '../redact.ts';
 
-export interface ReachOptions {
+export interface AccessCheckOptions {
   /** The ssh command; for tests. */
   ssh?: string;
 }
@@ -21,73 +21,73 @@ interface CheckedMaster {
   etcdBytes?: number;
 }
 
-let lookAround: string | undefined;
+let hostCheckScript: string | undefined;
 const LIMITS = { timeoutMs: 15_000, silentMs: 10_000, stdoutBytes: 64 * 1024 };
 
 /** Reports the first problem that prevents node scripts from running on a master. */
 export async function checkMaster(
-  reach: Reach,
+  access: ClusterAccess,
   node: string,
-  { ssh = 'ssh' }: ReachOptions,
+  { ssh = 'ssh' }: AccessCheckOptions,
 ): Promise<CheckedMaster> {
-  const { cluster, lane, signal } = reach;
+  const { cluster, transport, signal } = access;
   const name = `node/${node}`;
-  const isBySsh = cluster.nodeAccess !== 'pod';
-  const around = isBySsh ? await lookAroundBySsh(cluster, node, ssh, signal) : undefined;
-  if (around && 'fault' in around) return { check: wrong(name, `${node}: ${around.fault}`, around.remedy) };
-  const size = around?.etcdBytes === undefined ? {} : { etcdBytes: around.etcdBytes };
+  const usesSsh = cluster.nodeAccess !== 'pod';
+  const host = usesSsh ? await checkHostOverSsh(cluster, node, ssh, signal) : undefined;
+  if (host && 'fault' in host) return { check: wrong(name, `${node}: ${host.fault}`, host.remedy) };
+  const size = host?.etcdBytes === undefined ? {} : { etcdBytes: host.etcdBytes };
   try {
     // Uses the observation script, which also verifies the node name.
-    await lookAtHealth(lane, node, { signal, timeoutMs: LIMITS.timeoutMs });
+    await observeNodeHealth(transport, node, { signal, timeoutMs: LIMITS.timeoutMs });
   } catch (error) {
     signal.throwIfAborted();
     const why = messageOf(error);
-    const remedy = isBySsh
+    const remedy = usesSsh
       ? 'Compare the node with `masters` in the inventory.'
       : '`cpr explain node-access` lists the requirements for pods on masters.';
     return { check: wrong(name, why.includes(node) ? why : `${node}: ${why}`, remedy), ...size };
   }
-  const by = isBySsh ? 'SSH, host key, sudo and required commands' : 'scripts run as root in a pod';
+  const by = usesSsh ? 'SSH, host key, sudo and required commands' : 'scripts run as root in a pod';
   return { check: good(name, `${node}: ${by}`), ...size };
 }
 
-type Around = { etcdBytes?: number } | { fault: string; remedy: string };
+type HostCheck = { etcdBytes?: number } | { fault: string; remedy: string };
 
 /** Opens a new connection, because a shared one that is still open could hide a problem. */
-async function lookAroundBySsh(
+async function checkHostOverSsh(
   cluster: ClusterConnection,
   node: string,
   ssh: string,
   signal: AbortSignal,
-): Promise<Around> {
+): Promise<HostCheck> {
   const { address } = masterOf(cluster, node);
   const what = { command: 'sudo -n -- /bin/bash -s' };
   const argv = [ssh, ...sshArguments(cluster, { name: node, address }, 'none', what)];
-  lookAround ??= `set -- ${requiredPrograms().join(' ')}\n${readFileSync(join(import.meta.dirname, 'look-around.sh'), 'utf8')}`;
-  const end = await runBounded(argv, lookAround, { ...LIMITS, signal }).catch((error: unknown) => {
+  hostCheckScript ??= `set -- ${requiredPrograms().join(' ')}\n${readFileSync(join(import.meta.dirname, 'look-around.sh'), 'utf8')}`;
+  const result = await runBounded(argv, hostCheckScript, { ...LIMITS, signal }).catch((error: unknown) => {
     signal.throwIfAborted();
     return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : Promise.reject(error);
   });
-  if (!end)
+  if (!result)
     return {
       fault: 'ssh is not installed on the worker',
       remedy: 'Install the OpenSSH client on the worker.',
     };
-  const said = new Map(end.stdout.split('\n').map((line) => line.split(' ') as [string, string]));
-  if (said.get('cpr-user') !== '0' || !said.has('cpr-etcd')) return faultOf(end, cluster, address);
-  const missing = [...end.stdout.matchAll(/^cpr-missing ([\w-]+)$/gm)].map(([, command]) => command);
+  const output = new Map(result.stdout.split('\n').map((line) => line.split(' ') as [string, string]));
+  if (output.get('cpr-user') !== '0' || !output.has('cpr-etcd')) return faultOf(result, cluster, address);
+  const missing = [...result.stdout.matchAll(/^cpr-missing ([\w-]+)$/gm)].map(([, command]) => command);
   if (missing.length > 0)
     return {
       fault: `missing commands: ${missing.join(', ')}`,
       remedy: 'Install the missing commands on the master: node scripts need them.',
     };
-  const bytes = Number(said.get('cpr-etcd'));
+  const bytes = Number(output.get('cpr-etcd'));
   return bytes > 0 ? { etcdBytes: bytes } : {};
 }
 
 /** Matches all of stderr: ssh prints several lines, and the last is the least informative. */
-function faultOf(end: CommandEnd, { name, ssh }: ClusterConnection, address: string): Around {
-  const { stderr, code, cut } = end;
+function faultOf(result: CommandResult, { name, ssh }: ClusterConnection, address: string): HostCheck {
+  const { stderr, code, cut } = result;
   if (/IDENTIFICATION HAS CHANGED/.test(stderr))
     return {
       fault: `the host key at ${address} does not match the known host key`,

@@ -57,8 +57,8 @@ export function ownManifests(text: string, own: OwnNames): Manifest[] {
       throw new Error(`'${name}' is not a valid object name`);
   if (own.masters.length === 0) throw new Error('the RBAC roles require the master names');
   const filled = parseAllDocuments(text).map((document) => fill(document.toJS() as Manifest, own));
-  const gone = new Set(filled.filter(isEmptied).map(({ metadata }) => metadata.name));
-  return filled.filter(({ metadata, roleRef }) => !gone.has(roleRef?.name ?? metadata.name));
+  const omitted = new Set(filled.filter(isEmptied).map(({ metadata }) => metadata.name));
+  return filled.filter(({ metadata, roleRef }) => !omitted.has(roleRef?.name ?? metadata.name));
 }
 
 function fill(manifest: Manifest, own: OwnNames): Manifest {

@@ -1,13 +1,13 @@
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { mayI } from '../cluster/read-powers.ts';
+import { canI } from '../cluster/read-powers.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import { readRemediators } from '../platform/observe-platform.ts';
-import { grantedRights, type Right } from './granted-rights.ts';
+import { grantedPermissions, type Permission } from './granted-rights.ts';
 import { ownNamesOf } from './own-names.ts';
 
 /** The effect of each optional manifest being absent. Every recovery needs all other manifests. */
-const onlyFor: Record<string, string> = {
+const optionalManifests: Record<string, string> = {
   '05-own-token.yaml': "the worker cannot renew cpr's own token",
   '21-node-certificates.yaml': 'NodeCertificates cannot create a plan',
   '25-own-request.yaml': 'KubeletAuthRecovery cannot create a manual CSR',
@@ -15,35 +15,35 @@ const onlyFor: Record<string, string> = {
   '40-etcd-observe.yaml': 'EtcdRecovery cannot create a plan',
   '41-etcd-recovery.yaml': 'EtcdRecovery cannot renew certificates or pause health checks',
 };
-const shownAtMost = 3;
+const MAX_SHOWN = 3;
 
 /** Compares the worker's actual permissions with those in deploy/rbac/. Access reviews create no objects. */
-export async function checkRights(api: Kubernetes, cluster: ClusterConnection): Promise<Check[]> {
+export async function checkPermissions(api: Kubernetes, cluster: ClusterConnection): Promise<Check[]> {
   const masters = Object.keys(cluster.masters);
   const remediators = await readRemediators(api, masters).catch(() => []);
   const own = ownNamesOf(
     masters,
     remediators.filter(({ coversMasters }) => coversMasters),
   );
-  const rights = grantedRights(own, {
+  const permissions = grantedPermissions(own, {
     pods: cluster.nodeAccess === 'pod',
     acts: cluster.policy.approvals !== 'none',
   });
-  const allowed = await Promise.all(rights.map(({ asked }) => mayI(api, asked)));
+  const allowed = await Promise.all(permissions.map(({ attributes }) => canI(api, attributes)));
   const missing = Map.groupBy(
-    rights.filter((_, index) => !allowed[index]),
+    permissions.filter((_, index) => !allowed[index]),
     ({ file }) => file,
   );
   if (missing.size === 0)
-    return [good('rights', `RBAC: all ${rights.length} permissions in deploy/rbac/ are granted`)];
+    return [good('rights', `RBAC: all ${permissions.length} permissions in deploy/rbac/ are granted`)];
   return [...missing].map(([file, lacking]) => checkOf(file, lacking, cluster.name));
 }
 
-function checkOf(file: string, lacking: Right[], cluster: string): Check {
+function checkOf(file: string, lacking: Permission[], cluster: string): Check {
   const name = `rights/${file}`;
-  const shown = lacking.slice(0, shownAtMost).map(sentenceOf).join(', ');
-  const more = lacking.length > shownAtMost ? ` and ${lacking.length - shownAtMost} more` : '';
-  const consequence = onlyFor[file];
+  const shown = lacking.slice(0, MAX_SHOWN).map(describePermission).join(', ');
+  const more = lacking.length > MAX_SHOWN ? ` and ${lacking.length - MAX_SHOWN} more` : '';
+  const consequence = optionalManifests[file];
   const remedy = `\`cpr setup ${cluster}\` applies the missing permissions: deploy/rbac/${file}, with this cluster's names.`;
   const what = `No permission to ${shown}${more}`;
   return consequence === undefined
@@ -51,8 +51,8 @@ function checkOf(file: string, lacking: Right[], cluster: string): Check {
     : warning(name, `${what}; ${consequence}`, remedy);
 }
 
-function sentenceOf({ asked }: Right): string {
-  const { verb, resource, subresource, name, namespace } = asked;
+function describePermission({ attributes }: Permission): string {
+  const { verb, resource, subresource, name, namespace } = attributes;
   const what = [resource, subresource, name].filter(Boolean).join('/');
   return `${verb} ${what}${namespace === undefined ? '' : ` in ${namespace}`}`;
 }

@@ -1,7 +1,7 @@
 import { type Check, good, warning } from '../../domain/check.ts';
 import { shortListOf } from '../../domain/text.ts';
 import { parseWorkers } from '../cluster/parse-objects.ts';
-import { type Reach, withApi } from '../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { withoutHostKey } from '../connections/node/known-hosts.ts';
 import { listNodes } from '../connections/objects/reads.ts';
 
@@ -9,15 +9,15 @@ import { listNodes } from '../connections/objects/reads.ts';
  * NodeCertificates and KubeletRestart reach worker nodes over SSH. Other checks report a broken API or SSH
  * configuration.
  */
-export async function checkWorkerKeys(reach: Reach): Promise<Check[]> {
-  const { cluster, signal } = reach;
+export async function checkWorkerKeys(access: ClusterAccess): Promise<Check[]> {
+  const { cluster, signal } = access;
   if (cluster.nodeAccess === 'pod') return [];
-  const nodes = await withApi(reach, listNodes).catch(() => []);
+  const nodes = await withApi(access, listNodes).catch(() => []);
   const workers = parseWorkers(nodes, Object.keys(cluster.masters)).map(({ name }) => name);
   const missing = await withoutHostKey(cluster, workers, signal).catch(() => undefined);
   if (!missing || workers.length === 0) return [];
   if (missing.length === 0)
     return [good('host-keys', `Worker nodes: ${workers.length} of ${workers.length} host keys known`)];
-  const sentence = `Worker nodes: no host key for ${missing.length} of ${workers.length} (${shortListOf(missing)}), so no runbook can repair them`;
-  return [warning('host-keys', sentence, `\`cpr setup ${cluster.name}\` collects the host keys.`)];
+  const message = `Worker nodes: no host key for ${missing.length} of ${workers.length} (${shortListOf(missing)}), so no runbook can repair them`;
+  return [warning('host-keys', message, `\`cpr setup ${cluster.name}\` collects the host keys.`)];
 }

@@ -9,7 +9,7 @@ export async function writeFault(directory: string): Promise<string | undefined>
     return undefined;
   } catch (error) {
     const { code = 'unknown error' } = error as NodeJS.ErrnoException;
-    const above = dirname(directory);
-    return code === 'ENOENT' && above !== directory ? writeFault(above) : code;
+    const parent = dirname(directory);
+    return code === 'ENOENT' && parent !== directory ? writeFault(parent) : code;
   }
 }

@@ -10,7 +10,7 @@ const MAX_BYTES = 1024 * 1024;
  * Reread for each approval, so that a removed key stops counting. A file that others can write is rejected, because
  * anyone on the host could add themselves as an approver.
  */
-export async function readGuarded(path: string): Promise<FileText> {
+export async function readProtectedFile(path: string): Promise<FileText> {
   let file: FileHandle;
   try {
     // Without O_NONBLOCK, opening a FIFO would hang.
@@ -41,7 +41,7 @@ function readFault(error: unknown): string {
   return typeof code === 'string' ? code : 'unknown error';
 }
 
-export function namesAnybody(signers: string): boolean {
+export function hasEntries(signers: string): boolean {
   return signers.split('\n').some((line) => isEntry(line));
 }
 
@@ -51,7 +51,7 @@ export function namesIn(signers: string): string[] | 'any' {
     .split('\n')
     .filter(isEntry)
     .map((line) => partsOf(line.trim()));
-  if (lines.some(({ rest }) => isAuthority(rest))) return 'any';
+  if (lines.some(({ rest }) => isCertAuthority(rest))) return 'any';
   const names = lines.flatMap(({ principals }) => principals).filter((name) => !/[*?!]/.test(name));
   return [...new Set(names)];
 }
@@ -61,10 +61,10 @@ export function namesIn(signers: string): string[] | 'any' {
  * it. A pattern such as `*@example.com` maps one key to many names, so it authenticates none. Other lines are blanked
  * to preserve line numbers.
  */
-export function linesThatProve(signers: string, name: string): string {
+export function linesForPrincipal(signers: string, name: string): string {
   return signers
     .split('\n')
-    .map((line) => (isEntry(line) && proves(line.trim(), name) ? line : ''))
+    .map((line) => (isEntry(line) && canAuthenticate(line.trim(), name) ? line : ''))
     .join('\n');
 }
 
@@ -73,9 +73,9 @@ function isEntry(line: string): boolean {
   return text !== '' && !text.startsWith('#');
 }
 
-function proves(line: string, name: string): boolean {
+function canAuthenticate(line: string, name: string): boolean {
   const { principals, rest } = partsOf(line);
-  return isAuthority(rest) || principals.includes(name);
+  return isCertAuthority(rest) || principals.includes(name);
 }
 
 function partsOf(line: string): { principals: string[]; rest: string } {
@@ -84,6 +84,6 @@ function partsOf(line: string): { principals: string[]; rest: string } {
 }
 
 /** Options precede the key type. */
-function isAuthority(rest: string): boolean {
+function isCertAuthority(rest: string): boolean {
   return !/^(sk-)?(ssh|ecdsa)-/.test(rest) && /^\S*\bcert-authority\b/i.test(rest);
 }

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { signatureNamespace } from '../../domain/people/signed-fields.ts';
-import { type CommandEnd, runBounded } from '../connections/bounded-command.ts';
+import { type CommandResult, runBounded } from '../connections/bounded-command.ts';
 import { messageOf } from '../failure.ts';
 
 /** Paths of the files that ssh-keygen reads to check one signature. */
@@ -50,59 +50,59 @@ export interface SignedText {
   signal: AbortSignal;
 }
 
-export type Answer = { yes: true; key: string } | { yes: false; why: string };
+export type KeygenResult = { yes: true; key: string } | { yes: false; why: string };
 
 /** Verifies that the text was signed with an unrevoked key that belongs to `name`. */
-export async function verify({ text, files, signal }: SignedText, name: string): Promise<Answer> {
+export async function verify({ text, files, signal }: SignedText, name: string): Promise<KeygenResult> {
   const revocation = files.revoked === undefined ? [] : ['-r', files.revoked];
   const signer = ['-f', files.proving, '-I', name, ...revocation];
   // Without -vvv, ssh-keygen does not report that the key is revoked.
   const argv = ['-vvv', '-Y', 'verify', '-s', files.signature, '-n', signatureNamespace, ...signer];
-  const end = await keygen(argv, text, signal);
-  return answerOf(end, `Good "${signatureNamespace}" signature for ${name} with `);
+  const result = await keygen(argv, text, signal);
+  return parseResult(result, `Good "${signatureNamespace}" signature for ${name} with `);
 }
 
 /** Verifies that the text was signed in our namespace, with any key. */
-export async function verifyAnyKey({ text, files, signal }: SignedText): Promise<Answer> {
+export async function verifyAnyKey({ text, files, signal }: SignedText): Promise<KeygenResult> {
   const argv = ['-Y', 'check-novalidate', '-s', files.signature, '-n', signatureNamespace];
-  return answerOf(await keygen(argv, text, signal), `Good "${signatureNamespace}" signature with `);
+  return parseResult(await keygen(argv, text, signal), `Good "${signatureNamespace}" signature with `);
 }
 
 /** The principals or patterns that the file lists for the key. */
 export async function principalsOf({ files, signal }: SignedText): Promise<{ names: string[]; why: string }> {
-  const end = await keygen(['-Y', 'find-principals', '-s', files.signature, '-f', files.all], '', signal);
-  const lines = end.code === 0 ? end.stdout.split('\n').flatMap((line) => line.split(',')) : [];
-  return { names: lines.filter((name) => name !== ''), why: end.stderr };
+  const result = await keygen(['-Y', 'find-principals', '-s', files.signature, '-f', files.all], '', signal);
+  const lines = result.code === 0 ? result.stdout.split('\n').flatMap((line) => line.split(',')) : [];
+  return { names: lines.filter((name) => name !== ''), why: result.stderr };
 }
 
 /**
  * Exit code and output must agree. The signer chooses the name, so the entire prefix is compared and only the text
  * after the name is parsed: `ED25519 key SHA256:…`, `ED25519-CERT key …`, `ED25519-SK key …`.
  */
-function answerOf(end: CommandEnd, beginning: string): Answer {
-  const line = end.stdout.split('\n').find((each) => each.startsWith(beginning)) ?? '';
-  const key = /^[A-Z0-9-]+ key (SHA256:[A-Za-z0-9+/]{43})$/.exec(line.slice(beginning.length))?.[1];
-  if (end.code === 0 && key !== undefined) return { yes: true, key };
-  return { yes: false, why: end.stderr };
+function parseResult(result: CommandResult, prefix: string): KeygenResult {
+  const line = result.stdout.split('\n').find((each) => each.startsWith(prefix)) ?? '';
+  const key = /^[A-Z0-9-]+ key (SHA256:[A-Za-z0-9+/]{43})$/.exec(line.slice(prefix.length))?.[1];
+  if (result.code === 0 && key !== undefined) return { yes: true, key };
+  return { yes: false, why: result.stderr };
 }
 
 const TIMEOUT_MS = 8_000;
 const OUTPUT_BYTES = 64 * 1024;
 
 /** Throws if ssh-keygen cannot be run or times out. */
-async function keygen(args: string[], input: string, signal: AbortSignal): Promise<CommandEnd> {
-  const end = await runBounded(['ssh-keygen', ...args], input, {
+async function keygen(args: string[], input: string, signal: AbortSignal): Promise<CommandResult> {
+  const result = await runBounded(['ssh-keygen', ...args], input, {
     timeoutMs: TIMEOUT_MS,
     stdoutBytes: OUTPUT_BYTES,
     signal,
   });
-  if (end.cut !== undefined) throw new Error(`ssh-keygen was stopped: ${end.cut}`);
-  if (isTooOld(end)) throw new Error(tooOld);
-  return end;
+  if (result.cut !== undefined) throw new Error(`ssh-keygen was stopped: ${result.cut}`);
+  if (isTooOld(result)) throw new Error(tooOld);
+  return result;
 }
 
 /** RHEL 8 ships OpenSSH 8.0, which does not support signatures and prints its usage instead. */
-function isTooOld({ code, stderr }: CommandEnd): boolean {
+function isTooOld({ code, stderr }: CommandResult): boolean {
   return code !== 0 && /unknown option -- Y|^usage: ssh-keygen/m.test(stderr);
 }
 

@@ -2,10 +2,10 @@ import canonicalize from 'canonicalize';
 import type { SignatureRefusal } from '../../domain/people/refusals.ts';
 import type { SignatureVerdict } from '../../domain/people/signed-fields.ts';
 import { excerpt } from '../../domain/text.ts';
-import { writtenText } from '../../domain/written-text.ts';
+import { decodeTextFile } from '../../domain/written-text.ts';
 import type { Approvers } from '../connections/cluster.ts';
 import type { VerifyStatementInput } from '../contract.ts';
-import { linesThatProve, namesAnybody, readGuarded } from './allowed-signers.ts';
+import { linesForPrincipal, hasEntries, readProtectedFile } from './allowed-signers.ts';
 import {
   hostFault,
   principalsOf,
@@ -34,13 +34,13 @@ export async function verifySignature(
   { cluster, statement, signature }: VerifyStatementInput,
   signal: AbortSignal,
 ): Promise<SignatureVerdict> {
-  const said = readStatement(statement, signature);
-  if ('valid' in said) return said;
-  const texts = await readSigners(approvers, cluster, said.by);
+  const parsed = readStatement(statement, signature);
+  if ('valid' in parsed) return parsed;
+  const texts = await readSigners(approvers, cluster, parsed.by);
   if ('valid' in texts) return texts;
   try {
-    return await withSignatureFiles({ ...texts, signature: said.signature }, (files) =>
-      judge({ text: said.text, files, signal }, said, cluster),
+    return await withSignatureFiles({ ...texts, signature: parsed.signature }, (files) =>
+      verifySigner({ text: parsed.text, files, signal }, parsed, cluster),
     );
   } catch (error) {
     signal.throwIfAborted();
@@ -56,7 +56,7 @@ function readStatement(
   const flat = Object.values(statement).every((value) => typeof value === 'string');
   const text = flat ? canonicalize(statement) : undefined;
   if (text === undefined || text.length > STATEMENT_BYTES)
-    return bad('The signed data is not a valid statement.');
+    return badSignature('The signed data is not a valid statement.');
   const { by } = statement;
   if (!isName(by)) {
     return refused(
@@ -65,7 +65,7 @@ function readStatement(
     );
   }
   if (isArmored(signature)) return { text, by, signature: `${signature.trim()}\n` };
-  return bad('"signature" is not an OpenSSH signature (-----BEGIN SSH SIGNATURE-----…).');
+  return badSignature('"signature" is not an OpenSSH signature (-----BEGIN SSH SIGNATURE-----…).');
 }
 
 function isName(by: unknown): by is string {
@@ -86,43 +86,43 @@ async function readSigners(
   if (!approvers)
     return unusable(`The worker's inventory does not set approvers.allowedSigners for ${cluster}.`);
   const file = `The allowed-signers file of ${cluster} (approvers.allowedSigners)`;
-  const signers = await readGuarded(approvers.allowedSigners);
+  const signers = await readProtectedFile(approvers.allowedSigners);
   if ('unusable' in signers) return unusable(`${file} ${signers.unusable}.`);
-  const all = writtenText(signers.text);
-  if (!namesAnybody(all))
+  const all = decodeTextFile(signers.text);
+  if (!hasEntries(all))
     return unusable(`${file} lists no approvers: it is empty or contains only comments.`);
-  const texts = { all, proving: linesThatProve(all, by) };
+  const texts = { all, proving: linesForPrincipal(all, by) };
   if (approvers.revoked === undefined) return texts;
-  const revoked = await readGuarded(approvers.revoked);
+  const revoked = await readProtectedFile(approvers.revoked);
   if ('unusable' in revoked) return unusable(`${revocationList(cluster)} ${revoked.unusable}.`);
   return { ...texts, revoked: keysIn(revoked.text) };
 }
 
 /** The file is either a text list of public keys or a binary KRL from `ssh-keygen -k`. */
 function keysIn(revoked: Buffer): string | Buffer {
-  return revoked.subarray(0, 6).toString('latin1') === 'SSHKRL' ? revoked : writtenText(revoked);
+  return revoked.subarray(0, 6).toString('latin1') === 'SSHKRL' ? revoked : decodeTextFile(revoked);
 }
 
-async function judge(
+async function verifySigner(
   signed: SignedText,
   { by, signature }: { by: string; signature: string },
   cluster: string,
 ): Promise<SignatureVerdict> {
-  const proved = await verify(signed, by);
-  if (proved.yes && wasTouched(signature) === false)
-    return bad(`The hardware key ${proved.key} was not touched: use a key that requires a touch.`);
-  if (proved.yes) return { valid: true, proof: { principal: by, key: proved.key } };
-  if (/sshkey_check_revoked: (?!Key is revoked)/.test(proved.why)) {
+  const verification = await verify(signed, by);
+  if (verification.yes && wasTouched(signature) === false)
+    return badSignature(`The hardware key ${verification.key} was not touched: use a key that requires a touch.`);
+  if (verification.yes) return { valid: true, proof: { principal: by, key: verification.key } };
+  if (/sshkey_check_revoked: (?!Key is revoked)/.test(verification.why)) {
     return unusable(
       `${revocationList(cluster)} is neither an ssh-keygen revocation list nor a list of keys.`,
     );
   }
-  const alone = await verifyAnyKey(signed);
-  if (!alone.yes) return bad(signatureFault(alone.why));
-  if (proved.why.includes('Key is revoked')) {
-    return refused('RevokedKey', `The key ${alone.key} is revoked: sign with a different key.`);
+  const anyKey = await verifyAnyKey(signed);
+  if (!anyKey.yes) return badSignature(signatureFault(anyKey.why));
+  if (verification.why.includes('Key is revoked')) {
+    return refused('RevokedKey', `The key ${anyKey.key} is revoked: sign with a different key.`);
   }
-  return refuseKey(signed, { by, cluster, key: alone.key, why: proved.why });
+  return refuseKey(signed, { by, cluster, key: anyKey.key, why: verification.why });
 }
 
 /** Explains why a valid signature does not authenticate the name. */
@@ -178,15 +178,15 @@ function revocationList(cluster: string): string {
   return `The revoked-keys file of ${cluster} (approvers.revoked)`;
 }
 
-function bad(sentence: string): Refused {
-  return refused('BadSignature', sentence);
+function badSignature(message: string): Refused {
+  return refused('BadSignature', message);
 }
 
 /** For problems that invalidate every signature for the cluster. */
-function unusable(sentence: string): Refused {
-  return refused('SignersUnusable', `${sentence} No signature is accepted until this is fixed.`);
+function unusable(message: string): Refused {
+  return refused('SignersUnusable', `${message} No signature is accepted until this is fixed.`);
 }
 
-function refused(reason: SignatureRefusal, sentence: string): Refused {
-  return { valid: false, refused: reason, sentence };
+function refused(reason: SignatureRefusal, message: string): Refused {
+  return { valid: false, refused: reason, sentence: message };
 }

@@ -1,33 +1,33 @@
-import { type ClusterAccess, reachCluster } from '../cluster-access.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
 import type { ObserveActivities } from '../contract.ts';
-import { lookBeforeRestart } from '../kubelet/look-before-restart.ts';
-import { lookAtNode } from '../kubelet/observe-kubelet.ts';
+import { observeBeforeRestart } from '../kubelet/look-before-restart.ts';
+import { observeNode } from '../kubelet/observe-kubelet.ts';
 import { verifyKubeletRecovery } from '../kubelet/verify-recovery.ts';
 import { verifyPlatform } from '../platform/verify-platform.ts';
 import { observeControlPlane } from './observe-control-plane.ts';
 import { createPolicyActivities } from './read-policy.ts';
 
-export function createObserveActivities(access: ClusterAccess): ObserveActivities {
+export function createObserveActivities(registry: ClusterRegistry): ObserveActivities {
   return {
-    ...createPolicyActivities(access.inventory),
+    ...createPolicyActivities(registry.inventory),
     observeControlPlane: (input) =>
-      reachCluster(access, input, async ({ cluster, lane, signal }) => {
+      withCluster(registry, input, async ({ cluster, transport, signal }) => {
         const { beforeRestartOf: node } = input;
-        const short = node === undefined ? undefined : await lookBeforeRestart(cluster, lane, node, signal);
-        return short ?? (await observeControlPlane(cluster, lane, signal, input));
+        const short = node === undefined ? undefined : await observeBeforeRestart(cluster, transport, node, signal);
+        return short ?? (await observeControlPlane(cluster, transport, signal, input));
       }),
     observeKubelet: ({ cluster: name, node }) =>
-      reachCluster(access, { cluster: name, nodes: [node] }, async ({ lane, signal }) => {
-        return (await lookAtNode(lane, node, { signal })).kubelet;
+      withCluster(registry, { cluster: name, nodes: [node] }, async ({ transport, signal }) => {
+        return (await observeNode(transport, node, { signal })).kubelet;
       }),
     // Observations can run any of cpr's scripts; only mutating activities are bound to the approved ones.
     verifyKubeletRecovery: (input) =>
-      reachCluster(access, { cluster: input.cluster, nodes: [input.node] }, ({ cluster, lane, signal }) =>
-        verifyKubeletRecovery(cluster, lane, input, signal),
+      withCluster(registry, { cluster: input.cluster, nodes: [input.node] }, ({ cluster, transport, signal }) =>
+        verifyKubeletRecovery(cluster, transport, input, signal),
       ),
     verifyPlatform: (input) =>
-      reachCluster(access, { cluster: input.cluster, nodes: [input.node] }, (reach) =>
-        verifyPlatform(reach, input),
+      withCluster(registry, { cluster: input.cluster, nodes: [input.node] }, (access) =>
+        verifyPlatform(access, input),
       ),
   };
 }

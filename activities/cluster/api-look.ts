@@ -4,7 +4,7 @@ import type { Budget } from '../connections/api/budget.ts';
 import { connectTo } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
-import type { NodeLane } from '../connections/node/lane.ts';
+import type { NodeTransport } from '../connections/node/lane.ts';
 import { readVersion } from '../connections/objects/reads.ts';
 import { readingOf, unreadable } from './readings.ts';
 
@@ -15,7 +15,7 @@ const CALL_TIMEOUT_MS = 8000;
  * The API connection for one observation. If its first call fails the others are skipped, so that an unreachable API
  * costs only one timeout.
  */
-export interface ApiLook {
+export interface ApiSession {
   /** Undefined when the kubeconfig cannot be used. */
   api: Kubernetes | undefined;
   /** The result of the first call. */
@@ -27,15 +27,15 @@ export interface ApiLook {
 }
 
 /** Never throws: an unreachable API yields unknown readings. Close `api` after the observation. */
-export async function lookAtApi(
+export async function openApiSession(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   budget: Budget,
   signal: AbortSignal,
-): Promise<ApiLook> {
+): Promise<ApiSession> {
   const source = 'GET /version';
   try {
-    const api = await connectTo(cluster, lane, {
+    const api = await connectTo(cluster, transport, {
       budget,
       signal,
       timeoutMs: CALL_TIMEOUT_MS,
@@ -49,7 +49,7 @@ export async function lookAtApi(
 }
 
 /** The route in use at the end of the observation. The endpoint may have failed partway through. */
-export async function reachedBy({ api, endpoint }: ApiLook): Promise<Reading<ApiEndpoint>> {
+export async function finalEndpoint({ api, endpoint }: ApiSession): Promise<Reading<ApiEndpoint>> {
   const first = await endpoint;
   if (!api || !first.known) return first;
   return { ...first, value: { ...endpointOf(api, first.value.version), clockAheadMs: api.clockOffsetMs() } };
@@ -62,40 +62,40 @@ function endpointOf(api: Kubernetes, version: string): ApiEndpoint {
 
 /** Unknown if `work` throws or the API is unreachable. */
 export async function read<T>(
-  look: ApiLook,
+  session: ApiSession,
   source: string,
   work: (api: Kubernetes) => Promise<T>,
 ): Promise<Reading<T>> {
-  const endpoint = await look.endpoint;
+  const endpoint = await session.endpoint;
   if (!endpoint.known) return { ...endpoint, source };
   // A known endpoint implies a connection.
-  return readingOf(work(look.api!), source);
+  return readingOf(work(session.api!), source);
 }
 
 /** Skipped in a brief observation. For data that only adds detail to a problem or is needed to fix it. */
 export async function readUnlessBrief<T>(
-  look: ApiLook,
+  session: ApiSession,
   source: string,
   work: (api: Kubernetes) => Promise<T>,
 ): Promise<Reading<T>> {
-  if (look.isBrief) return unknown('skipped because no problem was found', source, 'NotAsked');
-  return read(look, source, work);
+  if (session.isBrief) return unknown('skipped because no problem was found', source, 'NotAsked');
+  return read(session, source, work);
 }
 
 /**
  * Sends each GET once per observation, caching both responses and timeouts. `fromMemory`: data may be a few seconds
  * stale, but is available even if etcd does not respond.
  */
-export function readingOnce(api: Kubernetes, { fromMemory }: { fromMemory: boolean }): Kubernetes {
-  const answers = new Map<string, Promise<unknown>>();
+export function withReadCache(api: Kubernetes, { fromMemory }: { fromMemory: boolean }): Kubernetes {
+  const responses = new Map<string, Promise<unknown>>();
   return {
     ...api,
     get<T>(path: string, query?: Record<string, string>, accept?: string) {
-      const asked = fromMemory ? { ...query, resourceVersion: '0' } : query;
-      const key = JSON.stringify([path, asked, accept]);
-      const answer = answers.get(key) ?? api.get<T>(path, asked, accept);
-      answers.set(key, answer);
-      return answer as Promise<T>;
+      const params = fromMemory ? { ...query, resourceVersion: '0' } : query;
+      const key = JSON.stringify([path, params, accept]);
+      const response = responses.get(key) ?? api.get<T>(path, params, accept);
+      responses.set(key, response);
+      return response as Promise<T>;
     },
   };
 }

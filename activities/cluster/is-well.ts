@@ -7,7 +7,7 @@ import { diagnose } from '../../domain/diagnosis/diagnose.ts';
  * findings here, because only Temporal has a record of the run, and so trigger a full observation. A full observation
  * would add nothing about cpr's own token.
  */
-export function isWell(observation: Observation): boolean {
+export function isHealthy(observation: Observation): boolean {
   if (observation.cost.cutShort !== undefined) return false;
   const nothingOpen = known({ runs: [], leaseWatched: false }, 'not checked');
   return diagnose(observation, nothingOpen).every(

@@ -2,7 +2,7 @@ import type { Observation, Snapshot } from '../../domain/cluster/observation.ts'
 import { known, type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import { listCopies } from '../connections/copy-store.ts';
-import type { NodeLook } from '../kubelet/parse/kubelet.ts';
+import type { NodeObservation } from '../kubelet/parse/kubelet.ts';
 
 /**
  * The newest etcd snapshot among the worker's copies and on the masters. Returns `none` only if every master was
@@ -10,12 +10,12 @@ import type { NodeLook } from '../kubelet/parse/kubelet.ts';
  */
 export async function newestSnapshot(
   { name, snapshots }: Pick<ClusterConnection, 'name' | 'snapshots'>,
-  looks: Reading<NodeLook>[],
+  observations: Reading<NodeObservation>[],
 ): Promise<NonNullable<Observation['newestSnapshot']>> {
   const source = 'the worker and ssh: observe-kubelet.sh';
   // The etcd observation reports an unreadable directory.
   const copies = snapshots ? await listCopies(snapshots.directory, name).catch(() => []) : [];
-  const onNodes = looks.map((look) => (look.known ? look.value.snapshot : undefined));
+  const onNodes = observations.map((observation) => (observation.known ? observation.value.snapshot : undefined));
   const taken: Snapshot[] = [
     ...copies.map(({ record, path }) => ({ takenAt: record.time, where: `the worker: ${path}` })),
     ...onNodes.filter((one) => one !== undefined && one !== 'none'),

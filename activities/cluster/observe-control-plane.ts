@@ -1,27 +1,27 @@
-import type { LentSetting, MasterObservation, Observation } from '../../domain/cluster/observation.ts';
+import type { OverridableSetting, MasterObservation, Observation } from '../../domain/cluster/observation.ts';
 import type { OwnToken } from '../../domain/cluster/own-token.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
 import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
-import { isLeaseTarget, leaseTargets, openTargets } from '../../domain/lease/lease.ts';
-import { readLeaseIn } from '../../domain/lease/rules.ts';
+import { isOverrideTarget, overrideTargets, activeTargets } from '../../domain/lease/lease.ts';
+import { readOverrideIn } from '../../domain/lease/rules.ts';
 import { type Budget, createBudget } from '../connections/api/budget.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { readOwnToken } from '../connections/api/own-token.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
-import type { NodeLane } from '../connections/node/lane.ts';
+import type { NodeTransport } from '../connections/node/lane.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
-import { lookAtNode } from '../kubelet/observe-kubelet.ts';
-import type { NodeLook } from '../kubelet/parse/kubelet.ts';
+import { observeNode } from '../kubelet/observe-kubelet.ts';
+import type { NodeObservation } from '../kubelet/parse/kubelet.ts';
 import { readPlatform } from '../platform/observe-platform.ts';
 import { readUnreached } from '../platform/read-unreached.ts';
-import { type ApiLook, lookAtApi, reachedBy, read, readingOnce, readUnlessBrief } from './api-look.ts';
-import { isWell } from './is-well.ts';
+import { type ApiSession, openApiSession, finalEndpoint, read, withReadCache, readUnlessBrief } from './api-look.ts';
+import { isHealthy } from './is-well.ts';
 import { newestSnapshot } from './newest-snapshot.ts';
 import { parseBootstrapSecret, parseMirrorPods, parseOperatorPods, parseSigner } from './parse-objects.ts';
-import { type NodesSeen, readNodes } from './read-nodes.ts';
-import { readPowers } from './read-powers.ts';
-import { readRequests } from './read-requests.ts';
+import { type NodeReadings, readNodes } from './read-nodes.ts';
+import { readPermissions } from './read-powers.ts';
+import { readCsrs } from './read-requests.ts';
 import { mapReading, readingOf } from './readings.ts';
 
 /**
@@ -36,13 +36,13 @@ const limits = {
 const NODE_TIMEOUT_MS = 25_000;
 
 /** State of an observation in progress. */
-interface Looking {
+interface ObservationContext {
   cluster: ClusterConnection;
   at: string;
   budget: Budget;
-  api: ApiLook;
+  api: ApiSession;
   /** Shared by a brief observation and the full one that follows, because the script is the main load on a master. */
-  nodes: Map<string, Promise<Reading<NodeLook>>>;
+  nodes: Map<string, Promise<Reading<NodeObservation>>>;
   ownToken: OwnToken | undefined;
 }
 
@@ -52,63 +52,63 @@ interface Looking {
  */
 export async function observeControlPlane(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   signal: AbortSignal,
   { briefIfWell = false } = {},
 ): Promise<Observation> {
   const at = new Date().toISOString();
   const budget = createBudget(briefIfWell ? limits.brief : limits.whole);
-  const { api, endpoint } = await lookAtApi(cluster, lane, budget, signal);
+  const { api, endpoint } = await openApiSession(cluster, transport, budget, signal);
   const ownToken = await readOwnToken(cluster.api);
   const fromMemory = briefIfWell;
-  const once = () => ({ api: api && readingOnce(api, { fromMemory }), endpoint, fromMemory });
-  let look: ApiLook = once();
+  const newSession = () => ({ api: api && withReadCache(api, { fromMemory }), endpoint, fromMemory });
+  let session: ApiSession = newSession();
   // These promises never reject, so they can be awaited later.
   const nodes = new Map(
     Object.keys(cluster.masters).map((name) => {
-      const seen = lookAtNode(lane, name, { signal, timeoutMs: NODE_TIMEOUT_MS });
-      return [name, readingOf(seen, `ssh ${name}: observe-kubelet.sh`)] as const;
+      const observed = observeNode(transport, name, { signal, timeoutMs: NODE_TIMEOUT_MS });
+      return [name, readingOf(observed, `ssh ${name}: observe-kubelet.sh`)] as const;
     }),
   );
   try {
     if (briefIfWell) {
-      const brief = await observe({ cluster, at, budget, nodes, ownToken, api: { ...look, isBrief: true } });
+      const brief = await observe({ cluster, at, budget, nodes, ownToken, api: { ...session, isBrief: true } });
       signal.throwIfAborted();
-      if (isWell(brief)) return brief;
+      if (isHealthy(brief)) return brief;
       // Retry the reads that the budget cut off.
-      if (brief.cost.cutShort !== undefined) look = once();
+      if (brief.cost.cutShort !== undefined) session = newSession();
       budget.allow(limits.whole);
     }
-    const whole = await observe({ cluster, at, budget, nodes, ownToken, api: look });
+    const full = await observe({ cluster, at, budget, nodes, ownToken, api: session });
     signal.throwIfAborted();
-    return whole;
+    return full;
   } finally {
     api?.close();
   }
 }
 
-async function observe(looking: Looking): Promise<Observation> {
-  const { cluster, at, budget, api: look } = looking;
+async function observe(context: ObservationContext): Promise<Observation> {
+  const { cluster, at, budget, api: session } = context;
   const names = Object.keys(cluster.masters);
-  const nodes = readNodes(look, names);
-  const seen = Promise.all(names.map((name) => observeMaster(looking, name, nodes)));
-  const operators = readPlatform(look, names);
+  const nodes = readNodes(session, names);
+  const observed = Promise.all(names.map((name) => observeMaster(context, name, nodes)));
+  const operators = readPlatform(session, names);
   const [masters, signer, requests, bootstrapSecret, powers, platform, lentSettings, workers, unreached] =
     await Promise.all([
-      seen,
-      readSigner(look),
-      readRequests(look, names),
-      readUnlessBrief(look, 'GET secrets/node-bootstrapper-token', readSecret),
-      readUnlessBrief(look, 'POST selfsubjectreviews, selfsubjectaccessreviews', readPowers),
+      observed,
+      readSigner(session),
+      readCsrs(session, names),
+      readUnlessBrief(session, 'GET secrets/node-bootstrapper-token', readSecret),
+      readUnlessBrief(session, 'POST selfsubjectreviews, selfsubjectaccessreviews', readPermissions),
       operators,
-      readLentSettings(look),
+      readOverrides(session),
       nodes.workers,
-      readUnreachedIfAiling(look, operators, seen),
+      readUnreachedIfUnhealthy(session, operators, observed),
     ]);
   return {
     cluster: cluster.name,
     at,
-    api: await reachedBy(look),
+    api: await finalEndpoint(session),
     masters,
     signer,
     ...requests,
@@ -117,45 +117,45 @@ async function observe(looking: Looking): Promise<Observation> {
     platform: { ...platform, ...(unreached && { unreached }) },
     lentSettings,
     workers,
-    newestSnapshot: await newestSnapshot(cluster, await Promise.all(looking.nodes.values())),
-    ...(looking.ownToken && { ownToken: looking.ownToken }),
+    newestSnapshot: await newestSnapshot(cluster, await Promise.all(context.nodes.values())),
+    ...(context.ownToken && { ownToken: context.ownToken }),
     cost: budget.cost(),
   };
 }
 
 /** Only if the etcd operator or a member is unhealthy. The operator is checked first, in case a master hangs. */
-async function readUnreachedIfAiling(
-  look: ApiLook,
+async function readUnreachedIfUnhealthy(
+  session: ApiSession,
   platform: Promise<PlatformView>,
   masters: Promise<MasterObservation[]>,
 ): Promise<PlatformView['unreached']> {
   const operators = valueOf((await platform).clusterOperators) ?? 'none';
-  if (look.isBrief || operators === 'none') return undefined;
-  const isBad = operators.some(
+  if (session.isBrief || operators === 'none') return undefined;
+  const isOperatorUnhealthy = operators.some(
     ({ name, available, degraded }) => name === 'etcd' && (degraded || !available),
   );
-  if (!isBad && (await masters).every(({ etcd }) => valueOf(etcd)?.healthy)) return undefined;
-  return read(look, 'etcd operator log', readUnreached);
+  if (!isOperatorUnhealthy && (await masters).every(({ etcd }) => valueOf(etcd)?.healthy)) return undefined;
+  return read(session, 'etcd operator log', readUnreached);
 }
 
 async function observeMaster(
-  { cluster, api: look, nodes: looks }: Looking,
+  { cluster, api: session, nodes: nodeObservations }: ObservationContext,
   name: string,
-  nodes: NodesSeen,
+  nodes: NodeReadings,
 ): Promise<MasterObservation> {
-  const [node, mirrorPods, operatorPods, seen] = await Promise.all([
+  const [node, mirrorPods, operatorPods, observed] = await Promise.all([
     nodes.statusOf(name),
-    read(look, `GET pods on ${name}`, async (api) => parseMirrorPods(await reads.listMirrorPods(api, name))),
-    readUnlessBrief(look, `GET guard and installer pods on ${name}`, async (api) =>
+    read(session, `GET pods on ${name}`, async (api) => parseMirrorPods(await reads.listMirrorPods(api, name))),
+    readUnlessBrief(session, `GET guard and installer pods on ${name}`, async (api) =>
       parseOperatorPods(await reads.listOperatorPods(api), name),
     ),
-    looks.get(name)!,
+    nodeObservations.get(name)!,
   ]);
-  const ofNode = <T>(pick: (own: NodeLook) => T, what: string): Reading<T> => ({
-    ...mapReading(seen, pick),
+  const ofNode = <T>(pick: (own: NodeObservation) => T, what: string): Reading<T> => ({
+    ...mapReading(observed, pick),
     source: `ssh ${name}: ${what}`,
   });
-  const member = valueOf(seen)?.member;
+  const member = valueOf(observed)?.member;
   return {
     name,
     address: cluster.masters[name]?.address ?? '',
@@ -171,8 +171,8 @@ async function observeMaster(
   };
 }
 
-export function readSigner(look: ApiLook): Promise<Observation['signer']> {
-  return read(look, 'GET leases/kube-system/kube-controller-manager', async (api) => {
+export function readSigner(session: ApiSession): Promise<Observation['signer']> {
+  return read(session, 'GET leases/kube-system/kube-controller-manager', async (api) => {
     const lease = await reads.readLease(api, 'kube-system', 'kube-controller-manager');
     if (!lease) throw failure('ApiUnreachable', 'Lease kube-system/kube-controller-manager not found');
     return parseSigner(lease, Date.now() + api.clockOffsetMs());
@@ -180,14 +180,14 @@ export function readSigner(look: ApiLook): Promise<Observation['signer']> {
 }
 
 /** An object that is missing, or that cpr may not read, cannot carry one of cpr's temporary overrides. */
-async function readLentSettings(look: ApiLook): Promise<LentSetting[]> {
+async function readOverrides(session: ApiSession): Promise<OverridableSetting[]> {
   // An override that no release sets anymore is harmless if it is still in place.
-  const targets = Object.keys(look.isBrief ? openTargets : leaseTargets).filter(isLeaseTarget);
+  const targets = Object.keys(session.isBrief ? activeTargets : overrideTargets).filter(isOverrideTarget);
   const settings = await Promise.all(
     targets.map(async (target) => {
-      const { object } = leaseTargets[target];
-      const lease = await read(look, `GET ${object}`, async (api) =>
-        readLeaseIn(await reads.readLeaseObject(api, object), target),
+      const { object } = overrideTargets[target];
+      const lease = await read(session, `GET ${object}`, async (api) =>
+        readOverrideIn(await reads.readOverrideTarget(api, object), target),
       );
       return { target, lease };
     }),

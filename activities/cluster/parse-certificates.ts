@@ -23,14 +23,14 @@ export function readCertificate(pem: string): CertificateFacts | undefined {
   }
 }
 
-export interface ReadRequest {
+export interface CsrSubject {
   commonName: string;
   organizations: string[];
   hasSubjectAlternativeNames: boolean;
 }
 
 /** Takes a CSR's `spec.request` (base64-encoded PEM). Undefined if it cannot be parsed. */
-export function readRequest(base64: string): ReadRequest | undefined {
+export function readCsrSubject(base64: string): CsrSubject | undefined {
   try {
     const request = new Pkcs10CertificateRequest(Buffer.from(base64, 'base64').toString('utf8'));
     return {

@@ -6,7 +6,7 @@ import type {
   MirrorPod,
   NodeStatus,
   Signer,
-  WaitingRequest,
+  PendingKubeletCsr,
   WorkerNode,
 } from '../../domain/cluster/observation.ts';
 import type { OperatorPods } from '../../domain/cluster/platform-view.ts';
@@ -20,7 +20,7 @@ import type {
   SecretObject,
 } from '../connections/objects/objects.ts';
 import { redact, verbatim } from '../redact.ts';
-import { readRequest } from './parse-certificates.ts';
+import { readCsrSubject } from './parse-certificates.ts';
 
 /** Converts Kubernetes objects to domain types. */
 
@@ -150,7 +150,7 @@ export function parseSigner(lease: LeaseObject, nowMs: number): Signer {
 }
 
 /** Matches no approval, because it has alternative names and no common name. */
-const unreadableRequest = { commonName: '', organizations: [], hasSubjectAlternativeNames: true };
+const unreadableCsr = { commonName: '', organizations: [], hasSubjectAlternativeNames: true };
 
 export function parseCsr({ metadata = {}, spec = {}, status = {} }: CsrObject): ClientCsr {
   return {
@@ -159,7 +159,7 @@ export function parseCsr({ metadata = {}, spec = {}, status = {} }: CsrObject): 
     requester: verbatim(spec.username ?? ''),
     requesterGroups: (spec.groups ?? []).map((group) => verbatim(group)),
     usages: (spec.usages ?? []).map((usage) => verbatim(usage)),
-    ...(readRequest(spec.request ?? '') ?? unreadableRequest),
+    ...(readCsrSubject(spec.request ?? '') ?? unreadableCsr),
     state: stateOf(status.conditions),
     issued: (status.certificate ?? '') !== '',
   };
@@ -175,13 +175,13 @@ export async function parseCsrs(objects: CsrObject[]): Promise<ClientCsr[]> {
   return parsed;
 }
 
-const kindsOfSigner = new Map<string, WaitingRequest['kind']>([
+const kindsOfSigner = new Map<string, PendingKubeletCsr['kind']>([
   [clientSigner, 'client'],
   [servingSigner, 'serving'],
 ]);
 
 /** Kubelet CSRs that are neither approved nor denied. */
-export function parseWaiting(objects: CsrObject[]): WaitingRequest[] {
+export function parsePendingCsrs(objects: CsrObject[]): PendingKubeletCsr[] {
   return objects.flatMap((object) => {
     const kind = kindsOfSigner.get(object.spec?.signerName ?? '');
     if (kind === undefined || stateOf(object.status?.conditions) !== 'Pending') return [];

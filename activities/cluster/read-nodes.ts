@@ -2,11 +2,11 @@ import type { NodeStatus, WorkerNode } from '../../domain/cluster/observation.ts
 import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import * as reads from '../connections/objects/reads.ts';
-import { type ApiLook, read } from './api-look.ts';
+import { type ApiSession, read } from './api-look.ts';
 import { parseNode, parseWorkers } from './parse-objects.ts';
 import { mapReading } from './readings.ts';
 
-export interface NodesSeen {
+export interface NodeReadings {
   workers: Promise<Reading<WorkerNode[]>>;
   statusOf(master: string): Promise<Reading<NodeStatus>>;
 }
@@ -15,17 +15,17 @@ export interface NodesSeen {
  * Reads all Nodes. A cached observation takes masters and worker nodes from one list. Masters are read individually
  * if a change may follow, or if the role cannot list Nodes.
  */
-export function readNodes(look: ApiLook, masters: string[]): NodesSeen {
-  const listed = read(look, 'GET nodes', reads.listNodes);
-  const leases = look.fromMemory
-    ? read(look, 'GET leases in kube-node-lease', reads.listNodeLeases)
+export function readNodes(session: ApiSession, masters: string[]): NodeReadings {
+  const listed = read(session, 'GET nodes', reads.listNodes);
+  const leases = session.fromMemory
+    ? read(session, 'GET leases in kube-node-lease', reads.listNodeLeases)
     : undefined;
   return {
-    workers: listed.then((seen) => mapReading(seen, (nodes) => parseWorkers(nodes, masters))),
+    workers: listed.then((reading) => mapReading(reading, (nodes) => parseWorkers(nodes, masters))),
     async statusOf(name) {
       const renewals = leases && valueOf(await leases);
       const node = renewals && valueOf(await listed)?.find(({ metadata }) => metadata?.name === name);
-      if (!node) return read(look, `GET nodes/${name}`, (api) => readNodeStatus(api, name));
+      if (!node) return read(session, `GET nodes/${name}`, (api) => readNodeStatus(api, name));
       const lease = renewals.find(({ metadata }) => metadata?.name === name);
       return known(parseNode(node, lease), 'GET nodes, leases in kube-node-lease');
     },

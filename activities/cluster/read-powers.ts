@@ -1,10 +1,10 @@
 import { bootstrapNamespace, bootstrapRequester, clientSigner } from '../../domain/cluster/kubelet/names.ts';
-import type { Powers } from '../../domain/cluster/observation.ts';
+import type { Permissions } from '../../domain/cluster/observation.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { failure } from '../failure.ts';
 import { verbatim } from '../redact.ts';
 
-export interface Attributes {
+export interface ResourceAttributes {
   group: string;
   resource: string;
   verb: string;
@@ -16,10 +16,10 @@ export interface Attributes {
 const csrs = { group: 'certificates.k8s.io', resource: 'certificatesigningrequests' };
 
 /** Reads cpr's own username and permissions. These reviews create no objects. */
-export async function readPowers(api: Kubernetes): Promise<Powers> {
+export async function readPermissions(api: Kubernetes): Promise<Permissions> {
   const [username, mint, file, approve, sign] = await Promise.all([
     readUsername(api),
-    mayI(api, {
+    canI(api, {
       group: '',
       resource: 'serviceaccounts',
       subresource: 'token',
@@ -27,9 +27,9 @@ export async function readPowers(api: Kubernetes): Promise<Powers> {
       namespace: bootstrapNamespace,
       name: bootstrapRequester.split(':').at(-1) ?? '',
     }),
-    mayI(api, { ...csrs, verb: 'create' }),
-    mayI(api, { ...csrs, subresource: 'approval', verb: 'update' }),
-    mayI(api, { group: csrs.group, resource: 'signers', verb: 'approve', name: clientSigner }),
+    canI(api, { ...csrs, verb: 'create' }),
+    canI(api, { ...csrs, subresource: 'approval', verb: 'update' }),
+    canI(api, { group: csrs.group, resource: 'signers', verb: 'approve', name: clientSigner }),
   ]);
   return { username, mintBootstrapToken: mint, fileRequests: file, approveRequests: approve && sign };
 }
@@ -44,7 +44,7 @@ async function readUsername(api: Kubernetes): Promise<string> {
   return verbatim(username);
 }
 
-export async function mayI(api: Kubernetes, resourceAttributes: Attributes): Promise<boolean> {
+export async function canI(api: Kubernetes, resourceAttributes: ResourceAttributes): Promise<boolean> {
   const { status } = await api.review<{ status?: { allowed?: boolean } }>(
     '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
     {

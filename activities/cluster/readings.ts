@@ -6,8 +6,8 @@ export function mapReading<T, U>(reading: Reading<T>, change: (value: T) => U): 
 }
 
 /** Unknown if the promise rejects. */
-export function readingOf<T>(answer: Promise<T>, source: string): Promise<Reading<T>> {
-  return answer.then(
+export function readingOf<T>(promise: Promise<T>, source: string): Promise<Reading<T>> {
+  return promise.then(
     (value) => known(value, source),
     (error: unknown) => unreadable(error, source),
   );

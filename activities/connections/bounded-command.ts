@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 
-export interface CommandEnd {
+export interface CommandResult {
   /** Undefined if the command was killed by a signal. */
   code: number | undefined;
   stdout: string;
@@ -36,7 +36,7 @@ export function runBounded(
   argv: readonly string[],
   input: string,
   limits: CommandLimits,
-): Promise<CommandEnd> {
+): Promise<CommandResult> {
   const [command = '', ...args] = argv;
   limits.signal?.throwIfAborted();
   return new Promise((resolve, reject) => {
@@ -52,17 +52,17 @@ export function runBounded(
     };
     const onAbort = () => kill();
     const timer = setTimeout(kill, limits.timeoutMs, `timed out after ${limits.timeoutMs / 1000} s`);
-    const silence = limits.silentMs ?? limits.timeoutMs;
-    const silent = setTimeout(kill, silence, `no output within ${silence / 1000} s`);
-    const taker = takerOf(child.stdout, limits.take, kill);
+    const firstOutputTimeout = limits.silentMs ?? limits.timeoutMs;
+    const firstOutputTimer = setTimeout(kill, firstOutputTimeout, `no output within ${firstOutputTimeout / 1000} s`);
+    const consumer = createConsumer(child.stdout, limits.take, kill);
     limits.signal?.addEventListener('abort', onAbort, { once: true });
     const stdout: Buffer[] = [];
-    let said = 0;
+    let outputBytes = 0;
     child.stdout.on('data', (chunk: Buffer) => {
-      clearTimeout(silent);
-      said += chunk.length;
-      if (said > limits.stdoutBytes) kill(`more than ${limits.stdoutBytes} bytes of output`);
-      else if (limits.take) taker.hand(chunk);
+      clearTimeout(firstOutputTimer);
+      outputBytes += chunk.length;
+      if (outputBytes > limits.stdoutBytes) kill(`more than ${limits.stdoutBytes} bytes of output`);
+      else if (limits.take) consumer.push(chunk);
       else stdout.push(chunk);
     });
     let stderr = '';
@@ -74,7 +74,7 @@ export function runBounded(
     child.stdin.end(input);
     const done = () => {
       clearTimeout(timer);
-      clearTimeout(silent);
+      clearTimeout(firstOutputTimer);
       limits.signal?.removeEventListener('abort', onAbort);
     };
     child.on('error', (error) => {
@@ -83,9 +83,9 @@ export function runBounded(
     });
     child.on('close', (code) => {
       done();
-      void taker.settled().then((refusal) => {
+      void consumer.settled().then((consumerError) => {
         if (limits.signal?.aborted) return reject(asError(limits.signal.reason));
-        if (refusal !== undefined) return reject(asError(refusal));
+        if (consumerError !== undefined) return reject(asError(consumerError));
         const end = { code: code ?? undefined, stdout: Buffer.concat(stdout).toString('utf8'), stderr };
         resolve(cut === undefined ? end : { ...end, cut });
       });
@@ -94,26 +94,26 @@ export function runBounded(
 }
 
 /** Delivers chunks in order. When a process exits, its remaining output arrives even if the stream is paused. */
-function takerOf(stdout: Readable, take: CommandLimits['take'], kill: () => void) {
-  let refusal: unknown;
-  let taking = Promise.resolve();
-  const takeOne = async (chunk: Buffer) => {
-    if (refusal !== undefined) return;
+function createConsumer(stdout: Readable, take: CommandLimits['take'], kill: () => void) {
+  let consumerError: unknown;
+  let queue = Promise.resolve();
+  const consume = async (chunk: Buffer) => {
+    if (consumerError !== undefined) return;
     try {
       await take?.(chunk);
       stdout.resume();
     } catch (error) {
-      refusal = error ?? new Error('refused');
+      consumerError = error ?? new Error('refused');
       kill();
     }
   };
   return {
-    hand(chunk: Buffer): void {
+    push(chunk: Buffer): void {
       stdout.pause();
-      taking = taking.then(() => takeOne(chunk));
+      queue = queue.then(() => consume(chunk));
     },
     /** Resolves after the last chunk, with the error that `take` threw, if any. */
-    settled: (): Promise<unknown> => taking.then(() => refusal),
+    settled: (): Promise<unknown> => queue.then(() => consumerError),
   };
 }
 

@@ -21,7 +21,7 @@ export interface ClusterConnection {
   policy: Policy;
   etcd: EtcdPolicy;
   /** Where encrypted copies of etcd snapshots are stored. If absent, none are stored and no member is replaced. */
-  snapshots?: SnapshotPlace;
+  snapshots?: SnapshotStorage;
   /** Set if and only if `policy.approvals` is `signed`. */
   approvers?: Approvers;
 }
@@ -35,7 +35,7 @@ export interface Approvers {
 }
 
 /** Snapshot storage on the worker's host. */
-export interface SnapshotPlace {
+export interface SnapshotStorage {
   /** An absolute path. */
   directory: string;
   /** An age public key: `age1…`. */

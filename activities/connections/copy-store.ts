@@ -6,7 +6,7 @@ import {
   copyName,
   type CopyRecord,
   copyRecordIn,
-  isNamedSo,
+  nameMatchesRecord,
 } from '../../domain/etcd-recovery/snapshots/copies.ts';
 import { makeDirectory } from './make-directory.ts';
 
@@ -41,7 +41,7 @@ async function readCopy(directory: string, name: string): Promise<StoredCopy | u
   try {
     if (!(await lstat(path)).isFile() || !(await lstat(recordPath(path))).isFile()) return undefined;
     const record = copyRecordIn(await readFile(recordPath(path), 'utf8'));
-    return record && isNamedSo(name, record) ? { path, record } : undefined;
+    return record && nameMatchesRecord(name, record) ? { path, record } : undefined;
   } catch {
     return undefined;
   }

@@ -3,7 +3,7 @@ import { pause } from '../heartbeat.ts';
 
 /** SQLITE_BUSY: another process holds the lock. */
 const busy = 5;
-const tryAgainMs = 20;
+const retryMs = 20;
 
 /**
  * Opens an SQLite database exclusively, creating it if needed. On every platform, the lock is released when the
@@ -21,6 +21,6 @@ export async function openLocked(path: string, signal: AbortSignal): Promise<Dat
       database.close();
       if ((error as { errcode?: number }).errcode !== busy) throw error;
     }
-    await pause(tryAgainMs, signal);
+    await pause(retryMs, signal);
   }
 }

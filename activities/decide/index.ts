@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import canonicalize from 'canonicalize';
 import { isAnotherStarting } from '../../domain/cluster/starting.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import { objectionToChange } from '../../domain/etcd-recovery/before-change.ts';
-import { objectionToLend, objectionToRestart } from '../../domain/kubelet-auth-recovery/before-restart.ts';
-import { judgeDebt } from '../../domain/kubelet-auth-recovery/debt.ts';
+import { checkBeforeChange } from '../../domain/etcd-recovery/before-change.ts';
+import { checkBeforeBreakGlass, checkBeforeRestart } from '../../domain/kubelet-auth-recovery/before-restart.ts';
+import { assessFollowUp } from '../../domain/kubelet-auth-recovery/debt.ts';
 import { runbooks } from '../../domain/runbooks.ts';
 import type { DecideActivities, RunbookDecisions } from '../contract.ts';
 import type { EtcdDecideActivities } from '../etcd/contract.ts';
@@ -17,17 +17,17 @@ export function createDecideActivities(): DecideActivities & RunbookDecisions & 
   return {
     ...runbookDecisions(),
     diagnoseObservation: async ({ observation, open, etcd }) => diagnose(observation, open, etcd),
-    judgeDebt: async ({ observation, node, first }) => judgeDebt(observation, node, first),
+    judgeDebt: async ({ observation, node, first }) => assessFollowUp(observation, node, first),
     objectToRestart: async ({ observation, node, rung, lending }) => {
       const because =
         lending && rung !== undefined
-          ? objectionToLend(observation, node, rung)
-          : objectionToRestart(observation, node, rung);
+          ? checkBeforeBreakGlass(observation, node, rung)
+          : checkBeforeRestart(observation, node, rung);
       if (because === undefined) return {};
       return { because, ...(isAnotherStarting(observation, node) ? { passes: true } : {}) };
     },
     objectToMemberChange: async ({ observation, plan, decision, touches }) => {
-      const because = objectionToChange(observation, plan, decision, touches);
+      const because = checkBeforeChange(observation, plan, decision, touches);
       return because === undefined ? {} : { because };
     },
   };

@@ -1,14 +1,14 @@
 import type { EtcdMember } from '../../domain/cluster/etcd/member.ts';
 import type { Admission } from '../../domain/etcd-quorum-restore/acts.ts';
 import { peerUrlOf } from '../../domain/etcd-quorum-restore/plan/pins.ts';
-import { stuck } from '../../domain/etcd-quorum-restore/steps/join.ts';
+import { stuckMessages } from '../../domain/etcd-quorum-restore/steps/join.ts';
 import { withApi } from '../connections/api/cluster-api.ts';
-import { need } from '../connections/node/script-values.ts';
+import { requireValue } from '../connections/node/script-values.ts';
 import { readStaticPodOperator } from '../connections/objects/platform-reads.ts';
 import { parseMembers } from '../etcd/parse/etcdctl.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { parseEtcdOperator } from '../platform/parse-platform.ts';
-import { type Hands, memberOn, runOn } from './hands.ts';
+import { type RestoreContext, inspectMember, runOn } from './hands.ts';
 import { wakeControlPlane } from './restore.ts';
 
 /** One round takes a minute. The kubelet's back-off is cleared before each poll. */
@@ -25,26 +25,26 @@ interface Membership {
 }
 
 /** The next master is derived from observed state, so a retry or a second caller never starts a second join. */
-export async function admitNext(hands: Hands, nodes: string[]): Promise<Admission> {
+export async function admitNext(context: RestoreContext, nodes: string[]): Promise<Admission> {
   const waitingIn = (memberOf: MemberOf) => nodes.filter((node) => memberOf(node)?.learner !== false);
-  let seen = await promoteLearners(hands);
-  const next = await whoseTurn(hands, waitingIn(seen.memberOf), seen.memberOf);
+  let membership = await promoteLearners(context);
+  const next = await pickNextMaster(context, waitingIn(membership.memberOf), membership.memberOf);
   if (!next) return { waiting: [] };
 
   const { node, manifest } = next;
   const absent = manifest === 'missing' ? 'no-manifest' : 'not-added';
-  for (let poll = 0; poll < POLLS && seen.memberOf(node)?.learner !== false; poll++) {
-    const { lastError } = await runOn(hands, node, ['release-etcd.sh', ...seen.podRevisions(node)]);
+  for (let poll = 0; poll < POLLS && membership.memberOf(node)?.learner !== false; poll++) {
+    const { lastError } = await runOn(context, node, ['release-etcd.sh', ...membership.podRevisions(node)]);
     reportWaiting([
-      seen.operatorInactive
+      membership.operatorInactive
         ? 'the etcd operator has not acquired its leader lease yet, which takes about three minutes after a restore'
-        : `${stuck[seen.memberOf(node) ? 'learner' : absent]} ${node} yet`,
+        : `${stuckMessages[membership.memberOf(node) ? 'learner' : absent]} ${node} yet`,
       ...(lastError ? [`etcd on ${node} exited and is being restarted: ${lastError}`] : []),
     ]);
-    if (seen.operatorInactive && poll % 3 === 0) await wakeControlPlane(hands);
-    seen = await promoteLearners(hands, node);
+    if (membership.operatorInactive && poll % 3 === 0) await wakeControlPlane(context);
+    membership = await promoteLearners(context, node);
   }
-  return admissionOf(seen, { node, state: absent }, waitingIn(seen.memberOf));
+  return admissionOf(membership, { node, state: absent }, waitingIn(membership.memberOf));
 }
 
 function admissionOf(
@@ -58,14 +58,14 @@ function admissionOf(
 }
 
 /** With `awaited`, keeps promoting for one poll interval or until that master is a voting member. */
-async function promoteLearners(hands: Hands, awaited?: string): Promise<Membership> {
-  const { pins } = hands;
+async function promoteLearners(context: RestoreContext, awaited?: string): Promise<Membership> {
+  const { pins } = context;
   const urls = Object.keys(pins.hosts).map((node) => peerUrlOf(pins, node));
   const wait = awaited === undefined ? [0, 'nobody'] : [POLL_SECONDS, peerUrlOf(pins, awaited)];
-  const said = await runOn(hands, pins.first, ['promote-learner.sh', ...wait, ...urls], 2);
-  const { members } = parseMembers(need(said, 'members'));
-  const revisions = said['podRevisions']?.split('\n').map((line) => line.split(' '));
-  const renewedAt = Number(said['operatorLease']);
+  const values = await runOn(context, pins.first, ['promote-learner.sh', ...wait, ...urls], 2);
+  const { members } = parseMembers(requireValue(values, 'members'));
+  const revisions = values['podRevisions']?.split('\n').map((line) => line.split(' '));
+  const renewedAt = Number(values['operatorLease']);
   return {
     memberOf: (node) => members.find(({ peerUrls }) => peerUrls.includes(peerUrlOf(pins, node))),
     operatorInactive: renewedAt > 0 && renewedAt <= (pins.restore?.raisedTo ?? 0),
@@ -75,14 +75,14 @@ async function promoteLearners(hands: Hands, awaited?: string): Promise<Membersh
 }
 
 /** A master that the operator has already started to add takes precedence. */
-async function whoseTurn(hands: Hands, waiting: string[], memberOf: MemberOf) {
+async function pickNextMaster(context: RestoreContext, waiting: string[], memberOf: MemberOf) {
   const masters = await Promise.all(
-    waiting.map(async (node) => ({ node, manifest: (await memberOn(hands, node)).manifest })),
+    waiting.map(async (node) => ({ node, manifest: (await inspectMember(context, node)).manifest })),
   );
-  const begun =
+  const started =
     masters.find(({ node }) => memberOf(node)) ?? masters.find(({ manifest }) => manifest === 'in-place');
-  if (begun || masters.length < 2) return begun ?? masters[0];
-  const installing = await installersTarget(hands);
+  if (started || masters.length < 2) return started ?? masters[0];
+  const installing = await installerTargetNode(context);
   return (
     masters.find(({ node }) => node === installing) ??
     masters.find(({ manifest }) => manifest === 'held') ??
@@ -90,7 +90,7 @@ async function whoseTurn(hands: Hands, waiting: string[], memberOf: MemberOf) {
   );
 }
 
-async function installersTarget(hands: Hands): Promise<string | undefined> {
-  const operator = parseEtcdOperator(await withApi(hands, (api) => readStaticPodOperator(api, 'etcds')));
+async function installerTargetNode(context: RestoreContext): Promise<string | undefined> {
+  const operator = parseEtcdOperator(await withApi(context, (api) => readStaticPodOperator(api, 'etcds')));
   return operator.nodeStatuses.find(({ targetRevision }) => targetRevision > 0)?.nodeName;
 }

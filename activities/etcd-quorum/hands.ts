@@ -1,22 +1,22 @@
-import type { QuorumPins } from '../../domain/etcd-quorum-restore/plan/pins.ts';
-import type { Remains } from '../../domain/etcd-quorum-restore/survey.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { QuorumParameters } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import type { EtcdNodeState } from '../../domain/etcd-quorum-restore/survey.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Values } from '../connections/node/script-values.ts';
 import type { NodeScriptName } from '../node-scripts/scripts.ts';
-import { surveyMaster } from './survey.ts';
+import { inspectMaster } from './survey.ts';
 
 /** Shared by all activities of a quorum restore. */
-export interface Hands extends Reach {
-  pins: QuorumPins;
+export interface RestoreContext extends ClusterAccess {
+  pins: QuorumParameters;
 }
 
 export function runOn(
-  { lane, signal, pins: { runId } }: Hands,
+  { transport, signal, pins: { runId } }: RestoreContext,
   node: string,
   [script, ...args]: [NodeScriptName, ...(string | number)[]],
   minutes = 4,
 ): Promise<Values> {
-  return lane.run({
+  return transport.run({
     node,
     script,
     runId,
@@ -26,11 +26,11 @@ export function runOn(
   });
 }
 
-export function memberOn(hands: Hands, node: string): Promise<Remains> {
-  return surveyMaster(hands, node, { scope: 'member', runId: hands.pins.runId });
+export function inspectMember(context: RestoreContext, node: string): Promise<EtcdNodeState> {
+  return inspectMaster(context, node, { scope: 'member', runId: context.pins.runId });
 }
 
 /** The masters that were reachable when the plan was created. */
-export function answering({ hosts, silent }: QuorumPins): string[] {
+export function reachableMasters({ hosts, silent }: QuorumParameters): string[] {
   return Object.keys(hosts).filter((node) => !silent.includes(node));
 }

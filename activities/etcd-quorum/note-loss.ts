@@ -1,36 +1,36 @@
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
-import type { QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
+import type { QuorumActivities } from '../../domain/etcd-quorum-restore/acts.ts';
 import { timeText } from '../../domain/etcd-quorum-restore/facts.ts';
 import { listOf } from '../../domain/text.ts';
 import { linesOf, type Values } from '../connections/node/script-values.ts';
 import { redact } from '../redact.ts';
-import { answering, type Hands, runOn } from './hands.ts';
+import { reachableMasters, type RestoreContext, runOn } from './hands.ts';
 
-const SHOWN = 50;
+const MAX_SHOWN = 50;
 
-export async function noteLoss(hands: Hands): ReturnType<QuorumActs['noteLoss']> {
-  const { pins, signal } = hands;
+export async function noteLoss(context: RestoreContext): ReturnType<QuorumActivities['noteLoss']> {
+  const { pins, signal } = context;
   const since = pins.restore?.source.until ?? '';
-  const nodes = answering(pins);
-  const said = await Promise.all(
-    nodes.map((node) => runOn(hands, node, ['note-loss.sh', since], 1).catch((): Values => ({}))),
+  const nodes = reachableMasters(pins);
+  const outputs = await Promise.all(
+    nodes.map((node) => runOn(context, node, ['note-loss.sh', since], 1).catch((): Values => ({}))),
   );
   signal.throwIfAborted();
-  const changes = lastChanges(said.flatMap((values) => linesOf(values['changes'] ?? '')));
-  const untold = [...pins.silent, ...nodes.filter((_, at) => said[at]?.['whole'] !== 'yes')];
+  const changes = lastChanges(outputs.flatMap((values) => linesOf(values['changes'] ?? '')));
+  const incomplete = [...pins.silent, ...nodes.filter((_, at) => outputs[at]?.['whole'] !== 'yes')];
   const rotated = nodes.flatMap((node, at) => {
-    const from = Date.parse(said[at]?.['logsFrom'] ?? '');
+    const from = Date.parse(outputs[at]?.['logsFrom'] ?? '');
     return from > Date.parse(since) ? [`on ${node} at ${timeText(new Date(from).toISOString())}`] : [];
   });
   const sentences = [
     `Objects changed since ${timeText(since)}, according to audit logs and kubelets: ${changes.length || 'none'}.`,
     rotated.length > 0 && `The list is incomplete: the audit logs start ${listOf(rotated)}.`,
     changes.length > 0 && 'Changes from the first ten seconds may be preserved.',
-    changes.length > SHOWN &&
+    changes.length > MAX_SHOWN &&
       `The full list is in ${snapshotDirectory(pins.runId)}/changes.txt on the masters.`,
-    untold.length > 0 && `${listOf(untold)} could not report all changes.`,
+    incomplete.length > 0 && `${listOf(incomplete)} could not report all changes.`,
   ];
-  return { changed: true, sentence: sentences.filter(Boolean).join(' '), changes: changes.slice(0, SHOWN) };
+  return { changed: true, sentence: sentences.filter(Boolean).join(' '), changes: changes.slice(0, MAX_SHOWN) };
 }
 
 /** The last change to each object, newest first. Users' changes come first, because controllers redo their own. */

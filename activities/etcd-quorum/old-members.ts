@@ -1,30 +1,30 @@
 import { quarantineDirectory, vendorRestoreWarning } from '../../domain/cluster/etcd/quarantine.ts';
-import type { QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
+import type { QuorumActivities } from '../../domain/etcd-quorum-restore/acts.ts';
 import { ownDirectory } from '../../domain/etcd-quorum-restore/survey.ts';
-import type { ActResult } from '../../domain/run/acts.ts';
+import type { ActivityResult } from '../../domain/run/acts.ts';
 import { listOf } from '../../domain/text.ts';
 import { failure } from '../failure.ts';
 import { pause } from '../heartbeat.ts';
-import { type Hands, memberOn, runOn } from './hands.ts';
+import { type RestoreContext, inspectMember, runOn } from './hands.ts';
 
 const POLL_MS = 3000;
 
 export async function awaitOldMembers(
-  hands: Hands,
+  context: RestoreContext,
   nodes: string[],
   forMs: number,
-): ReturnType<QuorumActs['awaitOldMembers']> {
-  const { cluster, pins, signal } = hands;
+): ReturnType<QuorumActivities['awaitOldMembers']> {
+  const { cluster, pins, signal } = context;
   const listed = nodes.filter((node) => Object.hasOwn(cluster.masters, node));
   if (listed.length === 0) return { back: [], over: `The inventory no longer lists ${listOf(nodes)}.` };
   const deadline = Date.now() + forMs;
   let run = 'open';
   do {
-    if (run === 'open') ({ run } = await memberOn(hands, pins.first));
+    if (run === 'open') ({ run } = await inspectMember(context, pins.first));
     if (run === 'aborted') return { back: [], over: 'The run was aborted before it restored anything.' };
-    const answers =
-      run === 'started' ? await Promise.allSettled(listed.map((node) => memberOn(hands, node))) : [];
-    const back = listed.filter((_, at) => answers[at]?.status === 'fulfilled');
+    const results =
+      run === 'started' ? await Promise.allSettled(listed.map((node) => inspectMember(context, node))) : [];
+    const back = listed.filter((_, at) => results[at]?.status === 'fulfilled');
     if (back.length > 0) return { back };
     await pause(POLL_MS, signal);
   } while (Date.now() < deadline);
@@ -35,17 +35,17 @@ export async function awaitOldMembers(
  * Anyone with access to Temporal can start OldMemberGuard, so this acts only if the restored master itself confirms an
  * approved run.
  */
-export async function fenceOldMember(hands: Hands, node: string): Promise<ActResult> {
-  const { first, runId } = hands.pins;
-  const restored = await memberOn(hands, first);
+export async function fenceOldMember(context: RestoreContext, node: string): Promise<ActivityResult> {
+  const { first, runId } = context.pins;
+  const restored = await inspectMember(context, first);
   const clusterId = restored.answer?.hasLeader && ownDirectory(restored)?.log?.clusterId;
   if (restored.run !== 'started' || !clusterId)
     throw failure('OutcomeUnknown', `no cluster restored by run ${runId} is serving on ${first}`);
   const {
     changed,
     data,
-    directory = quarantineDirectory(hands.pins, node),
-  } = await runOn(hands, node, ['fence-etcd.sh', 0, clusterId]);
+    directory = quarantineDirectory(context.pins, node),
+  } = await runOn(context, node, ['fence-etcd.sh', 0, clusterId]);
   const found = data === 'moved' ? `its old data is in ${directory}` : 'it has no old data in place';
   return {
     changed: changed === 'yes',

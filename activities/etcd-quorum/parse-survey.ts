@@ -1,46 +1,46 @@
 import { hostOf } from '../../domain/cluster/etcd/addresses.ts';
 import { urlHostVariable } from '../../domain/cluster/etcd/names.ts';
-import type { Contents, Directory, Remains, SnapshotFile } from '../../domain/etcd-quorum-restore/survey.ts';
-import { count, linesOf, need, type Values } from '../connections/node/script-values.ts';
+import type { Contents, Directory, EtcdNodeState, SnapshotFile } from '../../domain/etcd-quorum-restore/survey.ts';
+import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
 import { parseStatus } from '../etcd/parse/etcdctl.ts';
 import { verbatim } from '../redact.ts';
 
 /** Parses the output of `survey-etcd.sh`. Throws on a missing or invalid value, so partial output is never used. */
-export function parseRemains(values: Values, masters: string[], nowMs: number): Remains {
-  const is = (key: string) => oneOf(need(values, key), ['yes', 'no']) === 'yes';
+export function parseNodeState(values: Values, masters: string[], nowMs: number): EtcdNodeState {
+  const is = (key: string) => oneOf(requireValue(values, key), ['yes', 'no']) === 'yes';
   const numbered = (kind: string) =>
     Object.keys(values)
       .filter((key) => key.startsWith(`${kind}.`))
-      .map((key) => factsIn(need(values, key)));
-  const status = need(values, 'status');
-  const lastWriteAt = secondOf(Date.parse(values['lastWrite'] ?? '') / 1000);
+      .map((key) => parseFacts(requireValue(values, key)));
+  const status = requireValue(values, 'status');
+  const lastWriteAt = isoTimestamp(Date.parse(values['lastWrite'] ?? '') / 1000);
   return {
-    bootedAt: new Date(nowMs - 1000 * count(need(values, 'uptime'), 'uptime')).toISOString(),
+    bootedAt: new Date(nowMs - 1000 * count(requireValue(values, 'uptime'), 'uptime')).toISOString(),
     kubeletRuns: is('kubelet'),
     unmounted: is('unmounted'),
     listening: is('listening'),
     hasApiServer: is('apiServer'),
     installed: is('installed'),
-    manifest: oneOf(need(values, 'manifest'), ['in-place', 'held', 'missing']),
-    run: oneOf(need(values, 'run'), ['open', 'started', 'aborted']),
-    restoredAt: count(need(values, 'restoredAt') || '0', 'restoredAt'),
-    ...(status && { answer: answerIn(status) }),
-    peers: peersIn(need(values, 'peers'), masters),
+    manifest: oneOf(requireValue(values, 'manifest'), ['in-place', 'held', 'missing']),
+    run: oneOf(requireValue(values, 'run'), ['open', 'started', 'aborted']),
+    restoredAt: count(requireValue(values, 'restoredAt') || '0', 'restoredAt'),
+    ...(status && { answer: parseMemberStatus(status) }),
+    peers: parsePeers(requireValue(values, 'peers'), masters),
     directories: numbered('directory').map(directoryOf),
     snapshots: numbered('snapshot').map(snapshotOf),
     ...(lastWriteAt && { lastWriteAt }),
-    ...preflightIn(values),
+    ...parsePreflight(values),
   };
 }
 
 /** Only the inspection before planning reports these values. */
-function preflightIn({
+function parsePreflight({
   arbiter,
   stalled,
   clientCertificate,
   encryptionKeys,
   images,
-}: Values): Partial<Remains> {
+}: Values): Partial<EtcdNodeState> {
   return {
     ...(arbiter === 'yes' && { isArbiter: true }),
     ...(stalled && { stalled: oneOf(stalled, ['kubelet', 'runtime']) }),
@@ -61,17 +61,17 @@ function alarmsIn(lines: string[]): Pick<Contents, 'alarms'> {
   return alarms.length > 0 ? { alarms } : {};
 }
 
-function oneOf<const Word extends string>(said: string, words: Word[]): Word {
-  const word = words.find((one) => one === said);
-  if (word === undefined) throw new Error(`expected ${words.join(' or ')}, got '${verbatim(said, 40)}'`);
-  return word;
+function oneOf<const Choice extends string>(text: string, choices: Choice[]): Choice {
+  const choice = choices.find((one) => one === text);
+  if (choice === undefined) throw new Error(`expected ${choices.join(' or ')}, got '${verbatim(text, 40)}'`);
+  return choice;
 }
 
-function secondOf(seconds: number): string | undefined {
+function isoTimestamp(seconds: number): string | undefined {
   return seconds > 0 ? new Date(Math.floor(seconds) * 1000).toISOString() : undefined;
 }
 
-function answerIn(text: string): NonNullable<Remains['answer']> {
+function parseMemberStatus(text: string): NonNullable<EtcdNodeState['answer']> {
   const { self, status } = parseStatus(`[{"Status":${text}}]`);
   // A learner keeps reporting its last leader indefinitely.
   const hasLeader = status.leader !== '0' && !status.learner;
@@ -84,7 +84,7 @@ function answerIn(text: string): NonNullable<Remains['answer']> {
   };
 }
 
-function peersIn(text: string, masters: string[]): Remains['peers'] {
+function parsePeers(text: string, masters: string[]): EtcdNodeState['peers'] {
   const lines = linesOf(text).map((line) => line.split(' '));
   return masters.flatMap((node) => {
     const [, host = '', port = ''] = lines.find(([name]) => name === urlHostVariable(node)) ?? [];
@@ -94,10 +94,10 @@ function peersIn(text: string, masters: string[]): Remains['peers'] {
   });
 }
 
-type Facts = ReturnType<typeof factsIn>;
+type Facts = ReturnType<typeof parseFacts>;
 
 /** Parses `name value` lines. Truncated output is rejected, because it would make valid data look unreadable. */
-function factsIn(text: string) {
+function parseFacts(text: string) {
   const all = (name: string) =>
     linesOf(text)
       .filter((line) => line.startsWith(`${name} `))
@@ -114,7 +114,7 @@ function fileOf({ all, first, number }: Facts) {
     ...(first('keys') === 'checked' && { requiredKeys: keyNames(all('key')) }),
     ...((release === 'same' || release === 'other') && { release }),
   };
-  const until = secondOf(number('heartbeat'));
+  const until = isoTimestamp(number('heartbeat'));
   return {
     path: first('path'),
     bytes: number('bytes'),
@@ -133,7 +133,7 @@ function directoryOf(facts: Facts): Directory {
     commit: number('commit'),
   };
   const removed = all('removed').map((id) => verbatim(id, 16));
-  const [until, bytes] = [secondOf(number('databaseHeartbeat')), number('databaseBytes')];
+  const [until, bytes] = [isoTimestamp(number('databaseHeartbeat')), number('databaseBytes')];
   const database = {
     revision: number('revision'),
     members: membersIn(facts),

@@ -1,90 +1,90 @@
 import { canonicalHost } from '../../domain/cluster/etcd/addresses.ts';
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
-import type { QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
-import { membersAtEnd, type QuorumPins } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import type { QuorumActivities } from '../../domain/etcd-quorum-restore/acts.ts';
+import { membersAtEnd, type QuorumParameters } from '../../domain/etcd-quorum-restore/plan/pins.ts';
 import {
   type Comparison,
-  proveServing,
-  proveSettled,
+  verifyServingState,
+  verifyOperatorsSettled,
   type Serving,
 } from '../../domain/etcd-quorum-restore/proof.ts';
 import { ownDirectory } from '../../domain/etcd-quorum-restore/survey.ts';
-import type { Proved } from '../../domain/run/proof/claims.ts';
+import type { VerificationResult } from '../../domain/run/proof/claims.ts';
 import { observeControlPlane } from '../cluster/observe-control-plane.ts';
 import { readingOf } from '../cluster/readings.ts';
-import { count, linesOf, need } from '../connections/node/script-values.ts';
+import { count, linesOf, requireValue } from '../connections/node/script-values.ts';
 import { awaitEtcd } from '../etcd/observe/await-etcd.ts';
 import { readHash } from '../etcd/observe/read-hashes.ts';
 import { failure } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { redact } from '../redact.ts';
-import { untilHeld } from '../until-held.ts';
-import { answering, type Hands, memberOn, runOn } from './hands.ts';
+import { waitUntilStable } from '../until-held.ts';
+import { reachableMasters, type RestoreContext, inspectMember, runOn } from './hands.ts';
 
 /** Matches the kubelet's lease renewal interval. */
 const POLL_MS = 10_000;
 
-interface Waiting {
+interface WaitOptions {
   soakMs: number;
   timeoutMs: number;
 }
 
-export async function proveQuorumServes(
-  hands: Hands,
-  { soakMs, timeoutMs }: Waiting,
+export async function verifyQuorumServes(
+  context: RestoreContext,
+  { soakMs, timeoutMs }: WaitOptions,
 ): Promise<{ proofs: string[] }> {
-  const { pins, signal } = hands;
+  const { pins, signal } = context;
   const leases = new Map<string, number>();
   let collected: Reading<boolean> = unknown('not checked yet', 'probe-controller.sh');
   let isFirst = true;
-  const lookOnce = async (): Promise<Proved> => {
+  const checkOnce = async (): Promise<VerificationResult> => {
     if (!collected.known || !collected.value)
-      collected = await readingOf(isCollected(hands), collected.source);
+      collected = await readingOf(garbageCollectorWorks(context), collected.source);
     const apiServers: Serving['apiServers'] = [];
     // Sequential, because each comparison makes the same member read every object.
     for (const node of withApiServer(pins)) {
       // Later rounds show the unmet conditions of the previous one.
       if (isFirst) reportWaiting([`the API server on ${node} is being compared with etcd`]);
-      const comparison = await readingOf(compare(hands, node), 'compare-api.sh');
+      const comparison = await readingOf(compare(context, node), 'compare-api.sh');
       if (comparison.known && !leases.has(node)) leases.set(node, comparison.value.lease);
       apiServers.push({ node, comparison, leaseBefore: leases.get(node) });
     }
     isFirst = false;
-    const members = await readingOf(hashMembers(hands), 'hash-etcd.sh');
-    return proveServing({ apiServers, collected, members }, pins.restore?.raisedTo, pins.unauthenticated);
+    const members = await readingOf(hashMembers(context), 'hash-etcd.sh');
+    return verifyServingState({ apiServers, collected, members }, pins.restore?.raisedTo, pins.unauthenticated);
   };
   const waiting = { soakMs, timeoutMs, pollMs: POLL_MS, signal };
-  const { proofs } = await untilHeld(lookOnce, (missing) => failure('NotYetHealthy', missing), waiting);
+  const { proofs } = await waitUntilStable(checkOnce, (missing) => failure('NotYetHealthy', missing), waiting);
   return { proofs };
 }
 
-function withApiServer(pins: QuorumPins): string[] {
-  return answering(pins).filter((node) => !pins.arbiters?.includes(node));
+function withApiServer(pins: QuorumParameters): string[] {
+  return reachableMasters(pins).filter((node) => !pins.arbiters?.includes(node));
 }
 
-async function isCollected(hands: Hands): Promise<boolean> {
-  const [node = hands.pins.first] = withApiServer(hands.pins);
-  return (await runOn(hands, node, ['probe-controller.sh'], 2))['collected'] === 'yes';
+async function garbageCollectorWorks(context: RestoreContext): Promise<boolean> {
+  const [node = context.pins.first] = withApiServer(context.pins);
+  return (await runOn(context, node, ['probe-controller.sh'], 2))['collected'] === 'yes';
 }
 
-async function compare(hands: Hands, node: string): Promise<Comparison> {
-  const { hosts, first } = hands.pins;
-  const said = await runOn(hands, node, ['compare-api.sh', hosts[first] ?? ''], 6);
-  const number = (key: string) => count(need(said, key), key);
+async function compare(context: RestoreContext, node: string): Promise<Comparison> {
+  const { hosts, first } = context.pins;
+  const values = await runOn(context, node, ['compare-api.sh', hosts[first] ?? ''], 6);
+  const number = (key: string) => count(requireValue(values, key), key);
   return {
     compared: number('compared'),
     differing: number('differing'),
-    examples: linesOf(need(said, 'examples')).map((line) => redact(line, 120)),
+    examples: linesOf(requireValue(values, 'examples')).map((line) => redact(line, 120)),
     listedAt: number('listedAt'),
     revision: number('revision'),
-    lease: said['lease'] ? number('lease') : 0,
+    lease: values['lease'] ? number('lease') : 0,
   };
 }
 
-async function hashMembers(hands: Hands) {
+async function hashMembers(context: RestoreContext) {
   const members = await Promise.all(
-    membersAtEnd(hands.pins).map(async (node) => {
-      const { answer } = await memberOn(hands, node);
+    membersAtEnd(context.pins).map(async (node) => {
+      const { answer } = await inspectMember(context, node);
       if (!answer?.hasLeader) throw new Error(`etcd on ${node} has no leader`);
       return { node, clusterId: answer.clusterId, revision: answer.revision };
     }),
@@ -92,19 +92,19 @@ async function hashMembers(hands: Hands) {
   const revision = Math.min(...members.map((member) => member.revision));
   return await Promise.all(
     members.map(async (member) =>
-      Object.assign(member, await readHash(hands.lane, member.node, revision, hands.signal)),
+      Object.assign(member, await readHash(context.transport, member.node, revision, context.signal)),
     ),
   );
 }
 
 /** Applies EtcdRecovery's success criteria, with the master that was started first as the target. */
-export async function proveEtcdWhole(
-  hands: Hands,
-  { soakMs, timeoutMs }: Waiting,
+export async function verifyEtcdRecovered(
+  context: RestoreContext,
+  { soakMs, timeoutMs }: WaitOptions,
 ): Promise<{ proofs: string[] }> {
-  const { cluster, lane, signal } = hands;
-  const { first, hosts } = hands.pins;
-  const clusterId = ownDirectory(await memberOn(hands, first))?.log?.clusterId;
+  const { cluster, transport, signal } = context;
+  const { first, hosts } = context.pins;
+  const clusterId = ownDirectory(await inspectMember(context, first))?.log?.clusterId;
   if (clusterId === undefined) throw failure('OutcomeUnknown', `the etcd WAL on ${first} cannot be read`);
   const pins = {
     clusterId,
@@ -117,18 +117,18 @@ export async function proveEtcdWhole(
   };
   return await awaitEtcd(
     cluster,
-    lane,
+    transport,
     { cluster: cluster.name, pins, goal: 'recovered', soakMs, timeoutMs },
     signal,
   );
 }
 
-export async function provePlatformRestored(
-  { cluster, lane, signal }: Hands,
-  { soakMs, timeoutMs }: Waiting,
-): ReturnType<QuorumActs['provePlatformRestored']> {
-  const { proofs, notReady } = await untilHeld(
-    async () => proveSettled(await observeControlPlane(cluster, lane, signal)),
+export async function verifyPlatformRestored(
+  { cluster, transport, signal }: RestoreContext,
+  { soakMs, timeoutMs }: WaitOptions,
+): ReturnType<QuorumActivities['provePlatformRestored']> {
+  const { proofs, notReady } = await waitUntilStable(
+    async () => verifyOperatorsSettled(await observeControlPlane(cluster, transport, signal)),
     (missing) => failure('NotYetHealthy', missing),
     { soakMs, timeoutMs, pollMs: POLL_MS, signal },
   );

@@ -1,45 +1,45 @@
 import { quarantinesOn } from '../../domain/cluster/etcd/quarantine.ts';
-import { objectionToFence, objectionToStart } from '../../domain/etcd-quorum-restore/guards/before-act.ts';
-import { peerUrlOf, type QuorumPins, remainingAlarms } from '../../domain/etcd-quorum-restore/plan/pins.ts';
-import { reachedIn, type Survey } from '../../domain/etcd-quorum-restore/survey.ts';
-import type { ActResult } from '../../domain/run/acts.ts';
+import { checkBeforeFence, checkBeforeStart } from '../../domain/etcd-quorum-restore/guards/before-act.ts';
+import { peerUrlOf, type QuorumParameters, remainingAlarms } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import { reachedIn, type Inspection } from '../../domain/etcd-quorum-restore/survey.ts';
+import type { ActivityResult } from '../../domain/run/acts.ts';
 import { listOf } from '../../domain/text.ts';
 import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
-import { untilHeld } from '../until-held.ts';
-import { answering, type Hands, memberOn, runOn } from './hands.ts';
-import { readFromEtcd, surveyEtcd } from './survey.ts';
+import { waitUntilStable } from '../until-held.ts';
+import { reachableMasters, type RestoreContext, inspectMember, runOn } from './hands.ts';
+import { readFromEtcd, inspectEtcd } from './survey.ts';
 
-export async function prepareRestore(hands: Hands): Promise<ActResult> {
-  const { restore, first } = hands.pins;
+export async function prepareRestore(context: RestoreContext): Promise<ActivityResult> {
+  const { restore, first } = context.pins;
   if (!restore) throw failure('PreconditionFailed', 'the plan has no data to restore');
   const { way, path, identity, revision } = restore.source;
-  const args = [way, path, identity, revision, restore.raisedTo, peerUrlOf(hands.pins, first)];
-  const accepted = hands.pins.alarms?.filter((alarm) => alarm === 'CORRUPT') ?? [];
+  const args = [way, path, identity, revision, restore.raisedTo, peerUrlOf(context.pins, first)];
+  const accepted = context.pins.alarms?.filter((alarm) => alarm === 'CORRUPT') ?? [];
   reportWaiting([
     `${first} is copying, verifying and restoring the data, which takes a minute or two per GiB`,
   ]);
-  const said = await runOn(hands, first, ['prepare-restore.sh', ...args, ...accepted], 55);
-  const disarmed = said['disarmed'] ? ` Alarms disarmed: ${said['disarmed']}.` : '';
+  const values = await runOn(context, first, ['prepare-restore.sh', ...args, ...accepted], 55);
+  const disarmed = values['disarmed'] ? ` Alarms disarmed: ${values['disarmed']}.` : '';
   return {
-    changed: said['changed'] === 'yes',
-    sentence: `A verified snapshot at revision ${said['revision']} is ready on ${first} as cluster ${said['cluster']}, with the revision bumped to ${restore.raisedTo}.${disarmed}`,
+    changed: values['changed'] === 'yes',
+    sentence: `A verified snapshot at revision ${values['revision']} is ready on ${first} as cluster ${values['cluster']}, with the revision bumped to ${restore.raisedTo}.${disarmed}`,
   };
 }
 
-export async function fenceMasters(hands: Hands): Promise<ActResult> {
-  const { fenced, restore } = hands.pins;
-  if ((await lookAgain(hands, objectionToFence)) === 'started')
+export async function fenceMasters(context: RestoreContext): Promise<ActivityResult> {
+  const { fenced, restore } = context.pins;
+  if ((await recheckPreconditions(context, checkBeforeFence)) === 'started')
     return { changed: false, sentence: 'This run has already started etcd.' };
   const moved: string[] = [];
   for (const node of fenced) {
     reportWaiting([`the etcd pod on ${node} is stopping`]);
-    const { data } = await runOn(hands, node, ['fence-etcd.sh', restore?.raisedTo ?? 0]);
+    const { data } = await runOn(context, node, ['fence-etcd.sh', restore?.raisedTo ?? 0]);
     if (data === 'moved') moved.push(node);
   }
   const where =
     moved.length > 0
-      ? quarantinesOn(hands.pins, moved)
+      ? quarantinesOn(context.pins, moved)
           .map(([directory, nodes]) => `the data of ${nodes} is in ${directory}`)
           .join('; ')
       : 'there was no data to move';
@@ -50,20 +50,20 @@ export async function fenceMasters(hands: Hands): Promise<ActResult> {
  * Starts with the master on which etcd was to be started. That master refuses if etcd was already started there, and
  * otherwise never starts it afterward.
  */
-export async function unfenceMasters(hands: Hands, nodes: string[]): Promise<ActResult> {
+export async function unfenceMasters(context: RestoreContext, nodes: string[]): Promise<ActivityResult> {
   let changed = false;
-  for (const node of new Set([...startsOf(hands.pins).map((start) => start.node), ...nodes]))
-    if ((await runOn(hands, node, ['unfence-etcd.sh']))['changed'] === 'yes') changed = true;
+  for (const node of new Set([...startsOf(context.pins).map((start) => start.node), ...nodes]))
+    if ((await runOn(context, node, ['unfence-etcd.sh']))['changed'] === 'yes') changed = true;
   return { changed, sentence: `The original etcd data and manifest are in place on ${listOf(nodes)}.` };
 }
 
-export async function startQuorum(hands: Hands): Promise<ActResult> {
-  const { restore, fenced } = hands.pins;
-  const starts = startsOf(hands.pins);
-  await lookAgain(hands, objectionToStart);
-  for (const { node, path } of starts) await runOn(hands, node, ['start-etcd.sh', path], 15);
+export async function startQuorum(context: RestoreContext): Promise<ActivityResult> {
+  const { restore, fenced } = context.pins;
+  const starts = startsOf(context.pins);
+  await recheckPreconditions(context, checkBeforeStart);
+  for (const { node, path } of starts) await runOn(context, node, ['start-etcd.sh', path], 15);
   // A member without data is harmless, and this is the state that EtcdRecovery expects.
-  if (!restore) for (const node of fenced) await runOn(hands, node, ['release-etcd.sh']);
+  if (!restore) for (const node of fenced) await runOn(context, node, ['release-etcd.sh']);
   const nodes = listOf(starts.map(({ node }) => node));
   return {
     changed: true,
@@ -71,7 +71,7 @@ export async function startQuorum(hands: Hands): Promise<ActResult> {
   };
 }
 
-function startsOf({ restore, first, asTheyAre }: QuorumPins): QuorumPins['asTheyAre'] {
+function startsOf({ restore, first, asTheyAre }: QuorumParameters): QuorumParameters['asTheyAre'] {
   return restore ? [{ node: first, path: 'restored' }] : asTheyAre;
 }
 
@@ -79,25 +79,25 @@ function startsOf({ restore, first, asTheyAre }: QuorumPins): QuorumPins['asThey
  * Runs in the same activity attempt as the change, so no task queue delay separates the two. Once etcd has been
  * started, the run can only continue.
  */
-async function lookAgain(
-  hands: Hands,
-  objectionTo: (survey: Survey, pins: QuorumPins) => string | undefined,
+async function recheckPreconditions(
+  context: RestoreContext,
+  preflightCheck: (inspection: Inspection, pins: QuorumParameters) => string | undefined,
 ): Promise<'started' | 'due'> {
-  const { pins } = hands;
-  const survey = await surveyEtcd(hands, { scope: 'data', runId: pins.runId });
-  if (reachedIn(survey).some(({ run }) => run === 'started')) return 'started';
-  const because = objectionTo(survey, pins);
+  const { pins } = context;
+  const inspection = await inspectEtcd(context, { scope: 'data', runId: pins.runId });
+  if (reachedIn(inspection).some(({ run }) => run === 'started')) return 'started';
+  const because = preflightCheck(inspection, pins);
   if (because === undefined) return 'due';
-  const unread = survey.masters.filter(({ name, seen }) => !seen.known && !pins.silent.includes(name));
+  const unread = inspection.masters.filter(({ name, seen }) => !seen.known && !pins.silent.includes(name));
   const unbegun = !unread.some(({ name }) => name === pins.first);
   throw failure(unread.length > 0 ? 'NodeUnreachable' : 'PreconditionFailed', because, { unbegun });
 }
 
-export async function bringApiBack(hands: Hands, timeoutMs: number): Promise<ActResult> {
-  const { pins, signal } = hands;
+export async function bringApiBack(context: RestoreContext, timeoutMs: number): Promise<ActivityResult> {
+  const { pins, signal } = context;
   const deadline = Date.now() + timeoutMs;
   const until = (succeeds: () => Promise<unknown>) =>
-    untilHeld(
+    waitUntilStable(
       async () => ({
         missing: await succeeds().then(
           () => [],
@@ -108,21 +108,21 @@ export async function bringApiBack(hands: Hands, timeoutMs: number): Promise<Act
       { soakMs: 0, timeoutMs: deadline - Date.now(), pollMs: 1000, signal },
     );
   await until(async () => {
-    if (!(await memberOn(hands, pins.first)).answer?.hasLeader)
+    if (!(await inspectMember(context, pins.first)).answer?.hasLeader)
       throw new Error(`etcd on ${pins.first} has no leader`);
   });
-  await wakeControlPlane(hands);
+  await wakeControlPlane(context);
   const alarms = remainingAlarms(pins);
   if (alarms.length > 0)
     return {
       changed: true,
       sentence: `etcd on ${pins.first} has a leader but rejects writes because of the ${listOf(alarms)} alarm.`,
     };
-  await until(() => readFromEtcd(hands));
+  await until(() => readFromEtcd(context));
   let firstRevision: number | undefined;
   // API servers renew their own leases every ten seconds.
   await until(async () => {
-    const { answer } = await memberOn(hands, pins.first);
+    const { answer } = await inspectMember(context, pins.first);
     if (answer?.alarms) throw new Error(`etcd rejects writes because of the ${listOf(answer.alarms)} alarm`);
     firstRevision ??= answer?.revision;
     if (!answer || answer.revision === firstRevision) throw new Error('etcd has not committed a write yet');
@@ -134,8 +134,8 @@ export async function bringApiBack(hands: Hands, timeoutMs: number): Promise<Act
 }
 
 /** Only an optimization, so failures are ignored. */
-export async function wakeControlPlane(hands: Hands): Promise<void> {
+export async function wakeControlPlane(context: RestoreContext): Promise<void> {
   await Promise.allSettled(
-    answering(hands.pins).map((node) => runOn(hands, node, ['wake-control-plane.sh'], 1)),
+    reachableMasters(context.pins).map((node) => runOn(context, node, ['wake-control-plane.sh'], 1)),
   );
 }

@@ -1,9 +1,9 @@
-import type { EtcdSpacePins } from '../../domain/etcd-space/pins.ts';
+import type { EtcdSpaceParameters } from '../../domain/etcd-space/pins.ts';
 import { listOf } from '../../domain/text.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
 import { pause, reportWaiting } from '../heartbeat.ts';
-import { measureMember, type MemberMeasured } from './measure.ts';
+import { measureMember, type MemberMeasurement } from './measure.ts';
 
 /** Enough for 8 GB on a slow disk. */
 const DEFRAGMENTED_MS = 15 * 60_000;
@@ -14,31 +14,31 @@ const POLL_MS = 2000;
  * died, may have started one). Throws if a member fails a linearizable read on its own master or is not the approved
  * member.
  */
-export async function membersAtRest(reach: Reach, pins: EtcdSpacePins): Promise<MemberMeasured[]> {
+export async function measureIdleMembers(access: ClusterAccess, pins: EtcdSpaceParameters): Promise<MemberMeasurement[]> {
   const deadline = Date.now() + DEFRAGMENTED_MS;
   for (;;) {
-    const members = await Promise.all(pins.members.map(({ node }) => measureMember(reach, node)));
-    refuseUnrestarted(members);
+    const members = await Promise.all(pins.members.map(({ node }) => measureMember(access, node)));
+    refuseIfRestartNeeded(members);
     const busy = members.filter(({ isDefragmenting }) => isDefragmenting).map(({ node }) => node);
     if (busy.length === 0) {
-      for (const member of members) requireAnswer(member, pins);
+      for (const member of members) requireApprovedMember(member, pins);
       return members;
     }
     if (Date.now() > deadline)
       throw failure('OutcomeUnknown', `etcd on ${listOf(busy)} is still being defragmented`);
     reportWaiting([`etcd on ${listOf(busy)} is still being defragmented`]);
-    await pause(POLL_MS, reach.signal);
+    await pause(POLL_MS, access.signal);
   }
 }
 
-function refuseUnrestarted(members: MemberMeasured[]): void {
+function refuseIfRestartNeeded(members: MemberMeasurement[]): void {
   const one = members.find(({ mustRestart }) => mustRestart);
   if (!one) return;
   const because = `defragmentation of etcd ${one.release} on ${one.node} failed, after which etcd 3.5 can crash on its next write`;
   throw failure('PreconditionFailed', `${because}: restart that member before anything else is written`);
 }
 
-function requireAnswer({ node, answer }: MemberMeasured, { clusterId, members }: EtcdSpacePins): void {
+function requireApprovedMember({ node, answer }: MemberMeasurement, { clusterId, members }: EtcdSpaceParameters): void {
   if (!answer) throw failure('OutcomeUnknown', `etcd on ${node} does not respond to a linearizable read`);
   const approved = members.find((member) => member.node === node)?.memberId;
   if (answer.clusterId === clusterId && answer.memberId === approved) return;

@@ -1,6 +1,6 @@
-import type { EtcdActInput, EtcdActs } from '../../domain/etcd-recovery/acts.ts';
-import { type ClusterAccess, reachCluster } from '../cluster-access.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { EtcdActivityInput, EtcdRecoveryActivities } from '../../domain/etcd-recovery/acts.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { pauseRemediators, resumeRemediators } from '../platform/remediators.ts';
 import { isRecoveryOver } from '../temporal/run-over.ts';
 import { renewCertificates } from './act/certificates.ts';
@@ -11,47 +11,47 @@ import { forceRedeployment } from './act/redeploy.ts';
 import { takeSnapshot } from './act/snapshot.ts';
 import type { EtcdObserveActivities } from './contract.ts';
 import { awaitEtcd } from './observe/await-etcd.ts';
-import { readEtcdGate } from './observe/gate.ts';
+import { readQuorumGuard } from './observe/gate.ts';
 import { observeEtcd } from './observe/observe-etcd.ts';
 
-export function createEtcdActivities(access: ClusterAccess): EtcdObserveActivities & EtcdActs {
+export function createEtcdActivities(access: ClusterRegistry): EtcdObserveActivities & EtcdRecoveryActivities {
   /** For actions on masters. Runs only the approved scripts. */
-  function onMasters<T>({ cluster, pins }: EtcdActInput, work: (reach: Reach) => Promise<T>): Promise<T> {
+  function onMasters<T>({ cluster, pins }: EtcdActivityInput, work: (session: ClusterAccess) => Promise<T>): Promise<T> {
     const { target, executor, survivors, scripts } = pins;
     const nodes = [target, executor, ...survivors].map(({ node }) => node);
-    return reachCluster(access, { cluster, nodes, scripts }, work);
+    return withCluster(access, { cluster, nodes, scripts }, work);
   }
   /** For actions that only use the API. */
-  function onObjects<T>({ cluster }: { cluster: string }, work: (reach: Reach) => Promise<T>): Promise<T> {
-    return reachCluster(access, { cluster }, work);
+  function onObjects<T>({ cluster }: { cluster: string }, work: (session: ClusterAccess) => Promise<T>): Promise<T> {
+    return withCluster(access, { cluster }, work);
   }
   return {
     observeEtcd: ({ cluster: name, before, silent }) =>
-      reachCluster(access, { cluster: name }, ({ cluster, lane, signal }) =>
-        observeEtcd(cluster, lane, { before, silent, signal }),
+      withCluster(access, { cluster: name }, ({ cluster, transport, signal }) =>
+        observeEtcd(cluster, transport, { before, silent, signal }),
       ),
     awaitEtcd: (input) =>
-      reachCluster(
+      withCluster(
         access,
         { cluster: input.cluster, nodes: [input.pins.target.node] },
-        ({ cluster, lane, signal }) => awaitEtcd(cluster, lane, input, signal),
+        ({ cluster, transport, signal }) => awaitEtcd(cluster, transport, input, signal),
       ),
     readEtcdGate: (input) =>
-      reachCluster(access, input, ({ cluster, lane, signal }) => readEtcdGate(cluster, lane, signal)),
-    takeSnapshot: (input) => onMasters(input, ({ lane, signal }) => takeSnapshot(lane, input.pins, signal)),
-    copySnapshot: (input) => onMasters(input, (reach) => copySnapshot(reach, input.pins, input.snapshot)),
+      withCluster(access, input, ({ cluster, transport, signal }) => readQuorumGuard(cluster, transport, signal)),
+    takeSnapshot: (input) => onMasters(input, ({ transport, signal }) => takeSnapshot(transport, input.pins, signal)),
+    copySnapshot: (input) => onMasters(input, (session) => copySnapshot(session, input.pins, input.snapshot)),
     quarantineEtcd: (input) =>
-      onMasters(input, ({ lane, signal }) => quarantineEtcd(lane, input.pins, signal)),
-    restoreEtcd: (input) => onMasters(input, ({ lane, signal }) => restoreEtcd(lane, input.pins, signal)),
-    removeMember: (input) => onMasters(input, ({ lane, signal }) => removeMember(lane, input.pins, signal)),
+      onMasters(input, ({ transport, signal }) => quarantineEtcd(transport, input.pins, signal)),
+    restoreEtcd: (input) => onMasters(input, ({ transport, signal }) => restoreEtcd(transport, input.pins, signal)),
+    removeMember: (input) => onMasters(input, ({ transport, signal }) => removeMember(transport, input.pins, signal)),
     updateMember: (input) =>
-      onMasters(input, ({ lane, signal }) => updateMember(lane, input.pins, input.to, signal)),
-    renewCertificates: (input) => onObjects(input, (reach) => renewCertificates(reach, input.pins)),
-    forceRedeployment: (input) => onObjects(input, (reach) => forceRedeployment(reach, input.pins)),
+      onMasters(input, ({ transport, signal }) => updateMember(transport, input.pins, input.to, signal)),
+    renewCertificates: (input) => onObjects(input, (session) => renewCertificates(session, input.pins)),
+    forceRedeployment: (input) => onObjects(input, (session) => forceRedeployment(session, input.pins)),
     pauseRemediators: (input) =>
-      onObjects(input, (reach) =>
-        pauseRemediators(reach, input.pins, (run) => isRecoveryOver(input.cluster, run)),
+      onObjects(input, (session) =>
+        pauseRemediators(session, input.pins, (run) => isRecoveryOver(input.cluster, run)),
       ),
-    resumeRemediators: (input) => onObjects(input, (reach) => resumeRemediators(reach, input.pins)),
+    resumeRemediators: (input) => onObjects(input, (session) => resumeRemediators(session, input.pins)),
   };
 }

@@ -1,10 +1,10 @@
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import type { Unknown } from '../../domain/cluster/reading.ts';
-import type { EtcdActs } from '../../domain/etcd-recovery/acts.ts';
+import type { EtcdRecoveryActivities } from '../../domain/etcd-recovery/acts.ts';
 import type { Touches } from '../../domain/etcd-recovery/before-change.ts';
 import type { EtcdDecision } from '../../domain/etcd-recovery/decide.ts';
-import type { EtcdPlan, GoalPins } from '../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdPlan, GoalParameters } from '../../domain/etcd-recovery/plan/pins.ts';
 
 /**
  * The activities that EtcdRecovery adds to the common ones. They query each member on its own master, using the scripts
@@ -16,7 +16,7 @@ export interface EtcdObserveActivities {
    * `before`: the result of the previous observation, because a fault counts only if it is seen twice.
    * `silent`: endpoints that were just found unreachable and are skipped.
    */
-  observeEtcd(input: { cluster: string; before?: Sighting; silent?: Silent }): Promise<EtcdObservation>;
+  observeEtcd(input: { cluster: string; before?: Sighting; silent?: UnreachableEndpoints }): Promise<EtcdObservation>;
   /**
    * Waits until `goal` is met; for `recovered`, until it has held for `soakMs`. After `timeoutMs`, throws
    * `NotYetHealthy` with the unmet conditions, or `MachineNotFollowing` if the only obstacle is a Machine whose status
@@ -24,18 +24,18 @@ export interface EtcdObserveActivities {
    */
   awaitEtcd(input: AwaitEtcdInput): Promise<{ proofs: string[] }>;
   /** The latest revision, and whether the operator's quorum guard blocks the next one. */
-  readEtcdGate(input: { cluster: string }): Promise<EtcdGate>;
+  readEtcdGate(input: { cluster: string }): Promise<QuorumGuardStatus>;
 }
 
 /** Why the API was unreachable on every route, and why each of these masters was unreachable. */
-export interface Silent {
+export interface UnreachableEndpoints {
   api?: Unknown;
   masters: Record<string, Unknown>;
 }
 
 export interface AwaitEtcdInput {
   cluster: string;
-  pins: GoalPins;
+  pins: GoalParameters;
   /**
    * `revision`: a revision newer than `after` exists, with valid certificates if the plan renews them.
    * `rolled-out`: the target's pod has the latest revision and the correct addresses.
@@ -49,7 +49,7 @@ export interface AwaitEtcdInput {
   timeoutMs: number;
 }
 
-export interface EtcdGate {
+export interface QuorumGuardStatus {
   latestAvailableRevision: number;
   /** `unknown`: the operator's status is unreadable or inconclusive. No override is set in that case. */
   gate: 'open' | 'shut' | 'unknown';
@@ -68,4 +68,4 @@ export interface EtcdDecideActivities {
   }): Promise<{ because?: string }>;
 }
 
-export type EtcdActivities = EtcdObserveActivities & EtcdDecideActivities & EtcdActs;
+export type EtcdActivities = EtcdObserveActivities & EtcdDecideActivities & EtcdRecoveryActivities;

@@ -1,23 +1,23 @@
-import type { KubeletRestartActs } from '../../domain/kubelet-restart/acts.ts';
+import type { KubeletRestartActivities } from '../../domain/kubelet-restart/acts.ts';
 import type { RunRef } from '../../domain/run/acts.ts';
-import { type ClusterAccess, reachCluster } from '../cluster-access.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
-import type { CloserLooks } from '../contract.ts';
-import { reachNode } from '../worker-access.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import type { DetailedObservations } from '../contract.ts';
+import { withNode } from '../worker-access.ts';
 import { examineKubelets } from './examine-kubelets.ts';
 import { proveKubeletServes } from './prove-kubelet.ts';
 import { keepKubeletTraces, restartRuntime, restartStalledKubelet } from './restart.ts';
 
 export function createKubeletRestartActivities(
-  access: ClusterAccess,
-): Pick<CloserLooks, 'examineKubelets'> & KubeletRestartActs {
+  registry: ClusterRegistry,
+): Pick<DetailedObservations, 'examineKubelets'> & KubeletRestartActivities {
   const on =
-    <Input extends RunRef, T>(work: (reach: Reach, input: Input) => Promise<T>) =>
+    <Input extends RunRef, T>(work: (access: ClusterAccess, input: Input) => Promise<T>) =>
     (input: Input) =>
-      reachNode(access, input, (reach) => work(reach, input));
+      withNode(registry, input, (access) => work(access, input));
   return {
     examineKubelets: (input) =>
-      reachCluster(access, { cluster: input.cluster }, (reach) => examineKubelets(access, reach, input)),
+      withCluster(registry, { cluster: input.cluster }, (access) => examineKubelets(registry, access, input)),
     keepKubeletTraces: on(keepKubeletTraces),
     restartRuntime: on(restartRuntime),
     restartStalledKubelet: on(restartStalledKubelet),

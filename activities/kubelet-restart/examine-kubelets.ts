@@ -1,12 +1,12 @@
-import type { ExaminedNode, KubeletExamined, KubeletsExamined } from '../../domain/kubelet-restart/look.ts';
-import type { ClusterAccess } from '../cluster-access.ts';
+import type { InspectedNode, InspectedKubelet, KubeletsInspection } from '../../domain/kubelet-restart/look.ts';
+import type { ClusterRegistry } from '../cluster-access.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
 import { readingOf } from '../cluster/readings.ts';
-import { type Reach, withApi } from '../connections/api/cluster-api.ts';
-import type { NodeLane } from '../connections/node/lane.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
+import type { NodeTransport } from '../connections/node/lane.ts';
 import type { NodeObject } from '../connections/objects/objects.ts';
 import { listNodes, orUndefined, readNode } from '../connections/objects/reads.ts';
-import type { CloserLookInput } from '../contract.ts';
+import type { DetailedObservationInput } from '../contract.ts';
 import { failure, messageOf } from '../failure.ts';
 import { withWorkers, workerAddress } from '../worker-access.ts';
 import { parseExamined } from './parse-examined.ts';
@@ -21,29 +21,29 @@ const MAX_WORKERS = 8;
  * readiness and cordon state are unknown, so every kubelet is reported as unknown. Throws only if the signal aborts.
  */
 export async function examineKubelets(
+  registry: ClusterRegistry,
   access: ClusterAccess,
-  reach: Reach,
-  { node }: CloserLookInput,
-): Promise<KubeletsExamined> {
-  const masters = Object.keys(reach.cluster.masters);
-  const nodes = await readingOf(readNodes(reach, node), 'GET nodes');
-  reach.signal.throwIfAborted();
+  { node }: DetailedObservationInput,
+): Promise<KubeletsInspection> {
+  const masters = Object.keys(access.cluster.masters);
+  const nodes = await readingOf(readNodes(access, node), 'GET nodes');
+  access.signal.throwIfAborted();
   if (!nodes.known) {
-    const unseen = (name: string): ExaminedNode => ({
+    const unknownNode = (name: string): InspectedNode => ({
       name,
       isMaster: masters.includes(name),
       cordoned: false,
       ready: 'Unknown',
       kubelet: nodes,
     });
-    return { nodes: (node === undefined ? masters : [node]).map(unseen), notExamined: 0 };
+    return { nodes: (node === undefined ? masters : [node]).map(unknownNode), notExamined: 0 };
   }
   const objects = new Map(nodes.value.map((object) => [object.metadata?.name ?? '', object]));
   const workers = [...objects.keys()]
     .filter((name) => !masters.includes(name) && parseNode(objects.get(name)!).ready !== 'True')
     .toSorted();
-  const looked = node === undefined ? [...masters, ...workers.slice(0, MAX_WORKERS)] : [node];
-  const seen = looked.map(async (name): Promise<ExaminedNode> => {
+  const targets = node === undefined ? [...masters, ...workers.slice(0, MAX_WORKERS)] : [node];
+  const inspections = targets.map(async (name): Promise<InspectedNode> => {
     const object = objects.get(name);
     const isMaster = masters.includes(name);
     return {
@@ -52,44 +52,44 @@ export async function examineKubelets(
       cordoned: object?.spec?.unschedulable === true,
       ready: object ? parseNode(object).ready : 'Unknown',
       kubelet: await readingOf(
-        examine(isMaster ? reach.lane : laneTo(access, reach, name, object), name, reach.signal),
+        examine(isMaster ? access.transport : transportToWorkerNode(registry, access, name, object), name, access.signal),
         `ssh ${name}: examine-kubelet.sh`,
       ),
     };
   });
-  const examined = { nodes: await Promise.all(seen), notExamined: 0 };
-  reach.signal.throwIfAborted();
+  const examined = { nodes: await Promise.all(inspections), notExamined: 0 };
+  access.signal.throwIfAborted();
   return node === undefined
     ? { ...examined, notExamined: Math.max(workers.length - MAX_WORKERS, 0) }
     : examined;
 }
 
 /** Returns an empty list if the given node does not exist. */
-function readNodes(reach: Reach, node: string | undefined): Promise<NodeObject[]> {
-  return withApi(reach, async (api) => {
+function readNodes(access: ClusterAccess, node: string | undefined): Promise<NodeObject[]> {
+  return withApi(access, async (api) => {
     if (node === undefined) return listNodes(api);
     const one = await orUndefined(readNode(api, node));
     return one ? [one] : [];
   });
 }
 
-async function laneTo(
+async function transportToWorkerNode(
+  registry: ClusterRegistry,
   access: ClusterAccess,
-  reach: Reach,
   name: string,
   object: NodeObject | undefined,
-): Promise<NodeLane> {
-  if (!object) throw failure('UnknownNode', `could not read Node ${name} in ${reach.cluster.name}`);
-  return withWorkers(access, reach, { [name]: { address: workerAddress(reach.cluster, object) } }).lane;
+): Promise<NodeTransport> {
+  if (!object) throw failure('UnknownNode', `could not read Node ${name} in ${access.cluster.name}`);
+  return withWorkers(registry, access, { [name]: { address: workerAddress(access.cluster, object) } }).transport;
 }
 
 async function examine(
-  lane: NodeLane | Promise<NodeLane>,
+  transport: NodeTransport | Promise<NodeTransport>,
   node: string,
   signal: AbortSignal,
-): Promise<KubeletExamined> {
+): Promise<InspectedKubelet> {
   const values = await (
-    await lane
+    await transport
   ).run({
     node,
     script: 'examine-kubelet.sh',

@@ -1,7 +1,7 @@
 import type { ApiFaults } from '../../domain/cluster/kubelet-evidence.ts';
 import { certificateFault } from '../../domain/kubelet-auth-recovery/proof.ts';
-import type { KubeletExamined } from '../../domain/kubelet-restart/look.ts';
-import { count, linesOf, need, time, type Values } from '../connections/node/script-values.ts';
+import type { InspectedKubelet } from '../../domain/kubelet-restart/look.ts';
+import { count, linesOf, requireValue, time, type Values } from '../connections/node/script-values.ts';
 import { parseClientCertificate, parseUnit } from '../kubelet/parse/kubelet.ts';
 import { redact, verbatim } from '../redact.ts';
 
@@ -17,47 +17,47 @@ const faults = [
 ] as const satisfies (keyof ApiFaults)[];
 
 /** Throws an Error that names the missing or inconclusive value; the entire observation is then discarded. */
-export function parseExamined(values: Values, node: string): KubeletExamined {
-  const unit = need(values, 'unit');
-  const nodeTime = time(need(values, 'nodeTime'), 'nodeTime');
+export function parseExamined(values: Values, node: string): InspectedKubelet {
+  const unit = requireValue(values, 'unit');
+  const nodeTime = time(requireValue(values, 'nodeTime'), 'nodeTime');
   const fault = certificateFault(parseClientCertificate(values), node, nodeTime);
   return {
     nodeTime,
     unit: { ...parseUnit(unit), loadState: verbatim(/^LoadState=(.*)$/m.exec(unit)?.[1] ?? '', 40) },
-    healthz: oneOf(healthz, need(values, 'healthz'), 'port 10248'),
+    healthz: oneOf(healthz, requireValue(values, 'healthz'), 'port 10248'),
     runtime: {
-      unit: verbatim(need(values, 'runtime.unit'), 40),
-      state: oneOf(runtimeStates, need(values, 'runtime.state'), 'the container runtime'),
+      unit: verbatim(requireValue(values, 'runtime.unit'), 40),
+      state: oneOf(runtimeStates, requireValue(values, 'runtime.state'), 'the container runtime'),
     },
     ...parseProcess(values),
     api: parseApi(values),
     ...(fault === undefined ? {} : { certificateFault: fault }),
     disk: {
-      path: verbatim(need(values, 'disk.path')),
-      freeBytes: count(need(values, 'disk.free'), 'disk.free'),
-      writable: need(values, 'disk.writable') === 'yes',
+      path: verbatim(requireValue(values, 'disk.path')),
+      freeBytes: count(requireValue(values, 'disk.free'), 'disk.free'),
+      writable: requireValue(values, 'disk.writable') === 'yes',
     },
-    traces: linesOf(need(values, 'traces'))
+    traces: linesOf(requireValue(values, 'traces'))
       .slice(0, 20)
       .map((line) => redact(line, 300)),
   };
 }
 
-function oneOf<T extends string>(words: readonly T[], word: string, what: string): T {
-  const known = words.find((each) => each === word);
-  if (known === undefined) throw new Error(`${what}: ${redact(word, 100)}`);
+function oneOf<T extends string>(allowed: readonly T[], value: string, what: string): T {
+  const known = allowed.find((each) => each === value);
+  if (known === undefined) throw new Error(`${what}: ${redact(value, 100)}`);
   return known;
 }
 
-function parseProcess(values: Values): Pick<KubeletExamined, 'process'> {
+function parseProcess(values: Values): Pick<InspectedKubelet, 'process'> {
   const [, state, threads] = /^State:(\w)\nThreads:(\d{1,6})$/.exec(values['process'] ?? '') ?? [];
   if (state === undefined) return {};
-  const stuckIn = linesOf(need(values, 'stuckIn')).slice(0, 10);
+  const stuckIn = linesOf(requireValue(values, 'stuckIn')).slice(0, 10);
   return { process: { state, threads: Number(threads), stuckIn: stuckIn.map((line) => redact(line, 200)) } };
 }
 
-function parseApi(values: Values): KubeletExamined['api'] {
-  const accepted = need(values, 'api.accepted');
+function parseApi(values: Values): InspectedKubelet['api'] {
+  const accepted = requireValue(values, 'api.accepted');
   if (accepted === 'yes' || accepted === 'rejected') return { accepted };
   const fault = faults.find((each) => each === values['api.fault']);
   const detail = redact(values['api.detail'] ?? '', 200);

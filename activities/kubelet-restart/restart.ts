@@ -1,34 +1,34 @@
-import type { KubeletRestartActs } from '../../domain/kubelet-restart/acts.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { KubeletRestartActivities } from '../../domain/kubelet-restart/acts.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
-import { lookAtHealth } from '../kubelet/observe-kubelet.ts';
+import { observeNodeHealth } from '../kubelet/observe-kubelet.ts';
 import { parseSystemdTime } from '../kubelet/parse/kubelet.ts';
 import { runScript } from '../kubelet/run-script.ts';
 
-type Acts = KubeletRestartActs;
+type Activities = KubeletRestartActivities;
 
 /** The scripts check twice, kill the hung process and wait for the new one to start. */
 const RESTART_MS = 85_000;
 const HEALTH_MS = 10_000;
 
 export async function keepKubeletTraces(
-  reach: Reach,
-  run: Parameters<Acts['keepKubeletTraces']>[0],
-): ReturnType<Acts['keepKubeletTraces']> {
-  const { changed, values } = await runScript(reach, run, 'keep-kubelet-traces.sh');
+  access: ClusterAccess,
+  run: Parameters<Activities['keepKubeletTraces']>[0],
+): ReturnType<Activities['keepKubeletTraces']> {
+  const { changed, values } = await runScript(access, run, 'keep-kubelet-traces.sh');
   const { directory = '' } = values;
   const sentence = `kubelet diagnostics on ${run.node} ${changed ? 'were saved' : 'are already saved'} in ${directory}`;
   return { changed, sentence, directory };
 }
 
 export async function restartRuntime(
-  reach: Reach,
-  { attempt, ...run }: Parameters<Acts['restartRuntime']>[0],
-): ReturnType<Acts['restartRuntime']> {
-  const args = [String(attempt), await howOthersAre(reach, run.node)];
+  access: ClusterAccess,
+  { attempt, ...run }: Parameters<Activities['restartRuntime']>[0],
+): ReturnType<Activities['restartRuntime']> {
+  const args = [String(attempt), await checkOtherMasters(access, run.node)];
   reportWaiting([`the container runtime on ${run.node} is not responding yet`]);
-  const { changed, values } = await runScript(reach, run, 'restart-runtime.sh', args, {
+  const { changed, values } = await runScript(access, run, 'restart-runtime.sh', args, {
     timeoutMs: RESTART_MS,
   });
   const what = `${values['unit'] ?? 'the container runtime'} on ${run.node}`;
@@ -39,12 +39,12 @@ export async function restartRuntime(
 }
 
 export async function restartStalledKubelet(
-  reach: Reach,
-  { attempt, ...run }: Parameters<Acts['restartStalledKubelet']>[0],
-): ReturnType<Acts['restartStalledKubelet']> {
-  const args = [String(attempt), await howOthersAre(reach, run.node)];
+  access: ClusterAccess,
+  { attempt, ...run }: Parameters<Activities['restartStalledKubelet']>[0],
+): ReturnType<Activities['restartStalledKubelet']> {
+  const args = [String(attempt), await checkOtherMasters(access, run.node)];
   reportWaiting([`the kubelet on ${run.node} has not started yet`]);
-  const { changed, values } = await runScript(reach, run, 'restart-stalled-kubelet.sh', args, {
+  const { changed, values } = await runScript(access, run, 'restart-stalled-kubelet.sh', args, {
     timeoutMs: RESTART_MS,
   });
   const startedAt = parseSystemdTime(values['started'] ?? '');
@@ -63,13 +63,13 @@ export async function restartStalledKubelet(
  * Returns `well`, or why this master must not be touched: all other masters must be healthy. Worker nodes are exempt.
  * The script makes the decision, because only the node has a record of what an earlier attempt started.
  */
-async function howOthersAre({ cluster, lane, signal }: Reach, node: string): Promise<string> {
+async function checkOtherMasters({ cluster, transport, signal }: ClusterAccess, node: string): Promise<string> {
   if (!Object.hasOwn(cluster.masters, node)) return 'well';
   const others = Object.keys(cluster.masters).filter((name) => name !== node);
   const faults = await Promise.all(
     others.map(async (name) => {
       try {
-        const { etcd, apiServer } = await lookAtHealth(lane, name, { signal, timeoutMs: HEALTH_MS });
+        const { etcd, apiServer } = await observeNodeHealth(transport, name, { signal, timeoutMs: HEALTH_MS });
         if (!etcd.healthy) return `the etcd member on ${name} is not healthy: ${etcd.detail}`;
         return apiServer.healthy ? [] : `the API server on ${name} is not healthy: ${apiServer.detail}`;
       } catch (error) {

@@ -1,9 +1,9 @@
-import type { KubeletActs } from '../../domain/kubelet-auth-recovery/acts.ts';
+import type { KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
 import type { NodeRef, RunRef } from '../../domain/run/acts.ts';
-import { type ClusterAccess, reachCluster } from '../cluster-access.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { ourName } from '../our-name.ts';
-import { reachNode } from '../worker-access.ts';
+import { withNode } from '../worker-access.ts';
 import { backUpKubelet, concludeRun, restoreKubeletBackup } from './back-up.ts';
 import { approveKubeletCsr } from './certificate/approve-csr.ts';
 import { installKubeletCertificate, relinkCertificate } from './certificate/install-certificate.ts';
@@ -16,26 +16,26 @@ import { restartKubelet } from './restart.ts';
 type OnNode = NodeRef & Pick<RunRef, 'scripts'>;
 
 /** Each activity makes one change and checks the current state first, so it is safe to retry. */
-export function createActActivities(access: ClusterAccess): KubeletActs {
+export function createKubeletActivities(registry: ClusterRegistry): KubeletActivities {
   const on =
-    <Input extends OnNode, T>(work: (reach: Reach, input: Input) => Promise<T>) =>
+    <Input extends OnNode, T>(work: (access: ClusterAccess, input: Input) => Promise<T>) =>
     (input: Input) =>
-      reachCluster(access, { ...input, nodes: [input.node] }, (reach) => work(reach, input));
+      withCluster(registry, { ...input, nodes: [input.node] }, (access) => work(access, input));
   return {
     backUpKubelet: on(backUpKubelet),
     installBootstrapCredential: on(installBootstrapCredential),
     recordCsrs: on(recordCsrs),
     restartKubelet: on(restartKubelet),
-    approveKubeletCsr: on((reach, input) => approveKubeletCsr(reach, input, { by: ourName() })),
+    approveKubeletCsr: on((access, input) => approveKubeletCsr(access, input, { by: ourName() })),
     installDurableBootstrap: on(installDurableBootstrap),
     restoreKubeletBackup: on(restoreKubeletBackup),
     // KubeletRestart also concludes runs on worker nodes.
-    concludeRun: (input) => reachNode(access, input, (reach) => concludeRun(reach, input)),
+    concludeRun: (input) => withNode(registry, input, (access) => concludeRun(access, input)),
     noteWaitingRequest: on(noteWaitingRequest),
     relinkCertificate: on(relinkCertificate),
     makeKubeletKey: on(makeKubeletKey),
     fileKubeletRequest: on(fileKubeletRequest),
-    approveOwnRequest: on((reach, input) => approveOwnRequest(reach, input, ourName())),
+    approveOwnRequest: on((access, input) => approveOwnRequest(access, input, ourName())),
     installKubeletCertificate: on(installKubeletCertificate),
     withdrawAdmin: on(withdrawAdmin),
     lendAdmin: on(lendAdmin),

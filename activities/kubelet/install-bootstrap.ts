@@ -1,11 +1,11 @@
 import { bootstrapNamespace, bootstrapRequester } from '../../domain/cluster/kubelet/names.ts';
-import type { KubeletActs } from '../../domain/kubelet-auth-recovery/acts.ts';
-import { type Reach, withApi } from '../connections/api/cluster-api.ts';
+import type { KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { readBootstrapSecret } from '../connections/objects/reads.ts';
 import { createToken } from '../connections/objects/writes.ts';
 import { failure } from '../failure.ts';
 import { bootstrapKubeconfig, claimsOf } from './bootstrap-file.ts';
-import { type BootstrapPins, type NodeBootstrap, readNodeBootstrap } from './read-bootstrap.ts';
+import { type BootstrapParameters, type NodeBootstrap, readNodeBootstrap } from './read-bootstrap.ts';
 import { runScript } from './run-script.ts';
 
 const bootstrapAccount = { namespace: bootstrapNamespace, name: 'node-bootstrapper' };
@@ -19,47 +19,47 @@ const MIN_VALID_MS = 20 * 60_000;
  * for long enough.
  */
 export async function installBootstrapCredential(
-  reach: Reach,
-  input: BootstrapPins & { expectedBootstrapSha256: string },
-): ReturnType<KubeletActs['installBootstrapCredential']> {
+  access: ClusterAccess,
+  input: BootstrapParameters & { expectedBootstrapSha256: string },
+): ReturnType<KubeletActivities['installBootstrapCredential']> {
   const { node, expectedBootstrapSha256 } = input;
-  const present = await readNodeBootstrap(reach, input);
-  if (isStillGood(present)) {
-    const { sha256, expiresAt = '' } = present;
+  const current = await readNodeBootstrap(access, input);
+  if (isStillValid(current)) {
+    const { sha256, expiresAt = '' } = current;
     const sentence = `${node} already has the new bootstrap credential; it is valid until ${expiresAt}`;
     return { changed: false, sentence, sha256, expiresAt };
   }
-  if (!mayReplace(present, expectedBootstrapSha256)) {
+  if (!mayReplace(current, expectedBootstrapSha256)) {
     throw failure(
       'PreconditionFailed',
-      `${node}: the bootstrap kubeconfig changed after approval (${present.sha256})`,
+      `${node}: the bootstrap kubeconfig changed after approval (${current.sha256})`,
     );
   }
-  const { token, expiresAt } = await mintToken(reach);
-  const written = await write(reach, input, expectedBootstrapSha256, { ...present, token });
+  const { token, expiresAt } = await mintToken(access);
+  const written = await write(access, input, expectedBootstrapSha256, { ...current, token });
   const sentence = `${node} has a new bootstrap credential for node-bootstrapper, valid until ${expiresAt}`;
   return { ...written, sentence, expiresAt };
 }
 
 /** Installs the non-expiring token from the node-bootstrapper-token secret, so the kubelet can recover on its own. */
 export async function installDurableBootstrap(
-  reach: Reach,
-  input: BootstrapPins & { expectedBootstrapSha256?: string },
-): ReturnType<KubeletActs['installDurableBootstrap']> {
+  access: ClusterAccess,
+  input: BootstrapParameters & { expectedBootstrapSha256?: string },
+): ReturnType<KubeletActivities['installDurableBootstrap']> {
   const { node } = input;
-  const present = await readNodeBootstrap(reach, input);
-  if (present.durable && present.accepted && present.sameCluster && present.subject === bootstrapRequester) {
+  const current = await readNodeBootstrap(access, input);
+  if (current.durable && current.accepted && current.sameCluster && current.subject === bootstrapRequester) {
     const sentence = `${node} already has a non-expiring bootstrap kubeconfig that the API server accepts`;
-    return { changed: false, sentence, sha256: present.sha256 };
+    return { changed: false, sentence, sha256: current.sha256 };
   }
-  if (!mayReplace(present, input.expectedBootstrapSha256)) {
+  if (!mayReplace(current, input.expectedBootstrapSha256)) {
     throw failure(
       'PreconditionFailed',
       `${node}: the bootstrap kubeconfig is neither from this run nor the one approved for replacement`,
     );
   }
-  const token = await readDurableToken(reach);
-  const written = await write(reach, input, present.sha256, { ...present, token });
+  const token = await readDurableToken(access);
+  const written = await write(access, input, current.sha256, { ...current, token });
   const sentence = `${node} has a non-expiring bootstrap kubeconfig from node-bootstrapper-token that the API server accepts`;
   return { ...written, sentence };
 }
@@ -68,24 +68,24 @@ function mayReplace({ ours, sha256, foundSha256 }: NodeBootstrap, approved: stri
   return ours || (approved !== undefined && [sha256, foundSha256].includes(approved));
 }
 
-function isStillGood(present: NodeBootstrap): boolean {
-  return present.ours && present.accepted && present.sameCluster && (present.validForMs ?? 0) > MIN_VALID_MS;
+function isStillValid(current: NodeBootstrap): boolean {
+  return current.ours && current.accepted && current.sameCluster && (current.validForMs ?? 0) > MIN_VALID_MS;
 }
 
 /** The script tests the new file against the API before installing it. */
 async function write(
-  reach: Reach,
-  run: BootstrapPins,
+  access: ClusterAccess,
+  run: BootstrapParameters,
   expected: string,
   content: Parameters<typeof bootstrapKubeconfig>[0],
 ): Promise<{ sha256: string; changed: boolean }> {
   const input = bootstrapKubeconfig(content);
-  const { changed, values } = await runScript(reach, run, 'install-bootstrap.sh', [expected], { input });
+  const { changed, values } = await runScript(access, run, 'install-bootstrap.sh', [expected], { input });
   return { changed, sha256: values['sha256'] ?? '' };
 }
 
-async function mintToken(reach: Reach): Promise<{ token: string; expiresAt: string }> {
-  const { status } = await withApi(reach, (api) => createToken(api, bootstrapAccount, TOKEN_SECONDS));
+async function mintToken(access: ClusterAccess): Promise<{ token: string; expiresAt: string }> {
+  const { status } = await withApi(access, (api) => createToken(api, bootstrapAccount, TOKEN_SECONDS));
   const token = status?.token ?? '';
   const claims = claimsOf(token);
   if (claims?.subject !== bootstrapRequester || claims.expires === undefined) {
@@ -97,8 +97,8 @@ async function mintToken(reach: Reach): Promise<{ token: string; expiresAt: stri
   return { token, expiresAt: new Date(claims.expires * 1000).toISOString() };
 }
 
-async function readDurableToken(reach: Reach): Promise<string> {
-  const secret = await withApi(reach, readBootstrapSecret);
+async function readDurableToken(access: ClusterAccess): Promise<string> {
+  const secret = await withApi(access, readBootstrapSecret);
   const token = Buffer.from(secret?.data?.['token'] ?? '', 'base64').toString('utf8');
   const fault = durableTokenFault(claimsOf(token));
   if (fault !== undefined)

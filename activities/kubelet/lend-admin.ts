@@ -1,14 +1,14 @@
-import type { KubeletActs } from '../../domain/kubelet-auth-recovery/acts.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { runScript } from './run-script.ts';
 
 export async function lendAdmin(
-  reach: Reach,
-  input: Parameters<KubeletActs['lendAdmin']>[0],
-): ReturnType<KubeletActs['lendAdmin']> {
+  access: ClusterAccess,
+  input: Parameters<KubeletActivities['lendAdmin']>[0],
+): ReturnType<KubeletActivities['lendAdmin']> {
   const { node, admin, place, expectedBootstrapSha256 } = input;
   const args = [admin.path, admin.sha256, place, expectedBootstrapSha256];
-  const { changed } = await runScript(reach, input, 'install-admin.sh', args);
+  const { changed } = await runScript(access, input, 'install-admin.sh', args);
   const what = place === 'bootstrap' ? 'bootstrap kubeconfig' : 'kubeconfig';
   const sentence = changed
     ? `BREAK-GLASS: the kubelet's ${what} on ${node} is now a copy of ${admin.path}`
@@ -17,10 +17,10 @@ export async function lendAdmin(
 }
 
 export async function withdrawAdmin(
-  reach: Reach,
-  input: Parameters<KubeletActs['withdrawAdmin']>[0],
-): ReturnType<KubeletActs['withdrawAdmin']> {
-  const { changed, values } = await runScript(reach, input, 'withdraw-admin.sh', [input.means]);
+  access: ClusterAccess,
+  input: Parameters<KubeletActivities['withdrawAdmin']>[0],
+): ReturnType<KubeletActivities['withdrawAdmin']> {
+  const { changed, values } = await runScript(access, input, 'withdraw-admin.sh', [input.means]);
   const removed = (values['removed'] ?? '').split(' ').join(', ');
   const sentence = changed
     ? `cluster-admin was removed from ${removed} on ${input.node}`

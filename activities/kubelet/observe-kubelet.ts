@@ -1,12 +1,12 @@
-import type { NodeLane } from '../connections/node/lane.ts';
+import type { NodeTransport } from '../connections/node/lane.ts';
 import type { Values } from '../connections/node/script-values.ts';
 import { failure, messageOf } from '../failure.ts';
-import { type NodeHealth, type NodeLook, parseNodeHealth, parseNodeLook } from './parse/kubelet.ts';
+import { type NodeHealth, type NodeObservation, parseNodeHealth, parseNodeObservation } from './parse/kubelet.ts';
 
 /** Covers several kubelet starts: a kubelet exits after five minutes if its credential is rejected. */
 const JOURNAL_MINUTES = 15;
 
-interface LookOptions {
+interface ObserveOptions {
   signal?: AbortSignal;
   runId?: string;
   timeoutMs?: number;
@@ -16,25 +16,25 @@ interface LookOptions {
  * Observes a master's local state. With `runId`, that run's backup does not count as a leftover. Throws the transport's
  * errors, and `OutcomeUnknown` if the output cannot be parsed.
  */
-export function lookAtNode(lane: NodeLane, node: string, options: LookOptions): Promise<NodeLook> {
+export function observeNode(transport: NodeTransport, node: string, options: ObserveOptions): Promise<NodeObservation> {
   const { runId } = options;
   const args = [String(JOURNAL_MINUTES), ...(runId === undefined ? [] : [runId])];
-  return look(lane, node, args, options, parseNodeLook);
+  return runObservation(transport, node, args, options, parseNodeObservation);
 }
 
 /** Checks only the health of etcd and the API server on this master. Throws like `observeNode`. */
-export function lookAtHealth(lane: NodeLane, node: string, options: LookOptions): Promise<NodeHealth> {
-  return look(lane, node, ['health'], options, parseNodeHealth);
+export function observeNodeHealth(transport: NodeTransport, node: string, options: ObserveOptions): Promise<NodeHealth> {
+  return runObservation(transport, node, ['health'], options, parseNodeHealth);
 }
 
-async function look<T>(
-  lane: NodeLane,
+async function runObservation<T>(
+  transport: NodeTransport,
   node: string,
   args: string[],
-  { signal, runId, timeoutMs = 25_000 }: LookOptions,
+  { signal, runId, timeoutMs = 25_000 }: ObserveOptions,
   parse: (values: Values) => T,
 ): Promise<T> {
-  const values = await lane.run({
+  const values = await transport.run({
     node,
     script: 'observe-kubelet.sh',
     runId: runId ?? 'observe',

@@ -1,5 +1,5 @@
 import type { RunRef } from '../../domain/run/acts.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
 import { runScript } from './run-script.ts';
 
@@ -26,7 +26,7 @@ export interface NodeBootstrap {
 }
 
 /** The approved server and CA. */
-export interface BootstrapPins extends RunRef {
+export interface BootstrapParameters extends RunRef {
   server: string;
   caSha256: string;
   /** The kubeconfig on the node that contains them. Defaults to the kubelet's own. */
@@ -37,10 +37,10 @@ export interface BootstrapPins extends RunRef {
  * Throws `PreconditionFailed` if the server and CA on the node are not the approved ones or do not match each other,
  * and `OutcomeUnknown` if the server did not respond.
  */
-export async function readNodeBootstrap(reach: Reach, pins: BootstrapPins): Promise<NodeBootstrap> {
-  const { node, server, caSha256, source } = pins;
+export async function readNodeBootstrap(access: ClusterAccess, parameters: BootstrapParameters): Promise<NodeBootstrap> {
+  const { node, server, caSha256, source } = parameters;
   const args = source === undefined ? [] : [source];
-  const { values } = await runScript(reach, pins, 'read-bootstrap.sh', args);
+  const { values } = await runScript(access, parameters, 'read-bootstrap.sh', args);
   const value = (key: string) => values[key] ?? '';
   if (value('server') !== server) {
     throw failure(
@@ -55,8 +55,8 @@ export async function readNodeBootstrap(reach: Reach, pins: BootstrapPins): Prom
   if (value('proved') !== 'yes') {
     const detail = value('proofDetail');
     const untrusted = /x509|certificate/.test(detail);
-    const sentence = `${node}: ${server} could not be verified with the CA in the kubeconfig: ${detail}`;
-    throw failure(untrusted ? 'PreconditionFailed' : 'OutcomeUnknown', sentence);
+    const message = `${node}: ${server} could not be verified with the CA in the kubeconfig: ${detail}`;
+    throw failure(untrusted ? 'PreconditionFailed' : 'OutcomeUnknown', message);
   }
   return {
     server,

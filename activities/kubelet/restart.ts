@@ -1,5 +1,5 @@
-import type { KubeletActs } from '../../domain/kubelet-auth-recovery/acts.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
 import { parseSystemdTime } from './parse/kubelet.ts';
 import { runScript } from './run-script.ts';
@@ -8,11 +8,11 @@ import { runScript } from './run-script.ts';
 const RESTART_MS = 75_000;
 
 export async function restartKubelet(
-  reach: Reach,
-  { attempt, unusable, means, ...run }: Parameters<KubeletActs['restartKubelet']>[0],
-): ReturnType<KubeletActs['restartKubelet']> {
+  access: ClusterAccess,
+  { attempt, unusable, means, ...run }: Parameters<KubeletActivities['restartKubelet']>[0],
+): ReturnType<KubeletActivities['restartKubelet']> {
   const args = [String(attempt), unusable ?? 'none', means ?? 'none'];
-  const { changed, values } = await runScript(reach, run, 'restart-kubelet.sh', args, {
+  const { changed, values } = await runScript(access, run, 'restart-kubelet.sh', args, {
     timeoutMs: RESTART_MS,
   });
   const startedAt = parseSystemdTime(values['started'] ?? '');

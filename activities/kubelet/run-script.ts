@@ -1,15 +1,15 @@
 import type { RunRef } from '../../domain/run/acts.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { NodeScriptCall } from '../connections/node/lane.ts';
 
 /** Runs a mutating node script. `changed` is false if the change was already in place. */
 export async function runScript(
-  { lane, signal }: Pick<Reach, 'lane' | 'signal'>,
+  { transport, signal }: Pick<ClusterAccess, 'transport' | 'signal'>,
   { node, runId }: RunRef,
   script: NodeScriptCall['script'],
   args: string[] = [],
   options: Pick<NodeScriptCall, 'input' | 'timeoutMs'> = {},
 ): Promise<{ changed: boolean; values: Record<string, string> }> {
-  const values = await lane.run({ node, runId, script, args: [node, ...args], signal, ...options });
+  const values = await transport.run({ node, runId, script, args: [node, ...args], signal, ...options });
   return { changed: values['changed'] === 'yes', values };
 }

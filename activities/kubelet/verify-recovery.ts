@@ -1,22 +1,22 @@
 import {
   certificateFault,
-  proveGraduated,
-  proveRecovered,
-  proveServing,
+  verifyFinalized,
+  verifyRecovered,
+  verifyNodeServing,
 } from '../../domain/kubelet-auth-recovery/proof.ts';
-import type { Proved } from '../../domain/run/proof/claims.ts';
+import type { VerificationResult } from '../../domain/run/proof/claims.ts';
 import { parseMirrorPods } from '../cluster/parse-objects.ts';
 import { readNodeStatus } from '../cluster/read-nodes.ts';
 import { withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
-import type { NodeLane } from '../connections/node/lane.ts';
+import type { NodeTransport } from '../connections/node/lane.ts';
 import { listMirrorPods } from '../connections/objects/reads.ts';
 import type { VerifyInput, VerifyResult } from '../contract.ts';
 import { failure, messageOf } from '../failure.ts';
-import { untilHeld } from '../until-held.ts';
-import { lookAtNode } from './observe-kubelet.ts';
-import type { NodeLook } from './parse/kubelet.ts';
+import { waitUntilStable } from '../until-held.ts';
+import { observeNode } from './observe-kubelet.ts';
+import type { NodeObservation } from './parse/kubelet.ts';
 
 const POLL_MS = 700;
 
@@ -26,50 +26,50 @@ const POLL_MS = 700;
  */
 export async function verifyKubeletRecovery(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   input: VerifyInput,
   signal: AbortSignal,
 ): Promise<VerifyResult> {
-  return await withApi({ cluster, lane, signal }, async (api) => {
-    const lookOnce = () => look(api, lane, input, signal);
+  return await withApi({ cluster, transport, signal }, async (api) => {
+    const poll = () => checkOnce(api, transport, input, signal);
     const waiting = { ...input, pollMs: POLL_MS, signal };
-    const { proofs, seen } = await untilHeld(
-      lookOnce,
-      (missing, last) => notYet(input, missing, last),
+    const { proofs, seen } = await waitUntilStable(
+      poll,
+      (missing, last) => timeoutError(input, missing, last),
       waiting,
     );
     return { proofs, evidence: seen!.kubelet };
   });
 }
 
-interface Look extends Proved {
+interface CheckResult extends VerificationResult {
   /** Absent if the check failed, in which case `missing` is not empty. */
-  seen?: NodeLook;
+  seen?: NodeObservation;
 }
 
 /** A failed check counts as unmet; the next one may succeed. */
-async function look(api: Kubernetes, lane: NodeLane, input: VerifyInput, signal: AbortSignal): Promise<Look> {
+async function checkOnce(api: Kubernetes, transport: NodeTransport, input: VerifyInput, signal: AbortSignal): Promise<CheckResult> {
   try {
-    const asked = Date.now();
+    const requestedAt = Date.now();
     const [seen, node, pods] = await Promise.all([
-      lookAtNode(lane, input.node, { signal, runId: input.runId }),
+      observeNode(transport, input.node, { signal, runId: input.runId }),
       readNodeStatus(api, input.node),
       listMirrorPods(api, input.node),
     ]);
-    const prove = { graduated: proveGraduated, recovered: proveRecovered, serving: proveServing }[
+    const verify = { graduated: verifyFinalized, recovered: verifyRecovered, serving: verifyNodeServing }[
       input.stage
     ];
     // The node's clock was read after ours, so the kubelet's start time may be underestimated, never overestimated.
-    const apiAheadMs = asked + api.clockOffsetMs() - Date.parse(seen.kubelet.nodeTime);
+    const apiAheadMs = requestedAt + api.clockOffsetMs() - Date.parse(seen.kubelet.nodeTime);
     const mirrorPods = parseMirrorPods(pods);
-    return { ...prove({ ...seen, node, mirrorPods }, { ...input, apiAheadMs }), seen };
+    return { ...verify({ ...seen, node, mirrorPods }, { ...input, apiAheadMs }), seen };
   } catch (error) {
     signal.throwIfAborted();
     return { proofs: [], missing: [messageOf(error)] };
   }
 }
 
-function notYet({ node, timeoutMs, stage }: VerifyInput, missing: string, { seen }: Look): Error {
+function timeoutError({ node, timeoutMs, stage }: VerifyInput, missing: string, { seen }: CheckResult): Error {
   const { clientCertificate, nodeTime } = seen?.kubelet ?? {};
   const hasNoIdentity =
     stage !== 'serving' &&

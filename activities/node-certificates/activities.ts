@@ -1,21 +1,21 @@
-import type { NodeCertificateActs } from '../../domain/node-certificates/acts.ts';
-import { type ClusterAccess, reachCluster } from '../cluster-access.ts';
-import type { CloserLooks } from '../contract.ts';
+import type { NodeCertificateActivities } from '../../domain/node-certificates/acts.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type { DetailedObservations } from '../contract.ts';
 import { ourName } from '../our-name.ts';
 import { approveNodes } from './approve-nodes.ts';
 import { proveNodesServe } from './prove-nodes-serve.ts';
 import { readAwaitedCertificates } from './read-awaited.ts';
 
 export function createNodeCertificateActivities(
-  access: ClusterAccess,
-): Pick<CloserLooks, 'readAwaitedCertificates'> & NodeCertificateActs {
+  registry: ClusterRegistry,
+): Pick<DetailedObservations, 'readAwaitedCertificates'> & NodeCertificateActivities {
   return {
-    readAwaitedCertificates: ({ cluster }) => reachCluster(access, { cluster }, readAwaitedCertificates),
+    readAwaitedCertificates: ({ cluster }) => withCluster(registry, { cluster }, readAwaitedCertificates),
     approveNodes: (input) =>
-      reachCluster(access, { cluster: input.cluster, scripts: input.scripts }, (reach) =>
-        approveNodes(access, reach, input, ourName()),
+      withCluster(registry, { cluster: input.cluster, scripts: input.scripts }, (access) =>
+        approveNodes(registry, access, input, ourName()),
       ),
     proveNodesServe: (input) =>
-      reachCluster(access, { cluster: input.cluster }, (reach) => proveNodesServe(access, reach, input)),
+      withCluster(registry, { cluster: input.cluster }, (access) => proveNodesServe(registry, access, input)),
   };
 }

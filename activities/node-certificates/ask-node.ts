@@ -1,14 +1,14 @@
-import { startByApi } from '../../domain/cluster/kubelet/clocks.ts';
+import { kubeletStartOnApiClock } from '../../domain/cluster/kubelet/clocks.ts';
 import { isOwnSubject } from '../../domain/cluster/kubelet/identity.ts';
 import { readCertificate } from '../cluster/parse-certificates.ts';
-import type { NodeLane } from '../connections/node/lane.ts';
-import { need, time, type Values } from '../connections/node/script-values.ts';
+import type { NodeTransport } from '../connections/node/lane.ts';
+import { requireValue, time, type Values } from '../connections/node/script-values.ts';
 import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { parseUnit } from '../kubelet/parse/kubelet.ts';
 
 /** The current state of a kubelet's certificates. */
-export interface KubeletLook {
+export interface KubeletCertificateStatus {
   /** Earliest possible start time of the kubelet, in ms by the API server's clock. NaN if it is not running. */
   since: number;
   invocationId: string;
@@ -22,7 +22,7 @@ export interface KubeletLook {
   servingSerial: string;
 }
 
-export interface NodeQuestion {
+export interface NodeQuery {
   node: string;
   runId: string;
   /** Wait for a certificate whose serial number differs from `known`. If absent, do not wait. */
@@ -33,14 +33,14 @@ export interface NodeQuestion {
 const SCRIPT_MS = 20_000;
 
 /** `apiNow`: the API server's clock, in ms. Throws transport errors, and `OutcomeUnknown` for unparsable output. */
-export async function askNode(
-  { lane, signal, apiNow }: { lane: NodeLane; signal: AbortSignal; apiNow: () => number },
-  { node, runId, until = { kind: 'client', known: 'none', seconds: 0 } }: NodeQuestion,
-): Promise<KubeletLook> {
+export async function queryNode(
+  { transport, signal, apiNow }: { transport: NodeTransport; signal: AbortSignal; apiNow: () => number },
+  { node, runId, until = { kind: 'client', known: 'none', seconds: 0 } }: NodeQuery,
+): Promise<KubeletCertificateStatus> {
   const { kind, known, seconds } = until;
   if (seconds > 0) reportWaiting([`the kubelet on ${node} has no new ${kind} certificate yet`]);
-  const asked = apiNow();
-  const values = await lane.run({
+  const requestedAt = apiNow();
+  const values = await transport.run({
     node,
     runId,
     script: 'await-certificate.sh',
@@ -49,16 +49,16 @@ export async function askNode(
     signal,
   });
   try {
-    return parseLook(values, node, asked);
+    return parseStatus(values, node, requestedAt);
   } catch (error) {
     throw failure('OutcomeUnknown', `${node}: await-certificate: ${messageOf(error)}`);
   }
 }
 
-function parseLook(values: Values, node: string, asked: number): KubeletLook {
-  const nodeTime = time(need(values, 'nodeTime'), 'nodeTime');
-  const unit = parseUnit(need(values, 'unit'));
-  const certificate = readCertificate(need(values, 'clientPem'));
+function parseStatus(values: Values, node: string, requestedAt: number): KubeletCertificateStatus {
+  const nodeTime = time(requireValue(values, 'nodeTime'), 'nodeTime');
+  const unit = parseUnit(requireValue(values, 'unit'));
+  const certificate = readCertificate(requireValue(values, 'clientPem'));
   const now = Date.parse(nodeTime);
   const hasClient =
     certificate !== undefined &&
@@ -66,14 +66,14 @@ function parseLook(values: Values, node: string, asked: number): KubeletLook {
     Date.parse(certificate.notBefore) <= now &&
     now < Date.parse(certificate.notAfter);
   return {
-    since: unit.activeState === 'active' ? startByApi({ unit, nodeTime }, asked) : NaN,
+    since: unit.activeState === 'active' ? kubeletStartOnApiClock({ unit, nodeTime }, requestedAt) : NaN,
     invocationId: unit.invocationId,
     hasClient,
     ...(hasClient || values['bootstrap'] === 'yes'
       ? {}
       : { cannotAsk: values['bootstrap.detail'] ?? 'not checked' }),
-    clientSerial: need(values, 'clientSerial'),
-    serves: need(values, 'serves') === 'yes',
-    servingSerial: need(values, 'servingSerial'),
+    clientSerial: requireValue(values, 'clientSerial'),
+    serves: requireValue(values, 'serves') === 'yes',
+    servingSerial: requireValue(values, 'servingSerial'),
   };
 }

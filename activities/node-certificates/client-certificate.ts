@@ -1,58 +1,58 @@
-import { type Choice, chooseClientRequest, isLive } from '../../domain/node-certificates/choice.ts';
-import { isOwn, type KubeletRequest } from '../../domain/node-certificates/predicate.ts';
+import { type CsrChoice, chooseClientCsr, isLive } from '../../domain/node-certificates/choice.ts';
+import { isSubmittedByNode, type KubeletCsr } from '../../domain/node-certificates/predicate.ts';
 import { readCsr } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
-import type { KubeletLook } from './ask-node.ts';
-import { parseKubeletRequest } from './requests.ts';
-import { apiNow, approve, ask, checkQuorum, fittingRequests, isYounger, type Round } from './round.ts';
+import type { KubeletCertificateStatus } from './ask-node.ts';
+import { parseKubeletCsr } from './requests.ts';
+import { apiNow, approve, queryKubelet, checkQuorum, matchingCsrs, isFromCurrentKubelet, type Round } from './round.ts';
 
-const WAIT_FOR_REQUEST_MS = 30_000;
+const WAIT_FOR_CSR_MS = 30_000;
 /** Anyone with the bootstrap credential can create a competing CSR, so wait to see whether one appears. */
 const SETTLE_MS = 2000;
-const TAKES_SECONDS = 20;
+const PICKUP_SECONDS = 20;
 /** The script waits up to a minute for the unit. */
 const RESTART_MS = 80_000;
 
-export interface Given {
-  look: KubeletLook;
+export interface ClientCertificateResult {
+  status: KubeletCertificateStatus;
   changed: boolean;
 }
 
 /** Gets the node a client certificate, unless it has one and is not requesting another. Throws if that is blocked. */
-export async function giveClientCertificate(round: Round, node: string): Promise<Given> {
-  let look = await askRunning(round, node);
+export async function ensureClientCertificate(round: Round, node: string): Promise<ClientCertificateResult> {
+  let status = await queryRunningKubelet(round, node);
   let changed = false;
   const before = new Set<string>();
   for (const isLast of [false, true]) {
-    const found = await findRequest(round, node, look, before);
+    const found = await findCsr(round, node, status, before);
     if (found.choice === 'one') {
       const { request } = found;
-      if (look.hasClient && request.state === 'Approved') return { look, changed };
+      if (status.hasClient && request.state === 'Approved') return { status, changed };
       changed = (await approve(round, node, request, 'client')) || changed;
-      const known = look.clientSerial;
-      look = await ask(round, node, { kind: 'client', known, seconds: TAKES_SECONDS });
-      if (!look.hasClient) await refuseUnsigned(round, request);
+      const known = status.clientSerial;
+      status = await queryKubelet(round, node, { kind: 'client', known, seconds: PICKUP_SECONDS });
+      if (!status.hasClient) await refuseUnsigned(round, request);
     }
-    if (look.hasClient) return { look, changed };
-    if (isLast) throw failure('PreconditionFailed', whyNone(node, found));
+    if (status.hasClient) return { status, changed };
+    if (isLast) throw failure('PreconditionFailed', describeFailure(node, found));
     for (const { uid } of await round.requests.fresh()) before.add(uid);
-    await restart(round, node, look);
-    look = await askRunning(round, node);
+    await restart(round, node, status);
+    status = await queryRunningKubelet(round, node);
     changed = true;
   }
-  return { look, changed };
+  return { status, changed };
 }
 
-async function askRunning(round: Round, node: string): Promise<KubeletLook> {
-  const look = await ask(round, node);
-  if (Number.isNaN(look.since))
+async function queryRunningKubelet(round: Round, node: string): Promise<KubeletCertificateStatus> {
+  const status = await queryKubelet(round, node);
+  if (Number.isNaN(status.since))
     throw failure(
       'PreconditionFailed',
       `${node}: the kubelet is not running, so it cannot request a certificate`,
     );
-  if (look.cannotAsk === undefined) return look;
+  if (status.cannotAsk === undefined) return status;
   // In that case, any CSR in the node's name was created by someone else.
-  const because = `the API server does not accept its bootstrap credential: ${look.cannotAsk}`;
+  const because = `the API server does not accept its bootstrap credential: ${status.cannotAsk}`;
   throw failure('PreconditionFailed', `${node}: the kubelet cannot request a certificate because ${because}`);
 }
 
@@ -60,20 +60,20 @@ async function askRunning(round: Round, node: string): Promise<KubeletLook> {
  * Finds the CSR that the kubelet is waiting for, once it has remained the only match. A kubelet with a certificate uses
  * it to renew, so a CSR created with the bootstrap credential while the node is cut off comes from someone else.
  */
-async function findRequest(
+async function findCsr(
   round: Round,
   node: string,
-  look: KubeletLook,
+  status: KubeletCertificateStatus,
   before: ReadonlySet<string>,
-): Promise<Choice<KubeletRequest>> {
-  const deadline = Date.now() + WAIT_FOR_REQUEST_MS;
+): Promise<CsrChoice<KubeletCsr>> {
+  const deadline = Date.now() + WAIT_FOR_CSR_MS;
   for (;;) {
-    const fitting = await fittingRequests(round, node, 'client');
-    const young = fitting.filter(
+    const matching = await matchingCsrs(round, node, 'client');
+    const recent = matching.filter(
       (request) =>
-        !before.has(request.uid) && isYounger(request, look) && (isOwn(request) || !look.hasClient),
+        !before.has(request.uid) && isFromCurrentKubelet(request, status) && (isSubmittedByNode(request) || !status.hasClient),
     );
-    const found = chooseClientRequest(young, () => true);
+    const found = chooseClientCsr(recent, () => true);
     if (found.choice === 'several') return found;
     if (found.choice === 'one') {
       const age = apiNow(round) - Date.parse(found.request.createdAt);
@@ -81,37 +81,37 @@ async function findRequest(
       if (age >= SETTLE_MS || Date.now() >= deadline + SETTLE_MS) return found;
       continue;
     }
-    const closed = young.find((request) => !isLive(request));
-    if (closed && !look.hasClient)
+    const closed = recent.find((request) => !isLive(request));
+    if (closed && !status.hasClient)
       throw failure('CsrDenied', `${node}: CSR ${closed.name} is ${closed.state}`);
-    if (look.hasClient || Date.now() >= deadline) return found;
+    if (status.hasClient || Date.now() >= deadline) return found;
   }
 }
 
-async function refuseUnsigned({ api }: Round, { name }: KubeletRequest): Promise<void> {
+async function refuseUnsigned({ api }: Round, { name }: KubeletCsr): Promise<void> {
   const csr = await readCsr(api, name);
   if (!csr) return;
-  const { state, issued } = parseKubeletRequest(csr);
+  const { state, issued } = parseKubeletCsr(csr);
   if (state !== 'Approved' || issued) return;
-  const sentence = `CSR ${name} is approved but not signed: check that the controller manager is running`;
-  throw failure('CsrNotIssued', sentence);
+  const message = `CSR ${name} is approved but not signed: check that the controller manager is running`;
+  throw failure('CsrNotIssued', message);
 }
 
 /** A restarted kubelet creates one new CSR, which can be distinguished from all earlier ones. */
-async function restart(round: Round, node: string, { invocationId }: KubeletLook): Promise<void> {
-  const { reach, runId, attempt } = round;
+async function restart(round: Round, node: string, { invocationId }: KubeletCertificateStatus): Promise<void> {
+  const { access, runId, attempt } = round;
   await checkQuorum(round, node);
-  await reach.lane.run({
+  await access.transport.run({
     node,
     runId,
     script: 'restart-waiting-kubelet.sh',
     args: [node, String(attempt), invocationId],
     timeoutMs: RESTART_MS,
-    signal: reach.signal,
+    signal: access.signal,
   });
 }
 
-function whyNone(node: string, found: Choice<KubeletRequest>): string {
+function describeFailure(node: string, found: CsrChoice<KubeletCsr>): string {
   if (found.choice === 'none') return `${node}: the kubelet has not created a CSR since it was restarted`;
   if (found.choice === 'one')
     return `${node}: CSR ${found.request.name} is approved, but the kubelet has not picked up the certificate`;

@@ -1,17 +1,17 @@
-import { judgeFor, type KnownNode } from '../../domain/node-certificates/predicate.ts';
-import type { ClusterAccess } from '../cluster-access.ts';
+import { createCsrMatcher, type KnownNode } from '../../domain/node-certificates/predicate.ts';
+import type { ClusterRegistry } from '../cluster-access.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import type { NodeObject } from '../connections/objects/objects.ts';
-import { listWholeNodes, readNode } from '../connections/objects/reads.ts';
+import { listFullNodes, readNode } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
 import { verbatim } from '../redact.ts';
 import { withWorkers, workerAddress, type WorkerAddresses } from '../worker-access.ts';
 
 export async function readKnownNodes(api: Kubernetes, cluster: ClusterConnection): Promise<KnownNode[]> {
-  return knownNodesIn(await listWholeNodes(api), cluster);
+  return knownNodesIn(await listFullNodes(api), cluster);
 }
 
 /** A master whose Node was re-registered has no role label, so the inventory is checked too. */
@@ -35,38 +35,38 @@ function parseKnownNode(object: NodeObject): KnownNode {
 }
 
 /** Returns a CSR validator that uses the current Node object for `name`, and `listed` for all other nodes. */
-export async function judgeNow(
+export async function currentCsrValidator(
   api: Kubernetes,
   name: string,
   listed: readonly KnownNode[],
-): Promise<ReturnType<typeof judgeFor>> {
+): Promise<ReturnType<typeof createCsrMatcher>> {
   const node = parseKnownNode(await readNode(api, name));
-  return judgeFor([...listed.filter((other) => other.name !== name), node]);
+  return createCsrMatcher([...listed.filter((other) => other.name !== name), node]);
 }
 
 /** Returns cluster access that covers these nodes, including worker nodes, and why any of them are unreachable. */
-export async function reachNodes(
+export async function accessNodes(
+  registry: ClusterRegistry,
   access: ClusterAccess,
-  reach: Reach,
   api: Kubernetes,
   nodes: readonly string[],
   scripts?: Record<string, string>,
-): Promise<{ reach: Reach; listed: KnownNode[]; unreachable: Map<string, unknown> }> {
-  const objects = await listWholeNodes(api);
+): Promise<{ access: ClusterAccess; listed: KnownNode[]; unreachable: Map<string, unknown> }> {
+  const objects = await listFullNodes(api);
   const unreachable = new Map<string, unknown>();
   const workers: WorkerAddresses = {};
-  for (const name of nodes.filter((node) => !Object.hasOwn(reach.cluster.masters, node))) {
+  for (const name of nodes.filter((node) => !Object.hasOwn(access.cluster.masters, node))) {
     const object = objects.find(({ metadata }) => metadata?.name === name);
     try {
       if (!object) throw failure('UnknownNode', `the cluster has no Node ${name}`);
-      workers[name] = { address: workerAddress(reach.cluster, object) };
+      workers[name] = { address: workerAddress(access.cluster, object) };
     } catch (error) {
       unreachable.set(name, error);
     }
   }
   return {
-    reach: withWorkers(access, reach, workers, scripts),
-    listed: knownNodesIn(objects, reach.cluster),
+    access: withWorkers(registry, access, workers, scripts),
+    listed: knownNodesIn(objects, access.cluster),
     unreachable,
   };
 }

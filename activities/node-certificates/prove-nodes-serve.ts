@@ -1,51 +1,51 @@
 import { isLeaseFresh } from '../../domain/cluster/kubelet/identity.ts';
-import type { NodeCertificateActs } from '../../domain/node-certificates/acts.ts';
-import type { ClusterAccess } from '../cluster-access.ts';
+import type { NodeCertificateActivities } from '../../domain/node-certificates/acts.ts';
+import type { ClusterRegistry } from '../cluster-access.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
-import { type Reach, withApi } from '../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { listNodeLeases, listNodes } from '../connections/objects/reads.ts';
 import { failure, messageOf } from '../failure.ts';
-import { sideBySide } from '../side-by-side.ts';
-import { untilHeld } from '../until-held.ts';
-import { askNode } from './ask-node.ts';
-import { reachNodes } from './nodes.ts';
-import { patiently } from './patiently.ts';
+import { forEachConcurrently } from '../side-by-side.ts';
+import { waitUntilStable } from '../until-held.ts';
+import { queryNode } from './ask-node.ts';
+import { accessNodes } from './nodes.ts';
+import { retryWithBackoff } from './patiently.ts';
 
-type Proving = NodeCertificateActs['proveNodesServe'];
+type VerifyNodes = NodeCertificateActivities['proveNodesServe'];
 
 const POLL_MS = 2000;
-const ASKED_AT_ONCE = 10;
-const shownAtMost = 10;
+const CONCURRENCY = 10;
+const MAX_SHOWN = 10;
 
 /** Throws `NotYetHealthy` with the unmet conditions. */
 export async function proveNodesServe(
-  access: ClusterAccess,
-  outer: Reach,
-  { nodes, soakMs, timeoutMs }: Parameters<Proving>[0],
-): ReturnType<Proving> {
-  const { signal } = outer;
-  return withApi(outer, async (api) => {
-    const { reach } = await patiently(signal, () => reachNodes(access, outer, api, nodes));
+  registry: ClusterRegistry,
+  clusterAccess: ClusterAccess,
+  { nodes, soakMs, timeoutMs }: Parameters<VerifyNodes>[0],
+): ReturnType<VerifyNodes> {
+  const { signal } = clusterAccess;
+  return withApi(clusterAccess, async (api) => {
+    const { access } = await retryWithBackoff(signal, () => accessNodes(registry, clusterAccess, api, nodes));
     // Each node is verified only once: a kubelet does not lose a certificate that it just received.
     const serving = new Set<string>();
-    const lookOnce = async () => {
+    const checkOnce = async () => {
       const missing = await notReady(api, nodes).catch((error: unknown) => {
         signal.throwIfAborted();
         return [messageOf(error)];
       });
       const apiNow = () => Date.now() + api.clockOffsetMs();
-      const unasked = missing.length === 0 ? nodes.filter((node) => !serving.has(node)) : [];
-      await sideBySide(unasked, ASKED_AT_ONCE, async (node) => {
-        const fault = await servingFault({ ...reach, apiNow }, node);
+      const unchecked = missing.length === 0 ? nodes.filter((node) => !serving.has(node)) : [];
+      await forEachConcurrently(unchecked, CONCURRENCY, async (node) => {
+        const fault = await servingFault({ ...access, apiNow }, node);
         if (fault === undefined) serving.add(node);
         else missing.push(fault);
       });
       return { missing };
     };
-    const notYet = (missing: string) =>
+    const timeoutError = (missing: string) =>
       failure('NotYetHealthy', `could not verify the nodes within ${timeoutMs / 1000} s: ${missing}`);
-    await untilHeld(lookOnce, notYet, { soakMs, timeoutMs, pollMs: POLL_MS, signal });
+    await waitUntilStable(checkOnce, timeoutError, { soakMs, timeoutMs, pollMs: POLL_MS, signal });
     const all = nodes.length === 1 ? nodes[0]! : `${nodes.length} nodes`;
     const proofs = [
       `${all}: Ready for ${soakMs / 1000} s, with Leases renewed within 40 s`,
@@ -67,13 +67,13 @@ async function notReady(api: Kubernetes, nodes: readonly string[]): Promise<stri
     if (ready !== 'True') return `${name} is not Ready`;
     return isLeaseFresh(leaseRenewedAt, now) ? [] : `${name} is not renewing its Lease`;
   });
-  const more = missing.length - shownAtMost;
-  return more > 0 ? [...missing.slice(0, shownAtMost), `and ${more} more`] : missing;
+  const more = missing.length - MAX_SHOWN;
+  return more > 0 ? [...missing.slice(0, MAX_SHOWN), `and ${more} more`] : missing;
 }
 
-async function servingFault(from: Parameters<typeof askNode>[0], node: string): Promise<string | undefined> {
+async function servingFault(from: Parameters<typeof queryNode>[0], node: string): Promise<string | undefined> {
   try {
-    const { serves } = await askNode(from, { node, runId: 'observe' });
+    const { serves } = await queryNode(from, { node, runId: 'observe' });
     return serves ? undefined : `${node} has no serving certificate`;
   } catch (error) {
     from.signal.throwIfAborted();

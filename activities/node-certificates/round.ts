@@ -1,25 +1,25 @@
 import { nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
 import type { ClientCsr } from '../../domain/cluster/observation.ts';
 import { valueOf } from '../../domain/cluster/reading.ts';
-import type { Judgement, KnownNode, KubeletRequest } from '../../domain/node-certificates/predicate.ts';
-import { areAllVotersHealthy, quorumObjection } from '../../domain/node-certificates/quorum.ts';
+import type { CsrMatchResult, KnownNode, KubeletCsr } from '../../domain/node-certificates/predicate.ts';
+import { areAllVotersHealthy, checkEtcdMajority } from '../../domain/node-certificates/quorum.ts';
 import { mapReading, readingOf } from '../cluster/readings.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { CsrObject } from '../connections/objects/objects.ts';
 import { failure, isFailure } from '../failure.ts';
-import { approveNamed } from '../kubelet/certificate/approve-csr.ts';
-import { lookAtHealth, lookAtNode } from '../kubelet/observe-kubelet.ts';
-import { askNode, type KubeletLook, type NodeQuestion } from './ask-node.ts';
-import { judgeNow } from './nodes.ts';
-import { patiently } from './patiently.ts';
-import { parseKubeletRequest, type RequestList } from './requests.ts';
+import { approveCsr } from '../kubelet/certificate/approve-csr.ts';
+import { observeNodeHealth, observeNode } from '../kubelet/observe-kubelet.ts';
+import { queryNode, type KubeletCertificateStatus, type NodeQuery } from './ask-node.ts';
+import { currentCsrValidator } from './nodes.ts';
+import { retryWithBackoff } from './patiently.ts';
+import { parseKubeletCsr, type CsrPoller } from './requests.ts';
 
 /** State shared by all nodes in one activity call. */
 export interface Round {
-  reach: Reach;
+  access: ClusterAccess;
   api: Kubernetes;
-  requests: RequestList;
+  requests: CsrPoller;
   /** Every Node of the cluster, as it was at the start. */
   listed: readonly KnownNode[];
   runId: string;
@@ -28,28 +28,28 @@ export interface Round {
   by: string;
 }
 
-type Kind = Extract<Judgement, { fits: true }>['kind'];
+type Kind = Extract<CsrMatchResult, { fits: true }>['kind'];
 
 export function apiNow({ api }: Pick<Round, 'api'>): number {
   return Date.now() + api.clockOffsetMs();
 }
 
-export function ask(
+export function queryKubelet(
   round: Round,
   node: string,
-  until?: NonNullable<NodeQuestion['until']>,
-): Promise<KubeletLook> {
-  const from = { ...round.reach, apiNow: () => apiNow(round) };
-  return askNode(from, { node, runId: round.runId, ...(until && { until }) });
+  until?: NonNullable<NodeQuery['until']>,
+): Promise<KubeletCertificateStatus> {
+  const from = { ...round.access, apiNow: () => apiNow(round) };
+  return queryNode(from, { node, runId: round.runId, ...(until && { until }) });
 }
 
 /** This kubelet's CSRs that match the current Node object. */
-export async function fittingRequests(round: Round, node: string, kind: Kind): Promise<KubeletRequest[]> {
+export async function matchingCsrs(round: Round, node: string, kind: Kind): Promise<KubeletCsr[]> {
   const all = await round.requests.fresh();
   const named = all.filter(({ commonName }) => commonName === nodeCommonName(node));
   if (named.length === 0) return [];
-  const judge = await judgeFresh(round, node);
-  return named.filter((request) => isFor(judge(request), node, kind));
+  const validate = await freshValidator(round, node);
+  return named.filter((request) => isFor(validate(request), node, kind));
 }
 
 /**
@@ -59,50 +59,50 @@ export async function fittingRequests(round: Round, node: string, kind: Kind): P
 export async function approve(
   round: Round,
   node: string,
-  request: KubeletRequest,
+  request: KubeletCsr,
   kind: Kind,
 ): Promise<boolean> {
   if (request.state === 'Approved') return false;
-  const judge = await judgeFresh(round, node);
-  const isApproved = (csr: CsrObject) => isFor(judge(parseKubeletRequest(csr)), node, kind);
+  const validate = await freshValidator(round, node);
+  const isApproved = (csr: CsrObject) => isFor(validate(parseKubeletCsr(csr)), node, kind);
   try {
-    return await patiently(round.reach.signal, () => approveNamed(round.api, request, isApproved, round.by));
+    return await retryWithBackoff(round.access.signal, () => approveCsr(round.api, request, isApproved, round.by));
   } catch (error) {
     if (isFailure(error, 'PreconditionFailed') || isFailure(error, 'CsrNotYetThere')) return false;
     throw error;
   }
 }
 
-function judgeFresh({ api, listed, reach }: Round, node: string) {
-  return patiently(reach.signal, () => judgeNow(api, node, listed));
+function freshValidator({ api, listed, access }: Round, node: string) {
+  return retryWithBackoff(access.signal, () => currentCsrValidator(api, node, listed));
 }
 
-function isFor(judgement: Judgement, node: string, kind: Kind): boolean {
+function isFor(judgement: CsrMatchResult, node: string, kind: Kind): boolean {
   return judgement.fits && judgement.node === node && judgement.kind === kind;
 }
 
-export function isYounger({ createdAt }: ClientCsr, { since }: KubeletLook): boolean {
+export function isFromCurrentKubelet({ createdAt }: ClientCsr, { since }: KubeletCertificateStatus): boolean {
   return Date.parse(createdAt) >= since;
 }
 
 /** Throws if the node is a master and a majority of etcd members is not currently known to be healthy. */
-export async function checkQuorum({ reach, listed }: Round, node: string): Promise<void> {
-  const { cluster, lane, signal } = reach;
+export async function checkQuorum({ access, listed }: Round, node: string): Promise<void> {
+  const { cluster, transport, signal } = access;
   const known = listed.filter(({ isMaster }) => isMaster).map(({ name }) => name);
   if (!known.includes(node) && !Object.hasOwn(cluster.masters, node)) return;
   const masters = await Promise.all(
     Object.keys(cluster.masters).map(async (name) => {
-      const seen = await readingOf(lookAtHealth(lane, name, { signal }), `ssh ${name}: observe-kubelet.sh`);
-      return { name, etcd: mapReading(seen, ({ etcd }) => etcd) };
+      const reading = await readingOf(observeNodeHealth(transport, name, { signal }), `ssh ${name}: observe-kubelet.sh`);
+      return { name, etcd: mapReading(reading, ({ etcd }) => etcd) };
     }),
   );
   signal.throwIfAborted();
-  const objection = quorumObjection(masters, known);
-  if (!objection) return;
+  const preflightFailure = checkEtcdMajority(masters, known);
+  if (!preflightFailure) return;
   // The member list requires a full observation, so it is read only now.
   const healthy = masters.find(({ etcd }) => valueOf(etcd)?.healthy);
-  const full = healthy && (await lookAtNode(lane, healthy.name, { signal }).catch(() => undefined));
+  const full = healthy && (await observeNode(transport, healthy.name, { signal }).catch(() => undefined));
   if (areAllVotersHealthy(full?.member, masters)) return;
-  const facts = objection.evidence.map(({ fact }) => fact);
-  throw failure('PreconditionFailed', [objection.because, ...facts].join('; '));
+  const facts = preflightFailure.evidence.map(({ fact }) => fact);
+  throw failure('PreconditionFailed', [preflightFailure.because, ...facts].join('; '));
 }

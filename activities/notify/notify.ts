@@ -1,6 +1,6 @@
 import { ApplicationFailure, Context } from '@temporalio/activity';
-import { forms } from '../../domain/notices/forms/forms.ts';
-import type { Message, Notice } from '../../domain/notices/notice.ts';
+import { payloadBuilders } from '../../domain/notices/forms/forms.ts';
+import type { Message, RunNotification } from '../../domain/notices/notice.ts';
 import { runLink } from '../../domain/pages/run-link.ts';
 import { nodeRunId, type Phase } from '../../domain/run/run.ts';
 import type { NotifyActivities } from '../contract.ts';
@@ -8,7 +8,7 @@ import { failure } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
 import { describeRun, hasEnded, nodeRunIdOf } from '../temporal/executions.ts';
 import type { Notifier } from './notifier.ts';
-import { type Answer, post } from './post.ts';
+import { type PostResponse, post } from './post.ts';
 import { destinationOf, withoutSecret } from './secret.ts';
 
 export interface NotifyOptions {
@@ -19,7 +19,7 @@ export interface NotifyOptions {
   env?: NodeJS.ProcessEnv;
 }
 
-const usualLimitMs = 10_000;
+const defaultTimeoutMs = 10_000;
 
 export function createNotifyActivities(options: NotifyOptions): NotifyActivities {
   const { notifiers } = options;
@@ -41,13 +41,13 @@ export function createNotifyActivities(options: NotifyOptions): NotifyActivities
 }
 
 /** The phase that a run stays in while the notification is still relevant. */
-const phases: Partial<Record<Notice['event'], Phase>> = {
+const phases: Partial<Record<RunNotification['event'], Phase>> = {
   'approval-needed': 'waiting-for-approval',
   'decision-needed': 'blocked',
 };
 
 /** Whether the run has stopped waiting, in which case a late notification would page someone needlessly. */
-async function isOutdated({ event, run }: Notice): Promise<boolean> {
+async function isOutdated({ event, run }: RunNotification): Promise<boolean> {
   if (event === 'ended' || !run) return false;
   // If Temporal does not respond, an extra notification is better than none.
   const newest = await describeRun(run.workflowId).catch(() => undefined);
@@ -58,7 +58,7 @@ async function isOutdated({ event, run }: Notice): Promise<boolean> {
   return phase !== undefined && phase !== (phases[event] ?? phase);
 }
 
-function toMessage(notice: Notice, { webUi }: NotifyOptions): Message {
+function toMessage(notice: RunNotification, { webUi }: NotifyOptions): Message {
   const base = webUi();
   if (base === undefined || !notice.run) return notice;
   const { workflowNamespace: namespace = 'default' } = Context.current().info;
@@ -70,40 +70,40 @@ async function deliver(
   notifier: Notifier,
   message: Message,
   signal: AbortSignal,
-  { limitMs = usualLimitMs, env }: NotifyOptions,
+  { limitMs = defaultTimeoutMs, env }: NotifyOptions,
 ): Promise<boolean> {
   const destination = await destinationOf(notifier);
-  const body = forms[notifier.kind](message, destination.secret);
+  const body = payloadBuilders[notifier.kind](message, destination.secret);
   if (!body) return false;
   const limit = AbortSignal.any([signal, AbortSignal.timeout(limitMs)]);
-  const answer = await post(destination.url, body, limit, env).catch((error: unknown) => {
-    throw failure('NotifierUnreachable', whyNoAnswer(error, limitMs));
+  const response = await post(destination.url, body, limit, env).catch((error: unknown) => {
+    throw failure('NotifierUnreachable', describeNetworkError(error, limitMs));
   });
-  const { status, said, retryAfter } = answer;
+  const { status, responseBody, retryAfter } = response;
   if (status >= 200 && status < 300) return true;
-  throw refusal({ status, said: withoutSecret(said, destination) }, notifier, retryAfter);
+  throw refusal({ status, responseBody: withoutSecret(responseBody, destination) }, notifier, retryAfter);
 }
 
 /** Uses only the error code, because the message contains the host and sometimes the entire URL. */
-function whyNoAnswer(error: unknown, limitMs: number): string {
+function describeNetworkError(error: unknown, limitMs: number): string {
   const { code, name } = error as { code?: unknown; name?: string };
   if (name === 'AbortError' || name === 'TimeoutError' || code === 'ABORT_ERR')
     return `no response within ${limitMs / 1000} s`;
   return `cannot connect from the worker's host (${typeof code === 'string' ? code : 'unknown error'})`;
 }
 
-function refusal({ status, said }: Answer, { file }: Notifier, retryAfter?: string): ApplicationFailure {
-  const answered = `the service returned HTTP ${status}${said === '' ? '' : `: ${said}`}`;
+function refusal({ status, responseBody }: PostResponse, { file }: Notifier, retryAfter?: string): ApplicationFailure {
+  const summary = `the service returned HTTP ${status}${responseBody === '' ? '' : `: ${responseBody}`}`;
   if (status >= 500 || status === 408 || status === 429) {
     const nextRetryDelay = delayOf(retryAfter);
     const delay = nextRetryDelay === undefined ? {} : { nextRetryDelay };
-    return ApplicationFailure.create({ message: answered, type: 'NotifierUnreachable', ...delay });
+    return ApplicationFailure.create({ message: summary, type: 'NotifierUnreachable', ...delay });
   }
   const remedy =
     status < 400
       ? `redirects are not followed, so put the new URL in ${file}`
       : `check the contents of ${file}, or replace them with a new webhook URL or key`;
-  return failure('NotifierRefused', `${answered}; ${remedy}`);
+  return failure('NotifierRefused', `${summary}; ${remedy}`);
 }
 
 /** Parses Retry-After as seconds or a date, capped at one hour. Undefined if it is neither. */

@@ -1,22 +1,22 @@
 import http from 'node:http';
 import https from 'node:https';
 
-export interface Answer {
+export interface PostResponse {
   status: number;
   /** The raw `Retry-After` header. */
   retryAfter?: string;
   /** The start of the body. Empty on success. */
-  said: string;
+  responseBody: string;
 }
 
 /** An error response gives its reason at the start. */
-const bytesRead = 2_000;
+const MAX_BODY_BYTES = 2_000;
 
 /**
  * Posts JSON, honoring the standard proxy environment variables. Redirects are not followed, because they would send
  * the message to a host that was never configured. Throws Node's errors, whose messages may contain the URL.
  */
-export async function post(url: URL, body: object, signal: AbortSignal, env = process.env): Promise<Answer> {
+export async function post(url: URL, body: object, signal: AbortSignal, env = process.env): Promise<PostResponse> {
   const { Agent, request } = url.protocol === 'http:' ? http : https;
   const agent = new Agent({ proxyEnv: env });
   const text = JSON.stringify(body);
@@ -30,11 +30,11 @@ export async function post(url: URL, body: object, signal: AbortSignal, env = pr
   call.on('error', reject).end(text);
   try {
     const response = await promise;
-    const { statusCode: status = 0, headers: answered } = response;
-    const retryAfter = answered['retry-after'];
+    const { statusCode: status = 0, headers: responseHeaders } = response;
+    const retryAfter = responseHeaders['retry-after'];
     const isAccepted = status >= 200 && status < 300;
-    const said = isAccepted ? '' : await beginningOf(response);
-    return { status, said, ...(retryAfter === undefined ? {} : { retryAfter }) };
+    const responseBody = isAccepted ? '' : await readBodyStart(response);
+    return { status, responseBody, ...(retryAfter === undefined ? {} : { retryAfter }) };
   } finally {
     call.destroy();
     agent.destroy();
@@ -42,15 +42,15 @@ export async function post(url: URL, body: object, signal: AbortSignal, env = pr
 }
 
 /** A body truncated by the timeout is fine, because only the status determines the outcome. */
-async function beginningOf(response: http.IncomingMessage): Promise<string> {
+async function readBodyStart(response: http.IncomingMessage): Promise<string> {
   let read = Buffer.alloc(0);
   try {
     for await (const chunk of response) {
       read = Buffer.concat([read, chunk as Buffer]);
-      if (read.length >= bytesRead) break;
+      if (read.length >= MAX_BODY_BYTES) break;
     }
   } catch {
     // Truncated.
   }
-  return read.subarray(0, bytesRead).toString('utf8');
+  return read.subarray(0, MAX_BODY_BYTES).toString('utf8');
 }

@@ -28,9 +28,9 @@ export async function destinationOf({ kind, file, address }: Notifier): Promise<
 }
 
 /** Returns the service's error text, or an empty string if it contains part of the secret. */
-export function withoutSecret(said: string, { secret }: Pick<Destination, 'secret'>): string {
-  const text = said.toLowerCase();
+export function withoutSecret(body: string, { secret }: Pick<Destination, 'secret'>): string {
+  const text = body.toLowerCase();
   const parts = secret.toLowerCase().split(/[^a-z0-9]+/);
   const repeats = parts.some((part) => part.length >= 6 && text.includes(part));
-  return repeats ? '' : redact(said, 200);
+  return repeats ? '' : redact(body, 200);
 }

@@ -5,7 +5,7 @@ import type {
   StaticPodOperator,
 } from '../../domain/cluster/platform-view.ts';
 import type { Reading } from '../../domain/cluster/reading.ts';
-import { type ApiLook, read, readUnlessBrief } from '../cluster/api-look.ts';
+import { type ApiSession, read, readUnlessBrief } from '../cluster/api-look.ts';
 import { isNotFound, isObjectGone } from '../connections/api/kubernetes-errors.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import * as platform from '../connections/objects/platform-reads.ts';
@@ -21,40 +21,40 @@ const operators = {
 } as const;
 
 /** Reads what OpenShift's operators report about the masters. Plain Kubernetes returns 404 for each request. */
-export async function readPlatform(look: ApiLook, masters: string[]): Promise<PlatformView> {
+export async function readPlatform(session: ApiSession, masters: string[]): Promise<PlatformView> {
   const [staticPods, clusterOperators, version, pools, hosts, metal3, remediators] = await Promise.all([
-    readUnlessBrief(look, 'GET operator.openshift.io/v1 …/cluster', ifKind(readOperators)),
-    readEach(look, 'GET clusteroperators', platform.listClusterOperators, (all) =>
+    readUnlessBrief(session, 'GET operator.openshift.io/v1 …/cluster', ifKindExists(readOperators)),
+    readEach(session, 'GET clusteroperators', platform.listClusterOperators, (all) =>
       all.map(parseClusterOperator),
     ),
-    readEach(look, 'GET clusterversions/version', platform.readClusterVersionBriefly, parseClusterVersion),
-    readEach(look, 'GET machineconfigpools', platform.listPoolsBriefly, (all) => all.map(parsePool)),
-    readEach(look, 'GET baremetalhosts in openshift-machine-api', platform.listHosts, parseHosts),
-    readUnlessBrief(look, 'GET deployments/metal3 in openshift-machine-api', readMetal3),
-    read(look, 'GET machinehealthchecks, nodehealthchecks', (api) =>
-      readRemediators(api, look.isBrief ? [] : masters),
+    readEach(session, 'GET clusterversions/version', platform.readClusterVersionAsTable, parseClusterVersion),
+    readEach(session, 'GET machineconfigpools', platform.listPoolsAsTable, (all) => all.map(parsePool)),
+    readEach(session, 'GET baremetalhosts in openshift-machine-api', platform.listHosts, parseHosts),
+    readUnlessBrief(session, 'GET deployments/metal3 in openshift-machine-api', readMetal3),
+    read(session, 'GET machinehealthchecks, nodehealthchecks', (api) =>
+      readRemediators(api, session.isBrief ? [] : masters),
     ),
   ]);
   return { operators: staticPods, clusterOperators, metal3, remediators, version, pools, hosts };
 }
 
 function readEach<T, U>(
-  look: ApiLook,
+  session: ApiSession,
   source: string,
-  how: (api: Kubernetes) => Promise<T>,
+  load: (api: Kubernetes) => Promise<T>,
   parse: (value: T) => U,
 ): Promise<Reading<U | 'none'>> {
   return read(
-    look,
+    session,
     source,
-    ifKind(async (api) => parse(await how(api))),
+    ifKindExists(async (api) => parse(await load(api))),
   );
 }
 
 /** Returns `none` if the cluster does not have this kind. A missing object of an existing kind is an error. */
-function ifKind<T>(how: (api: Kubernetes) => Promise<T>): (api: Kubernetes) => Promise<T | 'none'> {
+function ifKindExists<T>(load: (api: Kubernetes) => Promise<T>): (api: Kubernetes) => Promise<T | 'none'> {
   return (api) =>
-    how(api).catch((error: unknown) => {
+    load(api).catch((error: unknown) => {
       if (isNotFound(error) && !isObjectGone(error)) return 'none' as const;
       throw error;
     });

@@ -1,5 +1,5 @@
 import type { JsonPatch } from '../../domain/lease/rules.ts';
-import { type Reach, withApi } from '../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { isConflict } from '../connections/api/kubernetes-errors.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { failure, isFailure } from '../failure.ts';
@@ -10,8 +10,8 @@ const MAX_TRIES = 10;
 const PAUSE_MS = 200;
 
 /** `attempt` reads and updates an object. It is retried if the object changed in between. */
-export async function onObject<T>(reach: Reach, attempt: (api: Kubernetes) => Promise<T>): Promise<T> {
-  return await withApi(reach, async (api) => {
+export async function retryOnConflict<T>(access: ClusterAccess, attempt: (api: Kubernetes) => Promise<T>): Promise<T> {
+  return await withApi(access, async (api) => {
     for (let tries = 1; ; tries++) {
       try {
         return await attempt(api);
@@ -19,7 +19,7 @@ export async function onObject<T>(reach: Reach, attempt: (api: Kubernetes) => Pr
         if (!isConflict(error)) throw error;
         if (tries === MAX_TRIES)
           throw failure('ApiUnreachable', 'could not update the object: too many conflicts');
-        await pause(PAUSE_MS, reach.signal);
+        await pause(PAUSE_MS, access.signal);
       }
     }
   });
@@ -30,19 +30,19 @@ export async function patchOnce(
   api: Kubernetes,
   path: string,
   patch: JsonPatch,
-  hasHappened: () => Promise<boolean>,
+  wasApplied: () => Promise<boolean>,
 ): Promise<void> {
-  await sendOnce(() => api.patch(path, patch), hasHappened);
+  await sendOnce(() => api.patch(path, patch), wasApplied);
 }
 
 /** If the response is lost, the object is read back. The change is never sent twice. */
 export async function sendOnce(
   send: () => Promise<unknown>,
-  hasHappened: () => Promise<boolean>,
+  wasApplied: () => Promise<boolean>,
 ): Promise<void> {
   try {
     await send();
   } catch (error) {
-    if (!isFailure(error, 'ApiUnreachable') || !(await hasHappened().catch(() => false))) throw error;
+    if (!isFailure(error, 'ApiUnreachable') || !(await wasApplied().catch(() => false))) throw error;
   }
 }

@@ -19,7 +19,7 @@ import { parseConditions, parseNodeStatuses, timeOf } from './parse-platform.ts'
 /** Converts OpenShift operator objects to domain types. */
 
 /** Conditions about guard pods, nodes, installers and static pods; the others do not depend on a kubelet. */
-const ofNodes = /^(Guard|Node|MissingStaticPod|InstallerPod|NodeInstaller|StaticPods?|Installer)\w*Degraded$/;
+const nodeConditionPattern = /^(Guard|Node|MissingStaticPod|InstallerPod|NodeInstaller|StaticPods?|Installer)\w*Degraded$/;
 
 export function parseStaticPodOperator(
   kind: StaticPodOperator['kind'],
@@ -29,7 +29,7 @@ export function parseStaticPodOperator(
     kind,
     latestAvailableRevision: status.latestAvailableRevision ?? 0,
     nodeStatuses: parseNodeStatuses(status.nodeStatuses),
-    conditions: parseConditions(status.conditions).filter(({ type }) => ofNodes.test(type)),
+    conditions: parseConditions(status.conditions).filter(({ type }) => nodeConditionPattern.test(type)),
   };
 }
 
@@ -45,11 +45,11 @@ export function parseClusterOperator({ metadata = {}, status = {} }: ClusterOper
     available: !isWrong('Available'),
     progressing: isWrong('Progressing'),
     degraded: isWrong('Degraded'),
-    ...(wrong === undefined ? { message: '' } : saidBy(conditionOf(status.conditions, wrong), wrong)),
+    ...(wrong === undefined ? { message: '' } : conditionDetails(conditionOf(status.conditions, wrong), wrong)),
   };
 }
 
-function saidBy(condition: Condition | undefined, type: string): Pick<ClusterOperator, 'message' | 'since'> {
+function conditionDetails(condition: Condition | undefined, type: string): Pick<ClusterOperator, 'message' | 'since'> {
   const since = timeOf(condition?.lastTransitionTime);
   return {
     message: redact(condition?.message ?? `the condition ${type} is missing`, 500),

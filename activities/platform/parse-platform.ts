@@ -7,7 +7,7 @@ import type {
   OperatorNode,
 } from '../../domain/cluster/etcd/operator.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
-import { readLeaseIn } from '../../domain/lease/rules.ts';
+import { readOverrideIn } from '../../domain/lease/rules.ts';
 import { pausesIn } from '../../domain/run/remediators/pausing.ts';
 import { conditionOf } from '../cluster/parse-objects.ts';
 import type { Condition } from '../connections/objects/objects.ts';
@@ -32,7 +32,7 @@ export function parseEtcdOperator(object: StaticPodOperatorObject): EtcdOperator
     resourceVersion: verbatim(metadata.resourceVersion ?? '', 60),
     managementState: redact(spec.managementState ?? '', 40),
     ...(overrides === undefined || overrides === null ? {} : { overrides }),
-    lease: readLeaseIn(object, 'etcd-unsafe-override'),
+    lease: readOverrideIn(object, 'etcd-unsafe-override'),
     forceRedeploymentReason: redact(spec.forceRedeploymentReason ?? '', 200),
     latestAvailableRevision: revision(status.latestAvailableRevision),
     nodeStatuses: parseNodeStatuses(status.nodeStatuses),
@@ -83,12 +83,12 @@ export function parseClusterVersion({ status = {} }: ClusterVersionObject): Clus
 export function parsePool({ metadata = {}, status = {} }: PoolObject): MachineConfigPool {
   const updating = conditionOf(status.conditions, 'Updating');
   const degraded = conditionOf(status.conditions, 'NodeDegraded');
-  const said = [degraded?.reason, degraded?.message].filter(Boolean).join(': ');
+  const description = [degraded?.reason, degraded?.message].filter(Boolean).join(': ');
   return {
     name: verbatim(metadata.name ?? '', 253),
-    updating: updating?.status !== 'False' && !waitsForNodesAlone({ metadata, status }),
+    updating: updating?.status !== 'False' && !isOnlyWaitingForNodes({ metadata, status }),
     since: timeOf(updating?.lastTransitionTime),
-    ...(degraded?.status === 'True' ? { degraded: redact(said, 300) } : {}),
+    ...(degraded?.status === 'True' ? { degraded: redact(description, 300) } : {}),
   };
 }
 
@@ -96,7 +96,7 @@ export function parsePool({ metadata = {}, status = {} }: PoolObject): MachineCo
  * A pool also reports Updating while one of its nodes is cordoned or not ready, even though every node has the latest
  * configuration and none will be rebooted.
  */
-function waitsForNodesAlone({ metadata, status }: Required<PoolObject>): boolean {
+function isOnlyWaitingForNodes({ metadata, status }: Required<PoolObject>): boolean {
   const { machineCount, updatedMachineCount, readyMachineCount, observedGeneration } = status;
   if (machineCount === undefined || readyMachineCount === undefined) return false;
   const isCurrent = observedGeneration !== undefined && observedGeneration === metadata.generation;

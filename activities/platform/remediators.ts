@@ -1,98 +1,98 @@
-import type { ActResult } from '../../domain/run/acts.ts';
+import type { ActivityResult } from '../../domain/run/acts.ts';
 import type { PauseInput } from '../../domain/run/remediators/acts.ts';
 import {
-  judgePause,
-  judgeResume,
-  type PauseJudgement,
+  decidePause,
+  decideResume,
+  type PauseDecision,
   pausesIn,
   remediatorName,
 } from '../../domain/run/remediators/pausing.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { readUnlessGone } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
-import { onObject, patchOnce } from './on-object.ts';
+import { retryOnConflict, patchOnce } from './on-object.ts';
 
-type Paused = PauseInput['pins'];
-type Named = Paused['remediators'][number];
-type Judge = (kind: Named['kind'], object: unknown) => Promise<PauseJudgement>;
+type PauseParameters = PauseInput['pins'];
+type RemediatorRef = PauseParameters['remediators'][number];
+type Evaluate = (kind: RemediatorRef['kind'], object: unknown) => Promise<PauseDecision>;
 
 /** `isOver`: whether a cpr run has definitely finished. */
 export async function pauseRemediators(
-  reach: Reach,
-  { runId, remediators }: Paused,
+  access: ClusterAccess,
+  { runId, remediators }: PauseParameters,
   isOver: (runId: string) => Promise<boolean>,
-): Promise<ActResult> {
-  const judge: Judge = async (kind, object) => {
-    const over = new Set<string>();
+): Promise<ActivityResult> {
+  const evaluate: Evaluate = async (kind, object) => {
+    const finished = new Set<string>();
     const { paused, pausedBy = [], remediates = [] } = pausesIn(kind, object);
-    const busy = remediates.filter((node) => node in reach.cluster.masters);
+    const busy = remediates.filter((node) => node in access.cluster.masters);
     if (busy.length > 0 && !paused && pausedBy.length === 0) return { is: 'busy', with: busy };
-    for (const run of pausedBy) if (run !== runId && (await isOver(run))) over.add(run);
-    return judgePause(kind, object, runId, over);
+    for (const run of pausedBy) if (run !== runId && (await isOver(run))) finished.add(run);
+    return decidePause(kind, object, runId, finished);
   };
-  return await forEach(reach, remediators, judge, {
+  return await forEach(access, remediators, evaluate, {
     done: 'paused',
     so: 'already paused by this run',
     theirs: (by) => `paused by someone else (${by}), who must resume it`,
   });
 }
 
-export async function resumeRemediators(reach: Reach, { runId, remediators }: Paused): Promise<ActResult> {
-  const judge: Judge = async (kind, object) => judgeResume(kind, object, runId);
-  return await forEach(reach, remediators, judge, {
+export async function resumeRemediators(access: ClusterAccess, { runId, remediators }: PauseParameters): Promise<ActivityResult> {
+  const evaluate: Evaluate = async (kind, object) => decideResume(kind, object, runId);
+  return await forEach(access, remediators, evaluate, {
     done: 'resumed',
     so: 'not paused by this run',
     theirs: (by) => `paused by someone else (${by}) and was left unchanged`,
   });
 }
 
-interface Sentences {
+interface Messages {
   done: string;
   so: string;
   theirs: (by: string) => string;
 }
 
 async function forEach(
-  reach: Reach,
-  remediators: Named[],
-  judge: Judge,
-  sentences: Sentences,
-): Promise<ActResult> {
+  access: ClusterAccess,
+  remediators: RemediatorRef[],
+  evaluate: Evaluate,
+  messages: Messages,
+): Promise<ActivityResult> {
   const results: string[] = [];
   let changed = false;
   // Sequential, so that after a failure it is clear which ones were changed.
   for (const remediator of remediators) {
-    const judged = await judgeOne(reach, remediator, judge);
-    changed ||= judged?.is === 'open';
-    results.push(`${remediatorName(remediator)} is ${sentenceFor(judged, sentences)}`);
+    const verdict = await applyToRemediator(access, remediator, evaluate);
+    changed ||= verdict?.is === 'open';
+    results.push(`${remediatorName(remediator)} is ${messageFor(verdict, messages)}`);
   }
   return { changed, sentence: results.join('; ') || 'there are no remediators' };
 }
 
 /** Undefined if the remediator was deleted. */
-async function judgeOne(reach: Reach, remediator: Named, judge: Judge): Promise<PauseJudgement | undefined> {
+async function applyToRemediator(access: ClusterAccess, remediator: RemediatorRef, evaluate: Evaluate): Promise<PauseDecision | undefined> {
   const path = pathOf(remediator);
-  return await onObject(reach, async (api) => {
+  return await retryOnConflict(access, async (api) => {
     const object = await readUnlessGone(api, path);
     if (object === undefined) return undefined;
-    const judged = await judge(remediator.kind, object);
-    if (judged.is !== 'open') return judged;
-    const hasHappened = async () =>
-      (await judge(remediator.kind, await readUnlessGone(api, path))).is === 'so';
-    await patchOnce(api, path, judged.patch, hasHappened);
-    return judged;
+    const verdict = await evaluate(remediator.kind, object);
+    if (verdict.is !== 'open') return verdict;
+    const wasApplied = async () =>
+      (await evaluate(remediator.kind, await readUnlessGone(api, path))).is === 'so';
+    await patchOnce(api, path, verdict.patch, wasApplied);
+    return verdict;
   });
 }
 
-function sentenceFor(judged: PauseJudgement | undefined, { done, so, theirs }: Sentences): string {
-  if (!judged) return 'gone';
-  if (judged.is === 'theirs') return theirs(judged.by);
-  if (judged.is === 'busy')
-    return `left active: it has started remediating ${judged.with.join(', ')} and can cancel that only while active`;
-  return judged.is === 'open' ? done : so;
+function messageFor(verdict: PauseDecision | undefined, { done, so, theirs }: Messages): string {
+  if (!verdict) return 'gone';
+  if (verdict.is === 'theirs') return theirs(verdict.by);
+  if (verdict.is === 'busy')
+    return `left active: it has started remediating ${verdict.with.join(', ')} and can cancel that only while active`;
+  return verdict.is === 'open' ? done : so;
 }
 
-function pathOf({ kind, namespace, name }: Named): string {
+function pathOf({ kind, namespace, name }: RemediatorRef): string {
   const object = encodeURIComponent(name);
   if (kind === 'NodeHealthCheck') return `/apis/remediation.medik8s.io/v1alpha1/nodehealthchecks/${object}`;
   if (namespace === '') throw failure('PreconditionFailed', `${kind} ${name} has no namespace`);

@@ -1,23 +1,23 @@
-import { provePlatform } from '../../domain/run/proof/platform.ts';
+import { verifyPlatformOperators } from '../../domain/run/proof/platform.ts';
 import { observeControlPlane } from '../cluster/observe-control-plane.ts';
-import type { Reach } from '../connections/api/cluster-api.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { ObserveActivities } from '../contract.ts';
 import { failure } from '../failure.ts';
-import { untilHeld } from '../until-held.ts';
+import { waitUntilStable } from '../until-held.ts';
 
 /** Operators take minutes to settle; polling more often would only add load. */
 const POLL_MS = 5000;
 
 /** Waits until the operators have been continuously stable for the node for `soakMs`. */
 export async function verifyPlatform(
-  { cluster, lane, signal }: Reach,
+  { cluster, transport, signal }: ClusterAccess,
   { node, unwellBefore, ...input }: Parameters<ObserveActivities['verifyPlatform']>[0],
 ): ReturnType<ObserveActivities['verifyPlatform']> {
-  const look = async () =>
-    provePlatform(await observeControlPlane(cluster, lane, signal), node, unwellBefore);
+  const checkOnce = async () =>
+    verifyPlatformOperators(await observeControlPlane(cluster, transport, signal), node, unwellBefore);
   const after = `after ${input.timeoutMs / 60_000} minutes`;
-  const notYet = (missing: string) =>
+  const timeoutError = (missing: string) =>
     failure('NotYetHealthy', `the operators have not settled for ${node} ${after}: ${missing}`);
-  const { proofs } = await untilHeld(look, notYet, { ...input, pollMs: POLL_MS, signal });
+  const { proofs } = await waitUntilStable(checkOnce, timeoutError, { ...input, pollMs: POLL_MS, signal });
   return { proofs };
 }

@@ -46,12 +46,12 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
     await git.run('init', '--quiet');
     return find();
   });
-  const place = found.trim();
+  const gitDir = found.trim();
   // Git's own lock is not enough: it does not wait, and is left behind if the host goes down.
-  const alone = async <T>(work: () => Promise<T>) => {
-    const lock = await openLocked(join(place, 'cpr-reports.lock'), signal);
+  const withLock = async <T>(work: () => Promise<T>) => {
+    const lock = await openLocked(join(gitDir, 'cpr-reports.lock'), signal);
     try {
-      await endOwnRebase(git, place);
+      await abortOwnRebase(git, gitDir);
       return await work();
     } finally {
       lock.close();
@@ -59,7 +59,7 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
   };
   return {
     commit: (write, subject) =>
-      alone(async () => {
+      withLock(async () => {
         // Fails while a manual rebase has HEAD detached.
         await git.run('symbolic-ref', 'HEAD');
         const files = await write();
@@ -72,14 +72,14 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
       const remote = remotes.includes('origin') ? 'origin' : remotes[0];
       if (remote === undefined) return;
       // HEAD is detached while another report is being rebased, and pushing it then would leave this one out.
-      const branch = (await alone(() => git.run('symbolic-ref', '--short', 'HEAD'))).trim();
+      const branch = (await withLock(() => git.run('symbolic-ref', '--short', 'HEAD'))).trim();
       const send = ['push', '--quiet', remote, `refs/heads/${branch}:refs/heads/${branch}`] as const;
       for (let pushes = 1; pushes < MAX_PUSHES; pushes++) {
         if ((await git.try(...send)) !== undefined) return;
         // Most likely someone else pushed first. Any other cause is reported by the final push.
-        const seen = `refs/remotes/${remote}/${branch}`;
-        if ((await git.try('fetch', '--quiet', remote, `+refs/heads/${branch}:${seen}`)) === undefined) break;
-        await alone(() => rebase(git, place, seen));
+        const trackingRef = `refs/remotes/${remote}/${branch}`;
+        if ((await git.try('fetch', '--quiet', remote, `+refs/heads/${branch}:${trackingRef}`)) === undefined) break;
+        await withLock(() => rebase(git, gitDir, trackingRef));
       }
       await git.run(...send);
     },
@@ -109,8 +109,8 @@ function gitIn(directory: string, signal: AbortSignal): Git {
       const { code, cut, stdout, stderr } = await call(args);
       if (code === 0) return stdout;
       // A URL may contain a password.
-      const said = stderr.trim().replaceAll(/\/\/[^/@\s]+@/g, '//');
-      throw failure('ReportNotKept', `git ${args[0]} in ${directory}: ${cut ?? said}`);
+      const errorText = stderr.trim().replaceAll(/\/\/[^/@\s]+@/g, '//');
+      throw failure('ReportNotKept', `git ${args[0]} in ${directory}: ${cut ?? errorText}`);
     },
     async try(...args) {
       const { code, stdout } = await call(args);
@@ -120,25 +120,25 @@ function gitIn(directory: string, signal: AbortSignal): Git {
 }
 
 /** Marks a rebase as started by cpr. A manual rebase is never touched. */
-const rebasing = 'cpr-reports.rebasing';
+const rebaseMarker = 'cpr-reports.rebasing';
 
-async function rebase(git: Git, place: string, onto: string): Promise<void> {
-  await writeFile(join(place, rebasing), '');
+async function rebase(git: Git, gitDir: string, onto: string): Promise<void> {
+  await writeFile(join(gitDir, rebaseMarker), '');
   try {
     await git.run('rebase', '--quiet', onto);
   } finally {
-    await endOwnRebase(git, place);
+    await abortOwnRebase(git, gitDir);
   }
 }
 
 /** Also cleans up after a worker that was killed during a rebase. */
-async function endOwnRebase(git: Git, place: string): Promise<void> {
-  const isOurs = await access(join(place, rebasing)).then(
+async function abortOwnRebase(git: Git, gitDir: string): Promise<void> {
+  const isOurs = await access(join(gitDir, rebaseMarker)).then(
     () => true,
     () => false,
   );
   if (!isOurs) return;
   // Fails harmlessly if the rebase has finished.
   await git.try('rebase', '--abort');
-  await rm(join(place, rebasing), { force: true });
+  await rm(join(gitDir, rebaseMarker), { force: true });
 }

@@ -1,5 +1,5 @@
 import { getClient } from '@temporalio/activity';
-import type { KeptReport } from '../../domain/run/kept-report.ts';
+import type { ArchivedReport } from '../../domain/run/kept-report.ts';
 import type { Outcome, RunState } from '../../domain/run/run.ts';
 import { makeDirectory } from '../connections/make-directory.ts';
 import type { ReportActivities } from '../contract.ts';
@@ -9,25 +9,25 @@ import { openRepository } from './git.ts';
 import { writeReport } from './write-report.ts';
 
 /** Where reports are stored on the worker's host. */
-export interface ReportsPlace {
+export interface ReportStorage {
   directory: string;
   /** Each report is committed, and pushed if there is a remote. */
   git: boolean;
 }
 
-export function createReportActivities(place: ReportsPlace | undefined): ReportActivities {
+export function createReportActivities(storage: ReportStorage | undefined): ReportActivities {
   return {
     keepReport: ({ cluster, workflow, run }) =>
       heartbeating(async (signal) => {
-        if (!place)
+        if (!storage)
           throw failure(
             'ReportNotKept',
             "this worker's inventory has no `reports`: add it, or restart the worker",
           );
         try {
           const result = await resultOf(workflow, run);
-          const files = await keepIn(place, { cluster, runId: run, ...result }, signal);
-          return { directory: place.directory, files };
+          const files = await saveReport(storage, { cluster, runId: run, ...result }, signal);
+          return { directory: storage.directory, files };
         } catch (error) {
           signal.throwIfAborted();
           if (isFailure(error, 'ReportNotKept')) throw error;
@@ -41,7 +41,7 @@ export function createReportActivities(place: ReportsPlace | undefined): ReportA
 async function resultOf(
   workflow: string,
   run: string,
-): Promise<Pick<KeptReport, 'outcome' | 'state' | 'report'>> {
+): Promise<Pick<ArchivedReport, 'outcome' | 'state' | 'report'>> {
   const handle = getClient().workflow.getHandle(workflow, run, { followRuns: false });
   const { outcome, state, report } = (await handle.result()) as {
     outcome: Outcome;
@@ -51,9 +51,9 @@ async function resultOf(
   return { outcome, state, report };
 }
 
-export async function keepIn(
-  { directory, git }: ReportsPlace,
-  kept: KeptReport,
+export async function saveReport(
+  { directory, git }: ReportStorage,
+  kept: ArchivedReport,
   signal: AbortSignal,
 ): Promise<string[]> {
   if (!git) return writeReport(directory, kept);

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { keptPath, type KeptReport } from '../../domain/run/kept-report.ts';
+import { archivePath, type ArchivedReport } from '../../domain/run/kept-report.ts';
 import { makeDirectory } from '../connections/make-directory.ts';
 
 /** Writes the report as Markdown and JSON. Idempotent. Returns the paths relative to `directory`. */
-export async function writeReport(directory: string, kept: KeptReport): Promise<string[]> {
-  const path = keptPath(kept);
+export async function writeReport(directory: string, kept: ArchivedReport): Promise<string[]> {
+  const path = archivePath(kept);
   const files = [
     [`${path}.md`, kept.report],
     [`${path}.json`, `${JSON.stringify(kept, undefined, 2)}\n`],

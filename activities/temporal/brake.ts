@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getClient } from '@temporalio/activity';
-import { findBrake } from '../../domain/people/brake-reading.ts';
-import type { BrakeReading } from '../../domain/people/brake.ts';
+import { findPause } from '../../domain/people/brake-reading.ts';
+import type { PauseReading } from '../../domain/people/brake.ts';
 import type { RunHistoryActivities } from '../contract.ts';
 import { messageOf } from '../failure.ts';
 import { heartbeating, pause } from '../heartbeat.ts';
 
 const POLL_MS = 1000;
-const ANSWER_MS = 3000;
+const TIMEOUT_MS = 3000;
 const TRIES = 3;
 
 /** Retries, because an unknown pause state stops every run. */
-export async function readBrake({ workflowId }: { workflowId: string }): Promise<BrakeReading> {
+export async function readBrake({ workflowId }: { workflowId: string }): Promise<PauseReading> {
   for (let tries = 1; ; tries++) {
     const reading = await readOnce(workflowId);
     if (reading.state !== 'unknown' || tries === TRIES) return reading;
@@ -23,7 +23,7 @@ export function awaitBrake({
   workflowId,
   unlike,
   forMs,
-}: Parameters<RunHistoryActivities['awaitBrake']>[0]): Promise<BrakeReading> {
+}: Parameters<RunHistoryActivities['awaitBrake']>[0]): Promise<PauseReading> {
   return heartbeating(async (signal) => {
     const deadline = Date.now() + forMs;
     for (;;) {
@@ -34,17 +34,17 @@ export function awaitBrake({
   });
 }
 
-async function readOnce(workflowId: string): Promise<BrakeReading> {
+async function readOnce(workflowId: string): Promise<PauseReading> {
   try {
     const client = getClient();
-    return await client.withDeadline(Date.now() + ANSWER_MS, () => findBrake(client.workflow, workflowId));
+    return await client.withDeadline(Date.now() + TIMEOUT_MS, () => findPause(client.workflow, workflowId));
   } catch (error) {
     return { state: 'unknown', because: messageOf(error) };
   }
 }
 
 /** Two failed readings count as equal, even if their errors differ. */
-function hasChanged(reading: BrakeReading, before: BrakeReading): boolean {
+function hasChanged(reading: PauseReading, before: PauseReading): boolean {
   if (reading.state === 'unknown' && before.state === 'unknown') return false;
   return JSON.stringify(reading) !== JSON.stringify(before);
 }

@@ -1,4 +1,4 @@
-import { type Lease, leaseEndingMemo, watchdogId } from '../../domain/lease/lease.ts';
+import { type Override, overrideEndingMemo, watchdogId } from '../../domain/lease/lease.ts';
 import { nodeRunId, recoveryWorkflowId } from '../../domain/run/run.ts';
 import type { RunHistoryActivities } from '../contract.ts';
 import { failure } from '../failure.ts';
@@ -48,13 +48,13 @@ export async function isRecoveryOver(cluster: string, runId: string): Promise<bo
  * Throws `LeaseOver` unless the override has time left and its watchdog is running. Called immediately before the
  * override is written, because a frozen worker may resume after both have ended.
  */
-export async function requireWatched(cluster: string, { id, deadline }: Lease): Promise<void> {
+export async function requireWatched(cluster: string, { id, deadline }: Override): Promise<void> {
   if (!(Date.now() < Date.parse(deadline)))
     throw failure('LeaseOver', `the temporary override expired at ${deadline}`);
   const watchdog = watchdogId(cluster);
   const described = await describeRun(watchdog);
   const firstRun = described?.raw.workflowExecutionInfo?.firstRunId;
-  const isEnding = described?.memo?.[leaseEndingMemo] !== undefined;
+  const isEnding = described?.memo?.[overrideEndingMemo] !== undefined;
   if (described?.status.name === 'RUNNING' && firstRun === id && !isEnding) return;
   throw failure(
     'LeaseOver',

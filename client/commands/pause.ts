@@ -1,9 +1,9 @@
-import type { BrakeRequest } from '../../domain/people/brake.ts';
+import type { PauseRequest } from '../../domain/people/brake.ts';
 import { type Declare, examples } from '../declare-command.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import type { Gateway } from '../gateway.ts';
-import { addBrakeOptions, type BrakeOptions } from '../people/options.ts';
-import { type BrakeRow, setBrakes } from '../people/set-brakes.ts';
+import { addPauseOptions, type PauseCommandOptions } from '../people/options.ts';
+import { type PauseResult, setPaused } from '../people/set-brakes.ts';
 
 export const declarePause: Declare = (parent, withContext) => {
   const command = parent
@@ -13,7 +13,7 @@ export const declarePause: Declare = (parent, withContext) => {
       'Pause all recoveries of a cluster. A change that is in progress completes, then each run waits at its current step until `cpr resume`. Runs that start later also wait.\n\nThis command does not prompt and does not require a worker. You can still abort a paused recovery.',
     )
     .argument('[cluster]', 'Cluster name from the inventory');
-  addBrakeOptions(command, 'Name to record for the pause')
+  addPauseOptions(command, 'Name to record for the pause')
     .addHelpText(
       'after',
       examples(
@@ -22,19 +22,19 @@ export const declarePause: Declare = (parent, withContext) => {
       ),
     )
     .action(
-      withContext(async (context, cluster: string | undefined, options: BrakeOptions) => {
+      withContext(async (context, cluster: string | undefined, options: PauseCommandOptions) => {
         const { pauseRequest } = await import('../people/brake-messages.ts');
-        return setBrakes(context, 'pause', cluster, options.all, async (gateway, each) =>
-          putOn(gateway, await pauseRequest(context, each, options)),
+        return setPaused(context, 'pause', cluster, options.all, async (gateway, each) =>
+          pauseCluster(gateway, await pauseRequest(context, each, options)),
         );
       }),
     );
 };
 
-async function putOn(gateway: Gateway, request: BrakeRequest): Promise<BrakeRow> {
+async function pauseCluster(gateway: Gateway, request: PauseRequest): Promise<PauseResult> {
   const { cluster } = request;
-  const brake = await gateway.brake.putOn(request);
-  const row = (sentence: string, exitCode: ExitCode): BrakeRow => ({ cluster, brake, sentence, exitCode });
+  const brake = await gateway.brake.pause(request);
+  const row = (sentence: string, exitCode: ExitCode): PauseResult => ({ cluster, brake, sentence, exitCode });
   if (brake === 'on')
     return row(`no further changes until you run \`cpr resume ${cluster}\``, exitCodes.done);
   if (brake === 'unconfirmed') return row('runs wait until a worker confirms the pause', exitCodes.error);

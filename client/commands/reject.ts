@@ -1,6 +1,6 @@
 import { type Declare, examples } from '../declare-command.ts';
 import { addStatementOptions, type StatementOptions } from '../people/options.ts';
-import { sendMessage, voteMessage } from '../people/send-message.ts';
+import { sendMessage, approvalMessage } from '../people/send-message.ts';
 
 export const declareReject: Declare = (parent, withContext) => {
   const command = parent
@@ -21,7 +21,7 @@ export const declareReject: Declare = (parent, withContext) => {
     )
     .action(
       withContext((context, cluster: string, options: StatementOptions) =>
-        sendMessage(context, cluster, voteMessage('reject'), options),
+        sendMessage(context, cluster, approvalMessage('reject'), options),
       ),
     );
 };

@@ -8,7 +8,7 @@ import type { Gateway, RunSummary } from '../gateway.ts';
 import { connectFor } from '../inventory/require-known.ts';
 import { printable } from '../render/text.ts';
 import { formatTime } from '../render/time.ts';
-import { requireRun, requireRunNamed } from '../runs/find-run.ts';
+import { requireRun, requireRunById } from '../runs/find-run.ts';
 import { outcomeLabel } from '../runs/run-exit-code.ts';
 import { isText, printNote, printResult } from '../terminal/output.ts';
 
@@ -36,20 +36,20 @@ export const declareReport: Declare = (parent, withContext) => {
         const { run, keptIn, data } = await findReport(context, gateway, cluster, named);
         await printResult(context, {
           data: keptIn === undefined ? data : { ...data, keptIn },
-          text: () => (isWhole(context) ? printable(data.report).trimEnd() : summaryOf(data.report, run)),
+          text: () => (wantsFullReport(context) ? printable(data.report).trimEnd() : summaryOf(data.report, run)),
         });
         if (keptIn !== undefined && isText(context))
           printNote(
             context,
             `Temporal no longer retains this recovery. Showing the report saved in ${keptIn}.`,
           );
-        if (named === undefined) await noteEarlier(context, gateway, run);
+        if (named === undefined) await listEarlierRuns(context, gateway, run);
         return exitCodes.done;
       }),
     );
 };
 
-interface Reported {
+interface FoundReport {
   run: Pick<RunSummary, 'cluster' | 'runId' | 'startedAt'>;
   /** Path of the saved report, if Temporal no longer retains the run. */
   keptIn?: string;
@@ -61,18 +61,18 @@ async function findReport(
   gateway: Gateway,
   cluster: string,
   named: string | undefined,
-): Promise<Reported> {
+): Promise<FoundReport> {
   try {
     const run = await (named === undefined
       ? requireRun(gateway, cluster)
-      : requireRunNamed(gateway, cluster, named));
+      : requireRunById(gateway, cluster, named));
     const open = run.status === 'RUNNING';
     if (!open) return { run, data: { open, ...(await gateway.result(run)) } };
     const state = isText(context) ? {} : { state: await gateway.state(run) };
     return { run, data: { open, ...state, report: await gateway.report(run) } };
   } catch (error) {
     if (!(error instanceof CommandFailure) || error.code !== 'NoRecovery') throw error;
-    const [kept, another] = await keptBeyond(context, gateway, cluster, named);
+    const [kept, another] = await archivedReports(context, gateway, cluster, named);
     if (!kept || (named !== undefined && another)) throw error;
     const { path, outcome, state, report, runId } = kept;
     const run = { cluster, runId, startedAt: new Date(state.startedAt) };
@@ -81,22 +81,22 @@ async function findReport(
 }
 
 /** Locally saved reports of recoveries that Temporal no longer retains, newest first. */
-async function keptBeyond({ options, io }: Context, gateway: Gateway, cluster: string, named?: string) {
+async function archivedReports({ options, io }: Context, gateway: Gateway, cluster: string, named?: string) {
   const { readReportsDirectory } = await import('../inventory/known-clusters.ts');
   const directory = await readReportsDirectory(options.config, io.env);
   if (directory === undefined) return [];
-  const { keptReports } = await import('../../worker/kept-reports.ts');
-  const there = await gateway.recentRuns(cluster).catch(() => []);
-  const kept = await keptReports(directory, cluster, named);
-  return kept.filter(({ runId }) => there.every((run) => run.runId !== runId));
+  const { listArchivedReports } = await import('../../worker/kept-reports.ts');
+  const retained = await gateway.recentRuns(cluster).catch(() => []);
+  const kept = await listArchivedReports(directory, cluster, named);
+  return kept.filter(({ runId }) => retained.every((run) => run.runId !== runId));
 }
 
 /** Lists earlier runs, so that a later refused or no-op run does not hide the run that made the repair. */
-async function noteEarlier(context: Context, gateway: Gateway, newest: Reported['run']): Promise<void> {
+async function listEarlierRuns(context: Context, gateway: Gateway, newest: FoundReport['run']): Promise<void> {
   if (!isText(context)) return;
   const { cluster, runId: shown } = newest;
   const recent = await gateway.recentRuns(cluster).catch(() => []);
-  const kept = await keptBeyond(context, gateway, cluster);
+  const kept = await archivedReports(context, gateway, cluster);
   const all = [
     ...recent.map(({ runId, incident = 'ended', startedAt }) => ({ runId, incident, startedAt, where: '' })),
     ...kept.map(({ runId, outcome, state, path }) => ({
@@ -118,12 +118,12 @@ async function noteEarlier(context: Context, gateway: Gateway, newest: Reported[
 }
 
 /** A terminal gets only the summary; a file or pipe gets the full report. */
-function isWhole({ io, options }: Context): boolean {
+function wantsFullReport({ io, options }: Context): boolean {
   return !io.terminalOut || options.output === 'wide';
 }
 
 /** Everything before the first section. */
-function summaryOf(report: string, { cluster }: Reported['run']): string {
+function summaryOf(report: string, { cluster }: FoundReport['run']): string {
   const [summary = ''] = printable(report).split('\n## ');
   return `${summary.trimEnd()}\n\nFor the full report with plan, approvals and timeline:\n  cpr report ${cluster} > incident.md`;
 }

@@ -1,10 +1,10 @@
-import type { BrakeReading } from '../../domain/people/brake.ts';
+import type { PauseReading } from '../../domain/people/brake.ts';
 import { type Declare, examples } from '../declare-command.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { failure } from '../failure.ts';
 import type { Gateway } from '../gateway.ts';
-import { addBrakeOptions, type BrakeOptions } from '../people/options.ts';
-import { setBrakes } from '../people/set-brakes.ts';
+import { addPauseOptions, type PauseCommandOptions } from '../people/options.ts';
+import { setPaused } from '../people/set-brakes.ts';
 
 export const declareResume: Declare = (parent, withContext) => {
   const command = parent
@@ -14,7 +14,7 @@ export const declareResume: Declare = (parent, withContext) => {
       'Resume the paused recoveries of a cluster. Each run continues from the step where it was paused.\n\nA run that has not changed anything yet rechecks the cluster first, and requests approval again if its plan has changed.',
     )
     .argument('[cluster]', 'Cluster name from the inventory');
-  addBrakeOptions(command, 'Name to record for resuming')
+  addPauseOptions(command, 'Name to record for resuming')
     .addHelpText(
       'after',
       examples(
@@ -26,15 +26,15 @@ export const declareResume: Declare = (parent, withContext) => {
       ),
     )
     .action(
-      withContext(async (context, cluster: string | undefined, options: BrakeOptions) => {
-        const { releaseRequest } = await import('../people/brake-messages.ts');
-        return setBrakes(context, 'resume', cluster, options.all, async (gateway, each) => {
+      withContext(async (context, cluster: string | undefined, options: PauseCommandOptions) => {
+        const { resumeRequest } = await import('../people/brake-messages.ts');
+        return setPaused(context, 'resume', cluster, options.all, async (gateway, each) => {
           const reading = await gateway.brake.read(each);
           const row = { cluster: each, exitCode: exitCodes.done };
           if (reading.state === 'off') return { ...row, brake: 'was not on', sentence: 'nothing to resume' };
           requireOpen(each, reading);
-          const sentence = await whatContinues(gateway, each);
-          await gateway.brake.release(each, await releaseRequest(context, gateway, each, options));
+          const sentence = await describeResumedRun(gateway, each);
+          await gateway.brake.resume(each, await resumeRequest(context, gateway, each, options));
           return { ...row, brake: 'released', sentence };
         });
       }),
@@ -42,7 +42,7 @@ export const declareResume: Declare = (parent, withContext) => {
 };
 
 /** A terminated or canceled pause workflow leaves the cluster paused, with no workflow to accept the resume request. */
-function requireOpen(cluster: string, reading: BrakeReading): void {
+function requireOpen(cluster: string, reading: PauseReading): void {
   if (reading.state !== 'on' || reading.ended === undefined) return;
   throw failure('BrakeEnded', {
     what: `Cannot resume ${cluster}: its pause workflow was ${reading.ended}. Recoveries are still paused, but no workflow is running to accept the request.`,
@@ -51,7 +51,7 @@ function requireOpen(cluster: string, reading: BrakeReading): void {
   });
 }
 
-async function whatContinues(gateway: Gateway, cluster: string): Promise<string> {
+async function describeResumedRun(gateway: Gateway, cluster: string): Promise<string> {
   const run = await gateway.newestRun(cluster);
   if (run?.status !== 'RUNNING') return 'no run is open';
   const state = await gateway.state(run).catch(() => undefined);

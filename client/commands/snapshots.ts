@@ -58,7 +58,7 @@ const declareVerify: Declare = (snapshots, withContext) => {
     .action(
       withContext(async (context, cluster: string, { identity }: { identity?: string }) => {
         const { checkCopy } = await import('../../worker/snapshots.ts');
-        const keys = identity === undefined ? [] : await keysIn(identity);
+        const keys = identity === undefined ? [] : await readKeys(identity);
         const copies = await requireCopies(context, cluster);
         const checks: ({ path: string } & CopyCheck)[] = [];
         for (const copy of copies) checks.push({ path: copy.path, ...(await checkCopy(copy, keys)) });
@@ -90,7 +90,7 @@ const declareDecrypt: Declare = (snapshots, withContext) => {
       withContext(
         async (context, cluster: string, options: { identity: string; out: string; run?: string }) => {
           const { decryptCopy } = await import('../../worker/snapshots.ts');
-          const keys = await keysIn(options.identity);
+          const keys = await readKeys(options.identity);
           const copy = await chooseCopy(context, cluster, options.run);
           await decryptCopy(copy, keys, options.out).catch((error: Error) => {
             throw failure('SnapshotUnusable', {
@@ -108,7 +108,7 @@ const declareDecrypt: Declare = (snapshots, withContext) => {
     );
 };
 
-async function keysIn(file: string): Promise<string[]> {
+async function readKeys(file: string): Promise<string[]> {
   const { readIdentities } = await import('../../worker/snapshots.ts');
   return await readIdentities(file).catch((error: Error) => {
     throw failure('BadUsage', { what: `--identity: ${oneLine(error.message)}` });

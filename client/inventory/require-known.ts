@@ -11,7 +11,7 @@ export async function requireKnown(
   context: Context,
   cluster: string,
   node?: string,
-  andNot = '',
+  errorSuffix = '',
 ): Promise<void> {
   const inventory = await context.inventory();
   if (!inventory) return;
@@ -25,7 +25,7 @@ export async function requireKnown(
   }
   if (node === undefined || masters.includes(node)) return;
   throw failure('UnknownNode', {
-    what: `${cluster} has no master ${node} in the inventory${andNot}.`,
+    what: `${cluster} has no master ${node} in the inventory${errorSuffix}.`,
     where: inventory.path,
     next: knownNames(`masters of ${cluster}`, node, masters),
   });

@@ -33,14 +33,14 @@ export function addStatementOptions(command: Command, who: string): Command {
     );
 }
 
-export interface BrakeOptions {
+export interface PauseCommandOptions {
   all?: boolean;
   reason: string;
   by?: string;
   key?: string;
 }
 
-export function addBrakeOptions(command: Command, who: string): Command {
+export function addPauseOptions(command: Command, who: string): Command {
   return command
     .option('--all', 'Apply to each cluster in the inventory, one at a time')
     .requiredOption('--reason <text>', 'Reason, shown to anyone whose run is paused')

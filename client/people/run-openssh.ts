@@ -34,7 +34,7 @@ export async function runOpenSsh(
   const timer = attended ? undefined : setTimeout(stop, TIMEOUT_MS);
   io.signal.addEventListener('abort', stop, { once: true });
   try {
-    const end = await endOf(child, input);
+    const end = await waitForExit(child, input);
     if (io.signal.aborted) throw cancelled('Canceled. Nothing was signed.');
     return end;
   } catch (error) {
@@ -46,7 +46,7 @@ export async function runOpenSsh(
   }
 }
 
-async function endOf(child: ChildProcess, input: string): Promise<ToolResult> {
+async function waitForExit(child: ChildProcess, input: string): Promise<ToolResult> {
   const { stdin, stdout, stderr } = child;
   const closed = new Promise<number | null>((resolve, reject) => {
     child.once('error', reject);

@@ -1,8 +1,8 @@
-import type { Vote } from '../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../domain/people/gate.ts';
 import type { Statement } from '../../domain/people/signed-fields.ts';
 import type { Intent } from '../../domain/people/statement.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import type { VoteAnswer } from '../../workflows/messages.ts';
+import type { ApprovalResult } from '../../workflows/messages.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import { failure } from '../failure.ts';
@@ -11,7 +11,7 @@ import { requireKnown } from '../inventory/require-known.ts';
 import { requireOpenRun } from '../runs/find-run.ts';
 import { printResult } from '../terminal/output.ts';
 import type { StatementOptions } from './options.ts';
-import { printForPasting, statementTo } from './statement.ts';
+import { printForPasting, buildStatement } from './statement.ts';
 
 /** A message from a user to a run: an approval response, or a command such as abort. */
 export interface Message<Sent> {
@@ -20,21 +20,21 @@ export interface Message<Sent> {
   name: string;
   /** Throws if the run is not waiting for this message. */
   check?: (state: RunState) => void;
-  send: (gateway: Gateway, run: RunRef, message: Sent) => Promise<string | VoteAnswer>;
+  send: (gateway: Gateway, run: RunRef, message: Sent) => Promise<string | ApprovalResult>;
 }
 
-export function voteMessage(decision: Vote['decision']): Message<Vote> {
+export function approvalMessage(decision: ApprovalResponse['decision']): Message<ApprovalResponse> {
   return {
     intent: { kind: 'vote', decision },
     name: 'vote',
     check: (state) => {
-      if (!state.gate) throw noGate(state);
+      if (!state.gate) throw notWaitingForApproval(state);
     },
     send: (gateway, run, vote) => gateway.vote(run, vote),
   };
 }
 
-export function noGate({ cluster, phase }: RunState): Error {
+export function notWaitingForApproval({ cluster, phase }: RunState): Error {
   return failure('NoGateOpen', {
     what: `The recovery of ${cluster} is not waiting for approval (phase: ${phase}).`,
     next: `Run \`cpr watch ${cluster}\` to follow it.`,
@@ -67,7 +67,7 @@ export async function sendTo<Sent>(
   options: StatementOptions,
 ): Promise<boolean> {
   check?.(state);
-  const statement = await statementTo(context, state, intent, options);
+  const statement = await buildStatement(context, state, intent, options);
   if (options.print) {
     printForPasting(context, statement);
     return false;

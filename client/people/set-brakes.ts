@@ -6,7 +6,7 @@ import { requireKnown } from '../inventory/require-known.ts';
 import { wrap } from '../render/text.ts';
 import { printResult } from '../terminal/output.ts';
 
-export interface BrakeRow {
+export interface PauseResult {
   cluster: string;
   /** `on`, `on already`, `unconfirmed`, `released`, `was not on`, `failed`. */
   brake: string;
@@ -14,16 +14,16 @@ export interface BrakeRow {
   exitCode: ExitCode;
 }
 
-export async function setBrakes(
+export async function setPaused(
   context: Context,
   command: 'pause' | 'resume',
   cluster: string | undefined,
   all: boolean | undefined,
-  set: (gateway: Gateway, cluster: string) => Promise<BrakeRow>,
+  set: (gateway: Gateway, cluster: string) => Promise<PauseResult>,
 ): Promise<ExitCode> {
-  const clusters = await namedClusters(context, command, cluster, all);
+  const clusters = await selectClusters(context, command, cluster, all);
   const gateway = await context.connect();
-  const rows: BrakeRow[] = [];
+  const rows: PauseResult[] = [];
   // Run sequentially: ssh-keygen may prompt for a passphrase or a key touch each time.
   for (const each of clusters) {
     const row = set(gateway, each);
@@ -35,7 +35,7 @@ export async function setBrakes(
 }
 
 /** Omitting the cluster never selects all clusters: that requires `--all`. */
-async function namedClusters(
+async function selectClusters(
   context: Context,
   command: 'pause' | 'resume',
   cluster: string | undefined,
@@ -60,7 +60,7 @@ async function namedClusters(
   });
 }
 
-function failed(cluster: string, error: unknown): BrakeRow {
+function failed(cluster: string, error: unknown): PauseResult {
   const { code, text, exitCode } = failureFrom(error);
   if (code === 'Cancelled') throw error;
   return { cluster, brake: 'failed', sentence: text.what, exitCode };
@@ -75,6 +75,6 @@ const stateLabels: Record<string, string> = {
   'was not on': 'not paused',
 };
 
-function renderRow({ cluster, brake, sentence }: BrakeRow): string {
+function renderRow({ cluster, brake, sentence }: PauseResult): string {
   return wrap(`${cluster}: ${stateLabels[brake] ?? brake}; ${sentence}`, '  ', undefined, '');
 }

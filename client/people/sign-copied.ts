@@ -4,7 +4,7 @@ import type { Statement } from '../../domain/people/signed-fields.ts';
 import { signedFieldNames } from '../../domain/people/statement-checks.ts';
 import type { Intent } from '../../domain/people/statement.ts';
 import { invisible } from '../../domain/text.ts';
-import { curlyQuote, decoded, plainSpaces } from '../../domain/written-text.ts';
+import { curlyQuote, decodeText, normalizeWhitespace } from '../../domain/written-text.ts';
 import { recoveryWorkflowId } from '../../workflows/messages.ts';
 import type { Context } from '../context.ts';
 import { failure } from '../failure.ts';
@@ -75,7 +75,7 @@ const copyAgain =
   'Copy the complete JSON from the run’s page again. If the worker is newer than this cpr, upgrade cpr.';
 
 function parseJson(text: string): unknown {
-  for (const each of [text, plainSpaces(text)]) {
+  for (const each of [text, normalizeWhitespace(text)]) {
     try {
       return JSON.parse(each);
     } catch {
@@ -98,13 +98,13 @@ function requireRecoveryOf(cluster: string, copied: Statement): void {
 
 async function readCopied({ io }: Context, from: string): Promise<string> {
   if (from !== '-') {
-    return readFile(from).then(decoded, (error: Error) => {
+    return readFile(from).then(decodeText, (error: Error) => {
       throw failure('BadUsage', { what: `--from: cannot read ${from}: ${error.message}` });
     });
   }
   if (io.interactive) return (await io.ask('Paste the JSON from the Web UI: ', io.signal)) ?? '';
   const { buffer } = await import('node:stream/consumers');
-  return decoded(await buffer(process.stdin));
+  return decodeText(await buffer(process.stdin));
 }
 
 function quote(value: unknown): string {

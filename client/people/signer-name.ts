@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
-import { writtenText } from '../../domain/written-text.ts';
+import { decodeTextFile } from '../../domain/written-text.ts';
 import type { Context } from '../context.ts';
 import { failure } from '../failure.ts';
 import { publicKeyOf } from './signing-key.ts';
 
-interface Who {
+interface SignerOptions {
   cluster: string;
   /** `--by`. */
   by: string | undefined;
@@ -15,10 +15,10 @@ interface Who {
  * The signer's name, which must match the key's entry in the allowed-signers file. Uses `--by`, then `CPR_USER`, then
  * that file if the local inventory references it, and otherwise prompts.
  */
-export async function signerName(context: Context, { cluster, by, key }: Who): Promise<string> {
+export async function signerName(context: Context, { cluster, by, key }: SignerOptions): Promise<string> {
   const { io } = context;
-  const said = by ?? io.env['CPR_USER'];
-  if (said) return said;
+  const explicitName = by ?? io.env['CPR_USER'];
+  if (explicitName) return explicitName;
   const file = (await context.inventory())?.allowedSigners?.get(cluster);
   const names = file === undefined ? [] : await namesOf(file, await publicKeyOf(context, key));
   const [only] = names;
@@ -39,7 +39,7 @@ export async function signerName(context: Context, { cluster, by, key }: Who): P
 /** The principals that the file lists for this key, excluding patterns. */
 async function namesOf(file: string, publicKey: string | undefined): Promise<string[]> {
   const blob = publicKey?.split(' ')[1]?.trim();
-  const signers = await readFile(file).then(writtenText, () => '');
+  const signers = await readFile(file).then(decodeTextFile, () => '');
   if (!blob) return [];
   const lines = signers
     .split('\n')

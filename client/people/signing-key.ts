@@ -19,7 +19,7 @@ export async function withSigningKey<T>(
   const directory = await mkdtemp(join(tmpdir(), 'cpr-key-'));
   try {
     const path = join(directory, 'agent.pub');
-    await writeFile(path, `${await onlyKeyOfAgent(context)}\n`);
+    await writeFile(path, `${await onlyAgentKey(context)}\n`);
     return await work(path);
   } finally {
     await rm(directory, { recursive: true, force: true });
@@ -29,7 +29,7 @@ export async function withSigningKey<T>(
 /** The public key, as `ssh-ed25519 AAAA…`; undefined if it cannot be read without a passphrase. */
 export async function publicKeyOf(context: Context, named: string | undefined): Promise<string | undefined> {
   const file = namedKey(context, named);
-  if (file === undefined) return onlyKeyOfAgent(context).catch(() => undefined);
+  if (file === undefined) return onlyAgentKey(context).catch(() => undefined);
   const path = file.endsWith('.pub') ? file : `${file}.pub`;
   return readFile(path, 'utf8').catch(() => undefined);
 }
@@ -55,7 +55,7 @@ async function readable(file: string): Promise<string> {
   }
 }
 
-async function onlyKeyOfAgent(context: Context): Promise<string> {
+async function onlyAgentKey(context: Context): Promise<string> {
   const { code, out } = await runOpenSsh(context, 'ssh-add', ['-L']);
   const keys = code === 0 ? out.split('\n').filter((line) => line !== '') : [];
   const [only] = keys;

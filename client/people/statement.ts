@@ -1,6 +1,6 @@
 import { pasteable } from '../../domain/people/input.ts';
 import { mustSign } from '../../domain/people/judge-command.ts';
-import type { Said, Statement } from '../../domain/people/signed-fields.ts';
+import type { AuthorFields, Statement } from '../../domain/people/signed-fields.ts';
 import { type Intent, statementFor } from '../../domain/people/statement.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
@@ -15,7 +15,7 @@ import { signerName } from './signer-name.ts';
 export const SHORT_EXPIRY_MS = 5 * 60_000;
 
 /** The author, reason and validity period of a statement. */
-export function issuedNow({ io }: Context, by: string, reason: string, expires: number): Said {
+export function issuedNow({ io }: Context, by: string, reason: string, expires: number): AuthorFields {
   const now = io.now();
   return { by, reason, issued: new Date(now).toISOString(), expires: new Date(now + expires).toISOString() };
 }
@@ -24,7 +24,7 @@ export function issuedNow({ io }: Context, by: string, reason: string, expires: 
  * Builds the statement for this intent and run, signed if the cluster requires it. For an approval, the user must
  * already have confirmed the plan: the statement includes the cluster name.
  */
-export async function statementTo(
+export async function buildStatement(
   context: Context,
   state: RunState,
   intent: Intent,

@@ -1,11 +1,11 @@
-import type { BrakeReading } from '../../domain/people/brake.ts';
-import type { Brake } from '../../domain/run/run.ts';
+import type { PauseReading } from '../../domain/people/brake.ts';
+import type { RecoveryPause } from '../../domain/run/run.ts';
 import { oneLine, wrap } from './text.ts';
 import { formatTime } from './time.ts';
 import type { View } from './view.ts';
 
 /** Empty unless recoveries are paused. */
-export function renderBrake(cluster: string, reading: BrakeReading, view: View): string {
+export function renderPauseStatus(cluster: string, reading: PauseReading, view: View): string {
   switch (reading.state) {
     case 'off':
       return '';
@@ -19,7 +19,7 @@ export function renderBrake(cluster: string, reading: BrakeReading, view: View):
 }
 
 /** Who paused recoveries, when and why, and how to resume them. */
-export function renderPaused(cluster: string, brake: Brake, { now, style }: View): string {
+export function renderPaused(cluster: string, brake: RecoveryPause, { now, style }: View): string {
   const paused = style.red(
     wrap(`${pausedLine(brake, now)}. No changes are made until recoveries are resumed.`, '  ', undefined, ''),
   );
@@ -27,7 +27,7 @@ export function renderPaused(cluster: string, brake: Brake, { now, style }: View
   return brake.assumed ? paused : `${paused}\nTo resume:\n  cpr resume ${cluster} --reason '…'`;
 }
 
-export function pausedLine({ by, reason, since, proof }: Brake, now: number): string {
+export function pausedLine({ by, reason, since, proof }: RecoveryPause, now: number): string {
   const who = proof ? `${by} (${proof.key})` : by;
   return oneLine(`Paused by ${who} since ${formatTime(since, now)}: ${reason}`);
 }

@@ -1,13 +1,13 @@
-import { type CastVote, type Gate, votesMissing } from '../../domain/people/gate.ts';
+import { type RecordedResponse, type ApprovalRequest, missingApprovals } from '../../domain/people/gate.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { cut, PAGE_WIDTH, printable, wrap } from './text.ts';
 import { formatDuration, formatTime } from './time.ts';
 import { SHORT_DIGEST, type View } from './view.ts';
 
-export function renderGate(state: RunState, view: View): string {
+export function renderApprovalRequest(state: RunState, view: View): string {
   const { gate, cluster, digest = '' } = state;
   if (!gate) return '';
-  const places = [
+  const detailLinks = [
     ...(view.wide ? [] : [`  cpr status ${cluster} -o wide`]),
     ...(view.page === undefined ? [] : [`  ${view.page}`]),
   ];
@@ -15,30 +15,30 @@ export function renderGate(state: RunState, view: View): string {
     ...renderDrift(state, view),
     view.style.bold(
       wrap(
-        `${missingVotes(gate)} until ${formatTime(gate.deadline, view.now)} (${timeLeft(gate, view.now)})`,
+        `${describeMissingApprovals(gate)} until ${formatTime(gate.deadline, view.now)} (${timeLeft(gate, view.now)})`,
       ),
     ),
-    ...gate.votes.map((vote) => wrap(voteLine(vote), '    ', undefined, '  ')),
+    ...gate.votes.map((vote) => wrap(approvalLine(vote), '    ', undefined, '  ')),
     `  cpr approve ${cluster}`,
     `  cpr reject ${cluster} --reason '…'`,
-    ...(places.length === 0 ? [] : [`Full details of plan ${digest.slice(0, SHORT_DIGEST)}:`, ...places]),
+    ...(detailLinks.length === 0 ? [] : [`Full details of plan ${digest.slice(0, SHORT_DIGEST)}:`, ...detailLinks]),
   ].join('\n');
 }
 
-function missingVotes(gate: Gate): string {
-  const missing = votesMissing(gate);
+function describeMissingApprovals(gate: ApprovalRequest): string {
+  const missing = missingApprovals(gate);
   const more = missing < gate.votesNeeded ? 'more ' : '';
   const signed = gate.mode === 'signed' ? 'signed ' : '';
   return `Waiting for ${missing} ${more}${signed}${missing === 1 ? 'approval' : 'approvals'}`;
 }
 
 /** Omits seconds unless less than two minutes remain. */
-export function timeLeft({ deadline }: Gate, now: number): string {
+export function timeLeft({ deadline }: ApprovalRequest, now: number): string {
   const left = Date.parse(deadline) - now;
   return formatDuration(left < 120_000 ? left : left - (left % 60_000));
 }
 
-function voteLine({ decision, by, proof, reason, withdrawnAt }: CastVote): string {
+function approvalLine({ decision, by, proof, reason, withdrawnAt }: RecordedResponse): string {
   const who = proof ? `${by} (${proof.key})` : `${by} (not signed)`;
   return `${withdrawnAt === undefined ? decision : `${decision}, withdrawn`}: ${who}: ${reason}`;
 }

@@ -5,7 +5,7 @@ const INDENT = ' '.repeat(11);
  * Renders text beside a label, followed by commands, which are never wrapped. Labels longer than nine characters wrap,
  * so keep them short. Empty if there is no text and no command.
  */
-export function labelled(
+export function labeled(
   label: string,
   text: string,
   style: Style,

@@ -1,8 +1,8 @@
 import { renderPlan, shortHashes } from '../../domain/pages/plan-text.ts';
-import { headingOf, isDangerous, lendsAdmin, summaryOf } from '../../domain/pages/summaries.ts';
+import { headingOf, isDangerous, grantsTemporaryAdmin, summaryOf } from '../../domain/pages/summaries.ts';
 import type { Plan, PlanStep } from '../../domain/run/plan.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { labelled } from './labelled.ts';
+import { labeled } from './labelled.ts';
 import { INDENT, renderSteps, stepStart } from './steps.ts';
 import { oneLine, wrap } from './text.ts';
 import { SHORT_DIGEST, type View } from './view.ts';
@@ -16,9 +16,9 @@ export function renderPlanOf(state: RunState, view: View): string {
   return [
     view.style.bold(oneLine(headingOf(state))),
     '',
-    labelled('Problem', problem, view.style),
-    labelled('Plan', what, view.style),
-    labelled('Impact', impact, view.style),
+    labeled('Problem', problem, view.style),
+    labeled('Plan', what, view.style),
+    labeled('Impact', impact, view.style),
     '',
     renderSteps(state, view),
     ...legend(plan).map((line) => view.style.dim(line)),
@@ -29,13 +29,13 @@ export function renderPlanOf(state: RunState, view: View): string {
 
 /** Explains the `!` mark, and up to which step an abort rolls everything back. */
 function legend(plan: Plan): string[] {
-  const parts = [plan.steps.some(isDangerous) ? `! ${lowerFirst(graveText(plan))}` : '', abortText(plan)];
+  const parts = [plan.steps.some(isDangerous) ? `! ${lowerFirst(dangerLabel(plan))}` : '', abortText(plan)];
   const text = parts.filter((part) => part !== '').join('. ');
   return text === '' ? [] : [wrap(text, '   ', undefined, ' ')];
 }
 
-function graveText({ steps }: Plan): string {
-  return steps.some(lendsAdmin) ? 'Irreversible, or temporarily grants cluster-admin' : 'Irreversible';
+function dangerLabel({ steps }: Plan): string {
+  return steps.some(grantsTemporaryAdmin) ? 'Irreversible, or temporarily grants cluster-admin' : 'Irreversible';
 }
 
 function lowerFirst(text: string): string {
@@ -45,27 +45,27 @@ function lowerFirst(text: string): string {
 function abortText({ steps }: Plan): string {
   const noReturn = steps.findIndex(({ pointOfNoReturn }) => pointOfNoReturn);
   if (noReturn < 1) return '';
-  const isWhole = steps.slice(0, noReturn).every(({ undo }) => undo !== undefined);
-  return `Until step ${noReturn + 1} starts, an abort rolls back all ${isWhole ? '' : 'other '}changes.`;
+  const isFullyReversible = steps.slice(0, noReturn).every(({ undo }) => undo !== undefined);
+  return `Until step ${noReturn + 1} starts, an abort rolls back all ${isFullyReversible ? '' : 'other '}changes.`;
 }
 
 /** The full details of the irreversible steps, shown before approval. */
-export function renderGrave(state: RunState, { style }: Pick<View, 'style'>): string {
+export function renderDangerousSteps(state: RunState, { style }: Pick<View, 'style'>): string {
   const { plan, digest = '' } = state;
   if (!plan) return '';
-  const grave = plan.steps.flatMap((step, index) => (isDangerous(step) ? [inFull(step, index + 1)] : []));
+  const dangerous = plan.steps.flatMap((step, index) => (isDangerous(step) ? [renderStepDetails(step, index + 1)] : []));
   const abort = abortText(plan);
   return [
     style.bold(oneLine(`${headingOf(state)}, plan ${digest.slice(0, SHORT_DIGEST)}`)),
     '',
-    labelled('Plan', summaryOf(plan).plan, style),
+    labeled('Plan', summaryOf(plan).plan, style),
     '',
-    ...(grave.length > 0 ? [style.yellow(`${graveText(plan)}:`), ...grave] : ['No step is irreversible.']),
+    ...(dangerous.length > 0 ? [style.yellow(`${dangerLabel(plan)}:`), ...dangerous] : ['No step is irreversible.']),
     ...(abort === '' ? [] : ['', abort]),
   ].join('\n');
 }
 
-function inFull({ sentence, changes, proof, risk, undo }: PlanStep, number: number): string {
+function renderStepDetails({ sentence, changes, proof, risk, undo }: PlanStep, number: number): string {
   const lines = [
     ...changes.flatMap(({ what, from, to }) => [what, `  ${from} → ${to}`]),
     // An irreversible step has affected the cluster even if its change is reverted later.

@@ -1,6 +1,6 @@
-import { mayHaveActed } from '../../domain/run/run-effects.ts';
+import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { labelled } from './labelled.ts';
+import { labeled } from './labelled.ts';
 import { PAGE_WIDTH, wrap } from './text.ts';
 import type { View } from './view.ts';
 
@@ -10,11 +10,11 @@ export function renderRefusal(state: RunState, { wide, style }: Pick<View, 'wide
   if (!outcome) return '';
   const { reason, sentence, handOver = '', evidence } = outcome;
   const explained = reason === undefined ? [] : [`cpr explain ${reason}`];
-  const why = wrap(`${mayHaveActed(state) ? 'Stopped' : 'Refused'}: ${afterColon(sentence)}`);
+  const why = wrap(`${mayHaveMadeChanges(state) ? 'Stopped' : 'Refused'}: ${afterColon(sentence)}`);
   const found = wide
     ? ['', ...evidence.map(({ fact, source }) => wrap(`${fact} [${source}]`, '    ', PAGE_WIDTH, '  - '))]
-    : [labelled('Evidence', '', style, [`cpr status ${cluster} -o wide`])];
-  return [why, '', labelled('Next', withoutReference(handOver), style, explained), ...found].join('\n');
+    : [labeled('Evidence', '', style, [`cpr status ${cluster} -o wide`])];
+  return [why, '', labeled('Next', withoutReference(handOver), style, explained), ...found].join('\n');
 }
 
 /** Lowercases the first letter, unless the first word is a name. */

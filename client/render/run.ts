@@ -3,8 +3,8 @@ import { headingOf } from '../../domain/pages/summaries.ts';
 import type { Outcome, RunState, StepState } from '../../domain/run/run.ts';
 import { outcomeLabel } from '../runs/run-exit-code.ts';
 import { renderPaused } from './brake.ts';
-import { renderGate } from './gate.ts';
-import { labelled } from './labelled.ts';
+import { renderApprovalRequest } from './gate.ts';
+import { labeled } from './labelled.ts';
 import { renderPlanOf } from './plan.ts';
 import { renderRefusal } from './refusal.ts';
 import { renderBlocked, renderSteps, waitingLines, withRight } from './steps.ts';
@@ -16,7 +16,7 @@ import type { View } from './view.ts';
 export function renderRun(state: RunState, view: View): string {
   const isWaiting = state.phase === 'waiting-for-approval';
   const parts = view.wide
-    ? [renderPlanOf(state, view), renderHead(state, view), everyStep(state), renderTimeline(state, view)]
+    ? [renderPlanOf(state, view), renderHead(state, view), renderStepTable(state), renderTimeline(state, view)]
     : [isWaiting ? renderPlanOf(state, view) : renderProgress(state, view)];
   return joined([...parts, renderWait(state, view)]);
 }
@@ -45,13 +45,13 @@ function statusOf({ outcome, paused, blocked, phase, steps }: RunState, now: num
   if (paused && !outcome) return 'paused';
   if (blocked && !outcome) return `blocked for ${formatDuration(now - Date.parse(blocked.since))}`;
   if (phase === 'waiting-for-approval') return 'waiting for approval';
-  const began = steps.flatMap(({ startedAt }) => startedAt ?? []).sort()[0];
-  const spent = formatDuration((outcome ? Date.parse(outcome.endedAt) : now) - Date.parse(began ?? ''));
+  const firstStepStartedAt = steps.flatMap(({ startedAt }) => startedAt ?? []).sort()[0];
+  const spent = formatDuration((outcome ? Date.parse(outcome.endedAt) : now) - Date.parse(firstStepStartedAt ?? ''));
   if (outcome) return outcome.status === 'healed' ? `recovered in ${spent}` : outcomeLabel(outcome.status);
-  return began === undefined ? phase : `running ${spent}`;
+  return firstStepStartedAt === undefined ? phase : `running ${spent}`;
 }
 
-function everyStep({ steps }: RunState): string {
+function renderStepTable({ steps }: RunState): string {
   if (steps.length === 0) return '';
   const rows = steps.map((step) => {
     const what = step.note ? `${step.sentence}: ${step.note}` : step.sentence;
@@ -81,7 +81,7 @@ export function renderWait(state: RunState, view: View): string {
   return joined([
     state.paused ? renderPaused(state.cluster, state.paused, view) : '',
     state.blocked ? renderBlocked(state, state.blocked, view) : '',
-    state.phase === 'waiting-for-approval' ? renderGate(state, view) : '',
+    state.phase === 'waiting-for-approval' ? renderApprovalRequest(state, view) : '',
   ]);
 }
 
@@ -91,9 +91,9 @@ function renderOutcome(state: RunState, outcome: Outcome, { now, style, wide }: 
   return [
     wrap(withLocalTimes(endOf(state), now)),
     '',
-    ...(status === 'healed' ? [] : [labelled('Done', doneOf(state) ?? '', style)]),
-    ...(owed ? [labelled('Follow-up', `${owed.what}. Tracked by: ${owed.keptBy}.`, style)] : []),
-    ...(handOver === undefined ? [] : [labelled('Next', handOver, style)]),
-    labelled('Report', '', style, [`cpr report ${state.cluster}`]),
+    ...(status === 'healed' ? [] : [labeled('Done', doneOf(state) ?? '', style)]),
+    ...(owed ? [labeled('Follow-up', `${owed.what}. Tracked by: ${owed.keptBy}.`, style)] : []),
+    ...(handOver === undefined ? [] : [labeled('Next', handOver, style)]),
+    labeled('Report', '', style, [`cpr report ${state.cluster}`]),
   ].join('\n');
 }

@@ -22,7 +22,7 @@ export function renderSteps(state: RunState, view: Pick<View, 'now' | 'style'>):
       const title = titles[index]!;
       const alike = titles.filter((other) => other === title).length;
       const first = titles.indexOf(title);
-      if (alike <= MAX_ALIKE || index === first) return [stepLines(state, step, index + 1, view)];
+      if (alike <= MAX_SIMILAR || index === first) return [stepLines(state, step, index + 1, view)];
       const isSecond = titles.indexOf(title, first + 1) === index;
       return isSecond ? [`${INDENT}and ${alike - 1} similar steps for other runs`] : [];
     })
@@ -30,7 +30,7 @@ export function renderSteps(state: RunState, view: Pick<View, 'now' | 'style'>):
 }
 
 /** Beyond this count, steps that differ only in their run ID are collapsed into one. */
-const MAX_ALIKE = 4;
+const MAX_SIMILAR = 4;
 const runId = /\b[0-9a-f]{12}\b/;
 
 function stepLines(
@@ -102,7 +102,7 @@ export function withRight(text: string, right: string): string {
 export function renderBlocked(state: RunState, blocked: BlockedStep, { style }: Pick<View, 'style'>): string {
   const { cluster, steps, pastPointOfNoReturn } = state;
   const number = steps.findIndex(({ id }) => id === blocked.stepId) + 1;
-  const means = {
+  const choiceLabels = {
     retry: 'To retry the step:',
     skip: `To skip the step: ${blocked.skipMeans ?? ''}`,
     abort: pastPointOfNoReturn?.abortMeans
@@ -114,7 +114,7 @@ export function renderBlocked(state: RunState, blocked: BlockedStep, { style }: 
     '',
     wrap(`The recovery is blocked until you choose an action. ${blocked.advice}`),
     ...blocked.choices.flatMap((choice) => [
-      wrap(means[choice]),
+      wrap(choiceLabels[choice]),
       `  cpr resolve ${cluster} ${choice} --reason '…'`,
     ]),
   ].join('\n');

@@ -1,5 +1,5 @@
 import { chooseRunbook, findingsOn } from '../../domain/choose-runbook.ts';
-import { isMendedBy } from '../../domain/diagnosis/causes.ts';
+import { isFixedBy } from '../../domain/diagnosis/causes.ts';
 import { recoveries } from '../../domain/runbooks.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 import { CommandFailure, failure } from '../failure.ts';
@@ -23,9 +23,9 @@ export async function chooseRecovery(diagnosis: Promise<HealthCheckResult>, node
   const { runbook } = chooseRunbook(result.findings, node) ?? {};
   if (runbook?.command === 'recover') return runbook.name;
   const findings = findingsOn(result.findings, node);
-  const blocked = recoveries.find(({ name }) => findings.some((finding) => isMendedBy(name, finding)));
+  const blocked = recoveries.find(({ name }) => findings.some((finding) => isFixedBy(name, finding)));
   // The last match has the widest scope: quorum loss explains more than a failed member does.
-  const explaining = recoveries.findLast(({ explains }) => explains?.({ ...result, findings }));
+  const explaining = recoveries.findLast(({ explainsRefusal }) => explainsRefusal?.({ ...result, findings }));
   return (blocked ?? explaining ?? recoveries[0]!).name;
 }
 

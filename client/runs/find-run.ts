@@ -2,7 +2,7 @@ import { shortRunId } from '../../domain/run/kept-report.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { failure } from '../failure.ts';
 import type { Gateway, RunSummary } from '../gateway.ts';
-import { whereOf } from '../render/place.ts';
+import { describeTarget } from '../render/place.ts';
 import { formatTime } from '../render/time.ts';
 
 export async function requireRun(gateway: Gateway, cluster: string): Promise<RunSummary> {
@@ -10,13 +10,13 @@ export async function requireRun(gateway: Gateway, cluster: string): Promise<Run
   if (run) return run;
   throw failure('NoRecovery', {
     what: `No recovery of ${cluster} found in Temporal.`,
-    where: whereOf(gateway.place),
+    where: describeTarget(gateway.place),
     next: `If there was one, it is past the namespace retention period or on a different server (--profile). ${howToStart(cluster)}`,
   });
 }
 
 /** Finds a recent run by ID prefix, or an older run by its full ID. */
-export async function requireRunNamed(gateway: Gateway, cluster: string, id: string): Promise<RunSummary> {
+export async function requireRunById(gateway: Gateway, cluster: string, id: string): Promise<RunSummary> {
   const runs = await gateway.recentRuns(cluster);
   const [run, another] = runs.filter(({ runId }) => id !== '' && runId.startsWith(id));
   if (run && !another) return run;
@@ -25,7 +25,7 @@ export async function requireRunNamed(gateway: Gateway, cluster: string, id: str
   const known = runs.map(({ runId, incident = 'ended' }) => `${shortRunId(runId)} (${incident})`).join(', ');
   throw failure('NoRecovery', {
     what: `${run ? 'More than one run' : 'No run'} of recovery/${cluster} has an ID that starts with ${id}.`,
-    where: whereOf(gateway.place),
+    where: describeTarget(gateway.place),
     next: known === '' ? howToStart(cluster) : `Available runs: ${known}.`,
   });
 }
@@ -40,7 +40,7 @@ export async function requireOpenRun(
   const last = run?.closedAt ? `; the last one finished at ${formatTime(run.closedAt, Date.now())}` : '';
   throw failure('NoRecovery', {
     what: `No recovery of ${cluster} is open${last}.`,
-    where: whereOf(gateway.place),
+    where: describeTarget(gateway.place),
     next: run
       ? `Run \`cpr report ${cluster}\` to see its outcome, or \`cpr diagnose ${cluster}\` to check the cluster.`
       : howToStart(cluster),

@@ -4,7 +4,7 @@ import type { Gateway, RunRef } from '../gateway.ts';
 import { sleep, untilAborted } from '../terminal/interruptible.ts';
 
 /** The state of a run, or why it is currently unavailable. The run continues either way. */
-type Look = { state: RunState } | { trouble: string };
+type PollResult = { state: RunState } | { trouble: string };
 
 interface FollowOptions {
   signal: AbortSignal;
@@ -19,37 +19,37 @@ export async function* follow(
   gateway: Gateway,
   run: RunRef,
   { signal, pollMs }: FollowOptions,
-): AsyncGenerator<Look> {
+): AsyncGenerator<PollResult> {
   while (!signal.aborted) {
-    const look = await untilAborted(lookAt(gateway, run), signal);
-    if (!look) return;
-    yield look;
-    if ('state' in look && look.state.outcome) return;
+    const polled = await untilAborted(poll(gateway, run), signal);
+    if (!polled) return;
+    yield polled;
+    if ('state' in polled && polled.state.outcome) return;
     await sleep(pollMs, signal);
   }
 }
 
-async function lookAt(gateway: Gateway, run: RunRef): Promise<Look> {
+async function poll(gateway: Gateway, run: RunRef): Promise<PollResult> {
   try {
     return { state: await gateway.state(run) };
   } catch (error) {
-    if (isFailure(error, 'TemporalUnreachable')) return troubleOf(error);
-    return await lookWithoutAnswer(gateway, run, error);
+    if (isFailure(error, 'TemporalUnreachable')) return unavailable(error);
+    return await handleFailedQuery(gateway, run, error);
   }
 }
 
 /** The query failed: the run has closed, no worker is running, or the run is broken. */
-async function lookWithoutAnswer(gateway: Gateway, run: RunRef, error: unknown): Promise<Look> {
+async function handleFailedQuery(gateway: Gateway, run: RunRef, error: unknown): Promise<PollResult> {
   try {
     const newest = await gateway.newestRun(run.cluster);
     // Temporal stores the result of a closed run, so reading it needs no worker.
     if (newest?.runId === run.runId && newest.status !== 'RUNNING')
       return { state: (await gateway.result(run)).state };
   } catch (later) {
-    if (isFailure(later, 'TemporalUnreachable')) return troubleOf(later);
+    if (isFailure(later, 'TemporalUnreachable')) return unavailable(later);
     throw later;
   }
-  if (isFailure(error, 'NoWorker')) return troubleOf(error);
+  if (isFailure(error, 'NoWorker')) return unavailable(error);
   throw error;
 }
 
@@ -57,7 +57,7 @@ function isFailure(error: unknown, code: CommandFailure['code']): error is Comma
   return error instanceof CommandFailure && error.code === code;
 }
 
-function troubleOf({ code, text }: CommandFailure): Look {
+function unavailable({ code, text }: CommandFailure): PollResult {
   const next = code === 'TemporalUnreachable' ? 'No progress is lost. Retrying.' : text.next;
   return { trouble: `${text.what} ${next ?? ''}`.trim() };
 }

@@ -1,4 +1,4 @@
-import { mayHaveActed } from '../../domain/run/run-effects.ts';
+import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import type { Context } from '../context.ts';
 import { failure } from '../failure.ts';
@@ -37,16 +37,16 @@ export async function watchRun(
   const deadline = timeoutMs === undefined ? [] : [AbortSignal.timeout(timeoutMs)];
   const signal = AbortSignal.any([io.signal, ...deadline]);
   const view = () => viewOf(context, gateway, run);
-  const screen = isText(context) ? screenFor(context, view, from) : streamFor(context, stream, from);
+  const screen = isText(context) ? createTextScreen(context, view, from) : createStreamScreen(context, stream, from);
   try {
-    for await (const look of follow(gateway, run, { signal, pollMs })) {
-      if ('trouble' in look) {
-        screen.trouble(look.trouble);
+    for await (const polled of follow(gateway, run, { signal, pollMs })) {
+      if ('trouble' in polled) {
+        screen.trouble(polled.trouble);
         continue;
       }
-      const isLast = look.state.outcome !== undefined || until(look.state);
-      await screen.show(look.state, isLast);
-      if (isLast) return look.state;
+      const isLast = polled.state.outcome !== undefined || until(polled.state);
+      await screen.show(polled.state, isLast);
+      if (isLast) return polled.state;
     }
   } finally {
     screen.close();
@@ -63,7 +63,7 @@ interface Screen {
   close(): void;
 }
 
-function streamFor(context: Context, stream: boolean, from: RunState | undefined): Screen {
+function createStreamScreen(context: Context, stream: boolean, from: RunState | undefined): Screen {
   let last = JSON.stringify(from);
   return {
     close: () => {},
@@ -76,7 +76,7 @@ function streamFor(context: Context, stream: boolean, from: RunState | undefined
   };
 }
 
-function screenFor({ io }: Context, view: () => View, from: RunState | undefined): Screen {
+function createTextScreen({ io }: Context, view: () => View, from: RunState | undefined): Screen {
   const line = liveLine(io, true);
   let last = from;
   let trouble: string | undefined;
@@ -90,7 +90,7 @@ function screenFor({ io }: Context, view: () => View, from: RunState | undefined
       trouble = sentence;
     },
     async show(state, isLast) {
-      const lines = io.live ? lastingText(last, state, isLast, view()) : newEvents(last, state, view());
+      const lines = io.live ? permanentText(last, state, isLast, view()) : newEvents(last, state, view());
       trouble = undefined;
       last = state;
       if (lines.length > 0) line.printAbove(lines.join('\n'));
@@ -105,8 +105,8 @@ function liveText(state: RunState, view: View): string {
 }
 
 /** Text that stays on screen: a plan to review, or the steps of a finished run. The caller prints the rest. */
-function lastingText(before: RunState | undefined, state: RunState, isLast: boolean, view: View): string[] {
-  if (state.outcome) return mayHaveActed(state) ? [`${renderProgress(state, view)}\n`] : [];
-  const isNewGate = state.phase === 'waiting-for-approval' && state.gate?.id !== before?.gate?.id;
-  return isNewGate && !isLast ? [`${renderRun(state, view)}\n`] : [];
+function permanentText(before: RunState | undefined, state: RunState, isLast: boolean, view: View): string[] {
+  if (state.outcome) return mayHaveMadeChanges(state) ? [`${renderProgress(state, view)}\n`] : [];
+  const isNewApprovalRequest = state.phase === 'waiting-for-approval' && state.gate?.id !== before?.gate?.id;
+  return isNewApprovalRequest && !isLast ? [`${renderRun(state, view)}\n`] : [];
 }

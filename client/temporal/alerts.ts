@@ -1,7 +1,7 @@
 import {
   alertsResolvedSignal,
   calledAgainSignal,
-  calledCheckId,
+  triggeredCheckId,
   type HealthCheckInput,
   runbookQueue,
 } from '../../workflows/messages.ts';
@@ -11,10 +11,10 @@ import { withinDeadline } from './delivered.ts';
 import { translated } from './errors.ts';
 
 /** The running check may finish before the signal arrives; then a new one is started. */
-const triesAtMost = 5;
+const MAX_TRIES = 5;
 
 /** Once this returns, the request is durable in Temporal and no longer depends on the caller. */
-export async function callForCheck(
+export async function requestHealthCheck(
   session: Session,
   cluster: string,
   calledBy: string,
@@ -24,11 +24,11 @@ export async function callForCheck(
     for (let tries = 1; ; tries++) {
       if (await startCheck(session, cluster, calledBy)) return { started: true };
       try {
-        const running = session.client.workflow.getHandle(calledCheckId(cluster));
+        const running = session.client.workflow.getHandle(triggeredCheckId(cluster));
         await withinDeadline(session, () => running.signal(calledAgainSignal));
         return { started: false };
       } catch (error) {
-        if (!isGone(error) || tries === triesAtMost) throw error;
+        if (!isGone(error) || tries === MAX_TRIES) throw error;
       }
     }
   });
@@ -40,7 +40,7 @@ async function startCheck(session: Session, cluster: string, calledBy: string): 
   try {
     await withinDeadline(session, () =>
       session.client.workflow.start('HealthCheck', {
-        workflowId: calledCheckId(cluster),
+        workflowId: triggeredCheckId(cluster),
         taskQueue: runbookQueue,
         args: [input],
         workflowIdConflictPolicy: 'FAIL',
@@ -55,7 +55,7 @@ async function startCheck(session: Session, cluster: string, calledBy: string): 
   }
 }
 
-export async function tellResolved(session: Session, run: RunRef, alerts: string[]): Promise<void> {
+export async function notifyAlertsResolved(session: Session, run: RunRef, alerts: string[]): Promise<void> {
   const attempt = { place: session.place, cluster: run.cluster, doing: `signal ${run.workflowId}` };
   const handle = session.client.workflow.getHandle(run.workflowId, run.runId);
   await translated(attempt, () =>

@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describeRun, findBrake } from '../../domain/people/brake-reading.ts';
-import { brakeFrom, type BrakeRequest } from '../../domain/people/brake.ts';
+import { describeRun, findPause } from '../../domain/people/brake-reading.ts';
+import { pauseFrom, type PauseRequest } from '../../domain/people/brake.ts';
 import { brakeStateQuery, brakeWorkflowId, releaseUpdate, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
-import type { BrakeGateway } from '../gateway.ts';
+import type { PauseGateway } from '../gateway.ts';
 import type { Session } from './connect.ts';
-import { ANSWER_MS, sendMessage, sendQuery, withinDeadline } from './delivered.ts';
+import { RESPONSE_TIMEOUT_MS, sendMessage, sendQuery, withinDeadline } from './delivered.ts';
 import { translated } from './errors.ts';
 
 const POLL_MS = 150;
 
-export function brakeGateway(session: Session): BrakeGateway {
+export function pauseGateway(session: Session): PauseGateway {
   const { client, place } = session;
   const handle = (cluster: string) => client.workflow.getHandle(brakeWorkflowId(cluster));
   const on = <T>(cluster: string, doing: string, call: () => Promise<T>) =>
@@ -18,12 +18,12 @@ export function brakeGateway(session: Session): BrakeGateway {
   return {
     read: (cluster) =>
       on(cluster, 'read', () =>
-        withinDeadline(session, () => findBrake(client.workflow, brakeWorkflowId(cluster))),
+        withinDeadline(session, () => findPause(client.workflow, brakeWorkflowId(cluster))),
       ),
     state: (cluster) =>
       on(cluster, 'read', () => sendQuery(session, () => handle(cluster).query(brakeStateQuery))),
-    putOn: (request) => on(request.cluster, 'set', () => putOn(session, request)),
-    release: (cluster, release) =>
+    pause: (request) => on(request.cluster, 'set', () => pause(session, request)),
+    resume: (cluster, release) =>
       on(cluster, 'clear', () => sendMessage(session, handle(cluster), releaseUpdate, release)),
   };
 }
@@ -31,7 +31,7 @@ export function brakeGateway(session: Session): BrakeGateway {
 /** Another pause request may block this one, then fail validation and clear the way. */
 const MAX_TRIES = 3;
 
-async function putOn(session: Session, request: BrakeRequest): Promise<'on' | 'on already' | 'unconfirmed'> {
+async function pause(session: Session, request: PauseRequest): Promise<'on' | 'on already' | 'unconfirmed'> {
   const { cluster } = request;
   for (let tries = 1; tries <= MAX_TRIES; tries++) {
     const isOurs = await start(session, request);
@@ -45,7 +45,7 @@ async function putOn(session: Session, request: BrakeRequest): Promise<'on' | 'o
 }
 
 /** Returns false if a pause workflow is already running. Needs no worker: the next one to start picks it up. */
-async function start({ client }: Session, request: BrakeRequest): Promise<boolean> {
+async function start({ client }: Session, request: PauseRequest): Promise<boolean> {
   const { cluster, by } = request;
   try {
     await client.workflow.start('Brake', {
@@ -66,11 +66,11 @@ async function start({ client }: Session, request: BrakeRequest): Promise<boolea
 
 /** Returns `on`, `unconfirmed`, or the final status of the latest pause. Ignores older pauses still in effect. */
 async function confirmedState(session: Session, cluster: string): Promise<string> {
-  for (const until = Date.now() + ANSWER_MS; Date.now() < until;) {
+  for (const until = Date.now() + RESPONSE_TIMEOUT_MS; Date.now() < until;) {
     const described = await withinDeadline(session, () =>
       describeRun(session.client.workflow, brakeWorkflowId(cluster)),
     );
-    const { state } = brakeFrom(described);
+    const { state } = pauseFrom(described);
     if (state === 'on') return 'on';
     if (state === 'off') return described?.status.name ?? 'gone';
     await sleep(POLL_MS);

@@ -1,5 +1,5 @@
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { areAttributesThere, areUpdatesOff, howToSwitchOn } from '../../worker/check-namespace.ts';
+import { hasSearchAttributes, areUpdatesDisabled, howToEnableUpdates } from '../../worker/check-namespace.ts';
 import { checkTls } from './check-tls.ts';
 import type { Session } from './connect.ts';
 import { withinDeadline } from './delivered.ts';
@@ -7,14 +7,14 @@ import { translated } from './errors.ts';
 import { howToRegister } from './search-attributes.ts';
 
 const DAY_MS = 86_400_000;
-const KEPT_DAYS = 30;
+const MIN_RETENTION_DAYS = 30;
 /** The first version with Updates enabled by default. */
-const GOOD_VERSION = [1, 25] as const;
+const MIN_VERSION = [1, 25] as const;
 
 export async function checkTemporal(session: Session): Promise<Check[]> {
   const { client, place } = session;
   const { namespace } = place;
-  const asked = { connection: client, namespace };
+  const target = { connection: client, namespace };
   const attempt = { place, cluster: '', doing: `describe namespace ${namespace}` };
   const [system, described, tls, hasAttributes, isWithoutUpdates] = await translated(attempt, () =>
     withinDeadline(session, () =>
@@ -22,25 +22,25 @@ export async function checkTemporal(session: Session): Promise<Check[]> {
         client.workflowService.getSystemInfo({}),
         client.workflowService.describeNamespace({ namespace }),
         checkTls(session),
-        areAttributesThere(asked),
-        areUpdatesOff(asked),
+        hasSearchAttributes(target),
+        areUpdatesDisabled(target),
       ]),
     ),
   );
-  const keptMs = Number(described.config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1000;
+  const retentionMs = Number(described.config?.workflowExecutionRetentionTtl?.seconds ?? 0) * 1000;
   return [
-    checkPlace(session),
+    checkTarget(session),
     checkVersion(system.serverVersion ?? ''),
     tls,
-    checkRetention(session, keptMs),
+    checkRetention(session, retentionMs),
     isWithoutUpdates
-      ? warning('updates', 'Updates: disabled, so `cpr approve` works but gets no response', howToSwitchOn)
+      ? warning('updates', 'Updates: disabled, so `cpr approve` works but gets no response', howToEnableUpdates)
       : good('updates', 'Updates: enabled, so approvals get a response'),
     checkAttributes(session, hasAttributes),
   ];
 }
 
-function checkPlace({ place }: Session): Check {
+function checkTarget({ place }: Session): Check {
   const { address, namespace, profile = 'no profile', assumed } = place;
   const sentence = `Server: ${address}, namespace ${namespace}, ${profile}`;
   if (assumed === undefined) return good('server', sentence);
@@ -53,19 +53,19 @@ function checkPlace({ place }: Session): Check {
 
 function checkVersion(version: string): Check {
   const [major = 0, minor = 0] = version.split('.').map(Number);
-  const [goodMajor, goodMinor] = GOOD_VERSION;
+  const [goodMajor, goodMinor] = MIN_VERSION;
   const isOld = major < goodMajor || (major === goodMajor && minor < goodMinor);
   // Temporal Cloud may report a different format.
   if (!/^\d+\.\d+/.test(version) || !isOld) return good('version', `Version: ${version || 'not reported'}`);
-  const remedy = `Upgrade Temporal to ${GOOD_VERSION.join('.')} or later, one minor version at a time.`;
+  const remedy = `Upgrade Temporal to ${MIN_VERSION.join('.')} or later, one minor version at a time.`;
   return warning('version', `Version: ${version} is outdated`, remedy);
 }
 
-function checkRetention({ place }: Session, keptMs: number): Check {
+function checkRetention({ place }: Session, retentionMs: number): Check {
   const { namespace, cli = 'temporal' } = place;
-  const days = Math.floor(keptMs / DAY_MS);
+  const days = Math.floor(retentionMs / DAY_MS);
   const sentence = `Retention: closed runs are kept for ${days === 1 ? '1 day' : `${days} days`}`;
-  if (days >= KEPT_DAYS) return good('retention', sentence);
+  if (days >= MIN_RETENTION_DAYS) return good('retention', sentence);
   return warning(
     'retention',
     sentence,

@@ -1,16 +1,16 @@
 import type { X509Certificate } from 'node:crypto';
 import { type Check, good, warning } from '../../domain/check.ts';
 import { dayOf, namesOf, oneLine } from '../../worker/temporal-fault.ts';
-import { clientCertificate, placeIn, shakeHands, type TlsSettings } from '../../worker/temporal-tls.ts';
+import { clientCertificate, parseAddress, probeTls, type TlsSettings } from '../../worker/temporal-tls.ts';
 import type { Session } from './connect.ts';
 
 /** Warn early: certificates are renewed manually, or by automation that may have stopped. */
-const SOON_MS = 14 * 86_400_000;
+const EXPIRY_WARNING_MS = 14 * 86_400_000;
 
 /** Checks the TLS settings of a working connection. */
 export async function checkTls({ place: { address }, tls }: Session): Promise<Check> {
   if (!tls) return withoutTls(address);
-  const { server } = await shakeHands(address, tls);
+  const { server } = await probeTls(address, tls);
   const own = clientCertificate(tls);
   const [first] = [
     ...(server ? [{ whose: "the server's", until: server.validToDate }] : []),
@@ -18,7 +18,7 @@ export async function checkTls({ place: { address }, tls }: Session): Promise<Ch
   ].toSorted((one, other) => one.until.getTime() - other.until.getTime());
   if (!first) return good('tls', 'TLS: enabled');
   const { whose, until } = first;
-  if (until.getTime() - Date.now() < SOON_MS) {
+  if (until.getTime() - Date.now() < EXPIRY_WARNING_MS) {
     const remedy =
       'Renew the certificate before then. Once it expires, recoveries cannot be started or approved.';
     return warning('tls', `TLS: ${whose} certificate expires on ${dayOf(until)}`, remedy);
@@ -36,7 +36,7 @@ function withoutTls(address: string): Check {
 
 /** "temporal.prod, signed by site-ca" */
 function describe(server: X509Certificate, address: string, tls: TlsSettings): string {
-  const name = (typeof tls === 'object' && tls?.serverNameOverride) || placeIn(address).host;
+  const name = (typeof tls === 'object' && tls?.serverNameOverride) || parseAddress(address).host;
   const names = namesOf(server);
   const issuer = oneLine(server.issuer);
   const shown = names.split(', ').includes(name) ? name : `${name} (${names})`;

@@ -7,7 +7,7 @@ import {
 } from '../../worker/config/temporal-profile.ts';
 import type { TlsSettings } from '../../worker/temporal-tls.ts';
 import { failure } from '../failure.ts';
-import type { TemporalPlace } from '../gateway.ts';
+import type { TemporalTarget } from '../gateway.ts';
 import { hostUser } from '../user-name.ts';
 import { grpcCodes, isGrpcCode } from './errors.ts';
 
@@ -23,7 +23,7 @@ export interface ConnectOptions {
 
 export interface Session {
   client: Client;
-  place: TemporalPlace;
+  place: TemporalTarget;
   /** Absent if the connection does not use TLS. */
   tls?: TlsSettings;
 }
@@ -85,10 +85,10 @@ function readProfile(options: ConnectOptions): TemporalProfile {
 }
 
 function searchOf({ site, ...options }: ConnectOptions) {
-  return { ...options, ofInventory: site?.profile };
+  return { ...options, inventoryProfile: site?.profile };
 }
 
-async function connectFailure(error: unknown, { address }: TemporalPlace, profile: TemporalProfile) {
+async function connectFailure(error: unknown, { address }: TemporalTarget, profile: TemporalProfile) {
   const where = [
     `${address}, ${profile.label}`,
     ...(profile.assumed ? [profile.assumed] : []),

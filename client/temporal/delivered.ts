@@ -5,15 +5,15 @@ import type { Session } from './connect.ts';
 import { grpcCodes, isGrpcCode } from './errors.ts';
 
 /** A worker responds to queries and updates in milliseconds, so no response by this time means none is running. */
-export const ANSWER_MS = 8000;
+export const RESPONSE_TIMEOUT_MS = 8000;
 
 const RETRY_MS = 250;
 
 /** A signature is verified before the response, which can take a busy worker up to 30 seconds. */
-const RESULT_MS = 40_000;
+const RESULT_TIMEOUT_MS = 40_000;
 
 export function withinDeadline<T>({ client }: Session, call: () => Promise<T>): Promise<T> {
-  return client.withDeadline(Date.now() + ANSWER_MS, call);
+  return client.withDeadline(Date.now() + RESPONSE_TIMEOUT_MS, call);
 }
 
 /**
@@ -21,7 +21,7 @@ export function withinDeadline<T>({ client }: Session, call: () => Promise<T>): 
  * same run on a busy worker can trigger that, so rejected queries are retried until the deadline.
  */
 export async function sendQuery<T>(session: Session, query: () => Promise<T>): Promise<T> {
-  const until = Date.now() + ANSWER_MS;
+  const until = Date.now() + RESPONSE_TIMEOUT_MS;
   for (;;) {
     try {
       return await withinDeadline(session, query);
@@ -46,7 +46,7 @@ export async function sendMessage<Answer, Sent>(
   try {
     return await sendUpdate(session, handle, update, message, updateId);
   } catch (error) {
-    const why = whyNoUpdate(error);
+    const why = updateUnavailableReason(error);
     if (why === undefined) throw error;
     await withinDeadline(session, () => handle.signal(update.name, message));
     return `Sent without confirmation, because ${why}. Run \`cpr status\` or \`cpr report\` to check whether it was accepted.`;
@@ -57,12 +57,12 @@ export async function sendMessage<Answer, Sent>(
  * Temporal limits a run to 2,000 accepted updates in total and 10 in flight. Signals have separate limits, so a flood
  * of approvals cannot block an abort.
  */
-function whyNoUpdate(error: unknown): string | undefined {
+function updateUnavailableReason(error: unknown): string | undefined {
   const cause = error instanceof Error ? error.cause : undefined;
-  const said = isGrpcServiceError(cause) ? cause.details : '';
-  if (/limit on .*updates/.test(said)) return 'this run has reached its update limit';
+  const errorDetails = isGrpcServiceError(cause) ? cause.details : '';
+  if (/limit on .*updates/.test(errorDetails)) return 'this run has reached its update limit';
   // The default before version 1.25.
-  if (/^UpdateWorkflowExecution .*disabled/.test(said)) return 'Updates are disabled in Temporal';
+  if (/^UpdateWorkflowExecution .*disabled/.test(errorDetails)) return 'Updates are disabled in Temporal';
   return undefined;
 }
 
@@ -75,9 +75,9 @@ function sendUpdate<Answer, Sent>(
 ): Promise<Answer> {
   const args: [Sent | undefined] = [message];
   const options = { waitForStage: 'ACCEPTED', args, ...(updateId ? { updateId } : {}) } as const;
-  return sentAgain(async () => {
+  return retryIfDiscarded(async () => {
     const accepted = await withinDeadline(session, () => handle.startUpdate(update, options));
-    return await session.client.withDeadline(Date.now() + RESULT_MS, () => accepted.result());
+    return await session.client.withDeadline(Date.now() + RESULT_TIMEOUT_MS, () => accepted.result());
   });
 }
 
@@ -85,7 +85,7 @@ function sendUpdate<Answer, Sent>(
  * If another event arrives just as a message completes a run, the server discards the workflow task along with the
  * message and returns FAILED_PRECONDITION. The message must then be resent.
  */
-export async function sentAgain<T>(send: () => Promise<T>): Promise<T> {
+export async function retryIfDiscarded<T>(send: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries++) {
     try {
       return await send();

@@ -1,6 +1,6 @@
 import { CommandFailure, failure } from '../failure.ts';
-import type { TemporalPlace } from '../gateway.ts';
-import { whereOf } from '../render/place.ts';
+import type { TemporalTarget } from '../gateway.ts';
+import { describeTarget } from '../render/place.ts';
 
 /** The codes of https://grpc.io/docs/guides/status-codes that Temporal's frontend uses. */
 export const grpcCodes = {
@@ -16,7 +16,7 @@ export const grpcCodes = {
 
 /** The attempted operation, for error messages. */
 interface Attempt {
-  place: TemporalPlace;
+  place: TemporalTarget;
   cluster: string;
   /** Completes "could not …": `query the state of recovery/lab`. */
   doing: string;
@@ -34,8 +34,8 @@ export function translate(error: unknown, attempt: Attempt): Error {
   if (name === 'WorkflowNotFoundError') return noRecovery(attempt, error);
   if (name === 'NamespaceNotFoundError') return noNamespace(attempt, error);
   if (name === 'ScheduleNotFoundError') return noSchedule(attempt, error);
-  if (name === 'QueryNotRegisteredError') return otherWorkflow(attempt, error);
-  if (name === 'WorkflowUpdateRPCTimeoutOrCancelledError') return noAnswer(attempt, error);
+  if (name === 'QueryNotRegisteredError') return versionMismatch(attempt, error);
+  if (name === 'WorkflowUpdateRPCTimeoutOrCancelledError') return noResponse(attempt, error);
   return translateCode(error, attempt);
 }
 
@@ -49,7 +49,7 @@ export async function translated<T>(attempt: Attempt, call: () => Promise<T>): P
 
 function translateCode(error: unknown, attempt: Attempt): Error {
   const { place, doing } = attempt;
-  const where = whereOf(place);
+  const where = describeTarget(place);
   if (isGrpcCode(error, grpcCodes.unavailable)) {
     return failure('TemporalUnreachable', {
       what: `Temporal stopped responding at ${place.address}: could not ${doing}.`,
@@ -75,7 +75,7 @@ function translateCode(error: unknown, attempt: Attempt): Error {
     return noNamespace(attempt, error);
   const { deadlineExceeded, cancelled, failedPrecondition, resourceExhausted } = grpcCodes;
   if (isGrpcCode(error, deadlineExceeded, cancelled, failedPrecondition, resourceExhausted)) {
-    return noAnswer(attempt, error);
+    return noResponse(attempt, error);
   }
   return error instanceof Error ? error : new Error(String(error));
 }
@@ -116,7 +116,7 @@ function runFailed(cause: unknown, { cluster, place, doing }: Attempt, error: un
     return failure('RunFailed', { what, next, cause: error });
   }
   const code = failureOfType[type ?? ''] ?? 'RunFailed';
-  const where = whereOf(place);
+  const where = describeTarget(place);
   return failure(code, { what: message, where, reason: type, next: adviceFor(code, cluster), cause: error });
 }
 
@@ -136,7 +136,7 @@ function adviceFor(code: string, cluster: string): string {
 function noRecovery({ cluster, place }: Attempt, error: unknown): Error {
   return failure('NoRecovery', {
     what: `No recovery of ${cluster} is open.`,
-    where: whereOf(place),
+    where: describeTarget(place),
     next: `Run \`cpr diagnose ${cluster}\` to check the cluster.`,
     cause: error,
   });
@@ -153,13 +153,13 @@ function noNamespace({ place }: Attempt, error: unknown): Error {
 function noSchedule({ cluster, place }: Attempt, error: unknown): Error {
   return failure('NoSchedule', {
     what: `${cluster} has no scheduled health check.`,
-    where: whereOf(place),
+    where: describeTarget(place),
     next: `Run \`cpr schedule set ${cluster} --every 5m\` to create one.`,
     cause: error,
   });
 }
 
-function otherWorkflow({ cluster }: Attempt, error: unknown): Error {
+function versionMismatch({ cluster }: Attempt, error: unknown): Error {
   if (/nondeterminism/i.test((error as Error).message)) {
     return failure('RunFailed', {
       what: `The current worker cannot continue recovery/${cluster}: the run was started by a different worker version.`,
@@ -174,7 +174,7 @@ function otherWorkflow({ cluster }: Attempt, error: unknown): Error {
   });
 }
 
-function noAnswer({ cluster, place, doing }: Attempt, error: unknown): Error {
+function noResponse({ cluster, place, doing }: Attempt, error: unknown): Error {
   return failure('NoWorker', {
     what: `No worker responded in time: could not ${doing}.`,
     where: `task queues runbooks and cluster/${cluster}, namespace ${place.namespace} at ${place.address}`,

@@ -1,15 +1,15 @@
 import { abortUpdate, reportQuery, resolveStepUpdate, supersedeUpdate } from '../../workflows/messages.ts';
 import type { Gateway } from '../gateway.ts';
-import { callForCheck, tellResolved } from './alerts.ts';
-import { brakeGateway } from './brakes.ts';
+import { requestHealthCheck, notifyAlertsResolved } from './alerts.ts';
+import { pauseGateway } from './brakes.ts';
 import { connect, type ConnectOptions, type Session } from './connect.ts';
 import { doctorGateway } from './doctor.ts';
 import { gather } from './gather.ts';
 import { diagnose } from './health-checks.ts';
-import { listChecks, newestLook } from './newest-looks.ts';
+import { listChecks, latestCheckResult } from './newest-looks.ts';
 import { testNotifiers, undelivered } from './notifications.ts';
 import {
-  ask,
+  queryRun,
   isOpen,
   newestRun,
   openRuns,
@@ -41,20 +41,20 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
       return gather(session, cluster, options);
     },
     checks: () => listChecks(session),
-    newestLook: (checks) => newestLook(session, checks),
+    latestCheckResult: (checks) => latestCheckResult(session, checks),
     async startRecovery(request, runbook) {
       await requireWorkers(session, request.cluster, forWorkers);
       return startRecovery(session, request, runbook);
     },
-    callForCheck: (cluster, calledBy) => callForCheck(session, cluster, calledBy),
-    tellResolved: (run, alerts) => tellResolved(session, run, alerts),
+    requestHealthCheck: (cluster, calledBy) => requestHealthCheck(session, cluster, calledBy),
+    notifyAlertsResolved: (run, alerts) => notifyAlertsResolved(session, run, alerts),
     newestRun: (cluster) => newestRun(session, cluster),
     runWithId: (cluster, runId) => runWithId(session, cluster, runId),
     recentRuns: (cluster) => recentRuns(session, cluster),
     openRuns: () => openRuns(session),
     state: (run) => stateOf(session, run),
     result: (run) => resultOf(session, run),
-    report: (run) => ask(session, run, reportQuery, 'query the report of'),
+    report: (run) => queryRun(session, run, reportQuery, 'query the report of'),
     vote: (run, cast) => vote(session, run, cast),
     resolve: (run, decision) => send(session, run, resolveStepUpdate, decision),
     abort: (run, request) => send(session, run, abortUpdate, request),
@@ -64,7 +64,7 @@ export function gatewayOf(session: Session, forWorkers = workerWait): Gateway {
       return testNotifiers(session, cluster, options);
     },
     undelivered: (cluster) => undelivered(session, cluster),
-    brake: brakeGateway(session),
+    brake: pauseGateway(session),
     schedule: scheduleGateway(session),
     searchAttributes: searchAttributeGateway(session),
     isOpen: (workflowId) => isOpen(session, workflowId),

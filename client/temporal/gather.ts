@@ -1,7 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
 import { fieldsOf } from '../../domain/people/input.ts';
-import type { GatheredLook } from '../../must-gather/gathered-look.ts';
+import type { GatheredObservation } from '../../must-gather/gathered-look.ts';
 import { failure } from '../failure.ts';
 import type { WaitOptions } from '../gateway.ts';
 import type { Session } from './connect.ts';
@@ -13,15 +13,15 @@ export async function gather(
   session: Session,
   cluster: string,
   { check, ...options }: WaitOptions & { check?: string | undefined },
-): Promise<GatheredLook> {
+): Promise<GatheredObservation> {
   const workflowId = check ?? `diagnose/${cluster}/${crypto.randomUUID().slice(0, 8)}`;
   if (check === undefined) await diagnose(session, cluster, options, workflowId);
   const attempt = { place: session.place, cluster, doing: `read the history of ${workflowId}` };
   const { events } = await translated(attempt, () =>
     session.client.workflow.getHandle(workflowId).fetchHistory().catch(noneIfUnknown),
   );
-  const look = events?.map((event) => lookIn(event)).find((one) => one?.observation.cluster === cluster);
-  if (look) return look;
+  const gathered = events?.map((event) => observationIn(event)).find((one) => one?.observation.cluster === cluster);
+  if (gathered) return gathered;
   throw failure('NoLook', {
     what: `${workflowId} has no observation of ${cluster}.`,
     next:
@@ -38,11 +38,11 @@ function noneIfUnknown(error: unknown): { events: HistoryEvent[] } {
 }
 
 /** Extracts the input of the diagnosis activity. */
-function lookIn({ activityTaskScheduledEventAttributes: scheduled }: HistoryEvent): GatheredLook | undefined {
+function observationIn({ activityTaskScheduledEventAttributes: scheduled }: HistoryEvent): GatheredObservation | undefined {
   const [payload] = scheduled?.input?.payloads ?? [];
   if (scheduled?.activityType?.name !== 'diagnoseObservation' || !payload) return undefined;
-  const look = defaultPayloadConverter.fromPayload<GatheredLook>(payload);
-  return fieldsOf(look.observation) ? look : undefined;
+  const gathered = defaultPayloadConverter.fromPayload<GatheredObservation>(payload);
+  return fieldsOf(gathered.observation) ? gathered : undefined;
 }
 
 type HistoryEvent = NonNullable<Awaited<ReturnType<WorkflowHandle['fetchHistory']>>['events']>[number];

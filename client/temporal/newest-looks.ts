@@ -1,6 +1,6 @@
-import { sinceWhen } from '../../domain/diagnosis/since.ts';
-import { type CheckRef, listScheduledChecks, PAGE, readLook } from '../../worker/scheduled-checks.ts';
-import { calledCheckId, type HealthCheckResult } from '../../workflows/messages.ts';
+import { unhealthySince } from '../../domain/diagnosis/since.ts';
+import { type CheckRef, listScheduledChecks, PAGE, readCheckResult } from '../../worker/scheduled-checks.ts';
+import { triggeredCheckId, type HealthCheckResult } from '../../workflows/messages.ts';
 import type { ClusterChecks } from '../gateway.ts';
 import type { Session } from './connect.ts';
 import { withinDeadline } from './delivered.ts';
@@ -20,7 +20,7 @@ export async function listChecks(session: Session): Promise<Map<string, ClusterC
 
 /** Each cluster's latest check that was requested by a user or an alert, among the latest thousand. */
 async function listDiagnoses({ client }: Session): Promise<Map<string, CheckRef>> {
-  const query = `WorkflowType = 'HealthCheck' AND ExecutionStatus = 'Completed' AND (WorkflowId STARTS_WITH 'diagnose/' OR WorkflowId STARTS_WITH '${calledCheckId('')}')`;
+  const query = `WorkflowType = 'HealthCheck' AND ExecutionStatus = 'Completed' AND (WorkflowId STARTS_WITH 'diagnose/' OR WorkflowId STARTS_WITH '${triggeredCheckId('')}')`;
   const newest = new Map<string, CheckRef>();
   let listed = 0;
   for await (const { workflowId, runId } of client.workflow.list({ query, pageSize: PAGE })) {
@@ -32,19 +32,19 @@ async function listDiagnoses({ client }: Session): Promise<Map<string, CheckRef>
   return newest;
 }
 
-export async function newestLook(
+export async function latestCheckResult(
   session: Session,
   { scheduled, diagnosed }: ClusterChecks,
 ): Promise<HealthCheckResult | undefined> {
   const attempt = { place: session.place, cluster: '', doing: 'read the result of a health check' };
-  const looks = await translated(attempt, () =>
+  const results = await translated(attempt, () =>
     Promise.all([firstResult(session, scheduled), firstResult(session, diagnosed ? [diagnosed] : [])]),
   );
-  const [newest, before] = looks
-    .filter((look) => look !== undefined)
+  const [newest, before] = results
+    .filter((checkResult) => checkResult !== undefined)
     .sort((one, other) => Date.parse(other.at) - Date.parse(one.at));
   if (!newest) return undefined;
-  const since = newest.since ?? sinceWhen(newest, before);
+  const since = newest.since ?? unhealthySince(newest, before);
   return since === undefined ? newest : { ...newest, since };
 }
 
@@ -54,7 +54,7 @@ async function firstResult(
 ): Promise<HealthCheckResult | undefined> {
   for (const check of checks) {
     const result = await withinDeadline(session, () =>
-      readLook(session.client, session.place.namespace, check),
+      readCheckResult(session.client, session.place.namespace, check),
     );
     if (result) return result;
   }

@@ -1,5 +1,5 @@
-import { notificationsOf } from '../../domain/notices/notice.ts';
-import { testNotice } from '../../domain/notices/words.ts';
+import { notificationIdPrefix } from '../../domain/notices/notice.ts';
+import { testNotification } from '../../domain/notices/words.ts';
 import { type Delivery, type NotificationInput, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { Undelivered, WaitOptions } from '../gateway.ts';
@@ -15,7 +15,7 @@ export function testNotifiers(
   cluster: string,
   { by, ...options }: WaitOptions & { by: string },
 ): Promise<Delivery[]> {
-  const notice = testNotice(cluster, by, new Date().toISOString(), crypto.randomUUID().slice(0, 8));
+  const notice = testNotification(cluster, by, new Date().toISOString(), crypto.randomUUID().slice(0, 8));
   const input: NotificationInput = { notice };
   return translated({ place, cluster, doing: `send a test notification for ${cluster}` }, async () => {
     const handle = await client.workflow.start('Notification', {
@@ -38,18 +38,18 @@ export function testNotifiers(
   });
 }
 
-const shownAtMost = 3;
+const MAX_SHOWN = 3;
 
 /** A cluster's notifications with failed deliveries, newest first, within the retention period. */
 export function undelivered(session: Session, cluster: string): Promise<Undelivered[]> {
   const { client, place } = session;
-  const prefix = notificationsOf(cluster).replaceAll("'", "''");
+  const prefix = notificationIdPrefix(cluster).replaceAll("'", "''");
   const query = `WorkflowType = 'Notification' AND ExecutionStatus = 'Failed' AND WorkflowId STARTS_WITH '${prefix}'`;
   return translated({ place, cluster, doing: `list the notifications for ${cluster}` }, async () => {
     const found: Undelivered[] = [];
     for await (const { workflowId, runId, closeTime, startTime } of client.workflow.list({
       query,
-      pageSize: shownAtMost,
+      pageSize: MAX_SHOWN,
     })) {
       const handle = client.workflow.getHandle(workflowId, runId);
       const sentence = await withinDeadline(session, () => handle.result()).then(
@@ -57,7 +57,7 @@ export function undelivered(session: Session, cluster: string): Promise<Undelive
         (error: Error) => (error.cause as Error | undefined)?.message ?? error.message,
       );
       found.push({ at: (closeTime ?? startTime).toISOString(), sentence });
-      if (found.length === shownAtMost) break;
+      if (found.length === MAX_SHOWN) break;
     }
     return found;
   });

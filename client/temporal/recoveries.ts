@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import type { QueryDefinition, UpdateDefinition } from '@temporalio/common';
 import canonicalize from 'canonicalize';
-import type { Vote } from '../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../domain/people/gate.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { runbooks } from '../../domain/runbooks.ts';
 import {
   type RecoveryResult,
   recoveryWorkflowId,
   stateQuery,
-  type VoteAnswer,
+  type ApprovalResult,
   voteUpdate,
 } from '../../workflows/messages.ts';
 import type { RunRef, RunSummary } from '../gateway.ts';
@@ -55,16 +55,16 @@ export async function isOpen(session: Session, workflowId: string): Promise<bool
   }
 }
 
-const recentAtMost = 20;
+const MAX_RECENT_RUNS = 20;
 
 export function recentRuns({ client, place }: Session, cluster: string): Promise<RunSummary[]> {
   const query = `WorkflowId = '${recoveryWorkflowId(cluster)}'`;
   return translated({ place, cluster, doing: `list the recoveries of ${cluster}` }, async () => {
     const runs: RunSummary[] = [];
-    for await (const info of client.workflow.list({ query, pageSize: recentAtMost })) {
+    for await (const info of client.workflow.list({ query, pageSize: MAX_RECENT_RUNS })) {
       const [incident] = info.searchAttributes['IncidentState'] ?? [];
       runs.push({ ...summarize(info, cluster), ...(incident ? { incident: String(incident) } : {}) });
-      if (runs.length === recentAtMost) break;
+      if (runs.length === MAX_RECENT_RUNS) break;
     }
     return runs.sort((a, b) => b.startedAt.getTime() - a.startedAt.getTime());
   });
@@ -101,7 +101,7 @@ function summarize(info: WorkflowInfo, cluster: string): RunSummary {
 }
 
 export async function stateOf(session: Session, run: RunRef): Promise<RunState> {
-  const state = await ask(session, run, stateQuery, 'query the state of');
+  const state = await queryRun(session, run, stateQuery, 'query the state of');
   const running = state.steps.find((step) => step.state === 'running');
   if (!running) return state;
   // Best effort: the state is useful without these details.
@@ -112,7 +112,7 @@ export async function stateOf(session: Session, run: RunRef): Promise<RunState> 
   return state;
 }
 
-export function ask<Answer>(
+export function queryRun<Answer>(
   session: Session,
   run: RunRef,
   query: QueryDefinition<Answer>,
@@ -141,7 +141,7 @@ export function send<Answer, Sent>(
  * The update ID is a hash of the entire approval response. A response that is sent or pasted twice counts once, while
  * one that is signed again, or repeated after a withdrawal, counts as new.
  */
-export function vote(session: Session, run: RunRef, cast: Vote): Promise<VoteAnswer | string> {
+export function vote(session: Session, run: RunRef, cast: ApprovalResponse): Promise<ApprovalResult | string> {
   const hash = createHash('sha256').update(canonicalize(cast) ?? '');
   return send(session, run, voteUpdate, cast, `vote:${cast.gate}:${hash.digest('hex')}`);
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ScheduleDescription, ScheduleHandle } from '@temporalio/client';
-import { readLook } from '../../worker/scheduled-checks.ts';
+import { readCheckResult } from '../../worker/scheduled-checks.ts';
 import { type HealthCheckInput, healthCheckScheduleId, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { ScheduleGateway, ScheduleView } from '../gateway.ts';
@@ -64,9 +64,9 @@ async function lastResult(
   const workflow = info.recentActions.at(-1)?.action.workflow;
   if (!workflow) return undefined;
   const check = { workflowId: workflow.workflowId, runId: workflow.firstExecutionRunId };
-  const look = await readLook(client, place.namespace, check).catch(() => undefined);
-  if (!look) return undefined;
-  const { findings, recovery, notProposed } = look;
+  const checkResult = await readCheckResult(client, place.namespace, check).catch(() => undefined);
+  if (!checkResult) return undefined;
+  const { findings, recovery, notProposed } = checkResult;
   return {
     findings: findings.map(({ code, node }) => (node === undefined ? code : `${code} on ${node}`)),
     ...(recovery ? { recovery: recovery.sentence } : {}),

@@ -1,9 +1,9 @@
 import type { Connection } from '@temporalio/client';
 import { searchAttributeNames } from '../../domain/search-attributes.ts';
-import { areAttributesThere } from '../../worker/check-namespace.ts';
+import { hasSearchAttributes } from '../../worker/check-namespace.ts';
 import { registerSearchAttributes } from '../../worker/search-attributes.ts';
 import { failure } from '../failure.ts';
-import type { SearchAttributeGateway, TemporalPlace } from '../gateway.ts';
+import type { SearchAttributeGateway, TemporalTarget } from '../gateway.ts';
 import type { Session } from './connect.ts';
 import { withinDeadline } from './delivered.ts';
 import { grpcCodes, isGrpcCode, translate, translated } from './errors.ts';
@@ -39,14 +39,14 @@ async function missing({ place: { namespace } }: Session, connection: Connection
     const { customAttributes } = await connection.operatorService.listSearchAttributes({ namespace });
     return searchAttributeNames.filter((name) => customAttributes[name] === undefined);
   } catch (error) {
-    const areThere = await areAttributesThere({ connection, namespace });
+    const areThere = await hasSearchAttributes({ connection, namespace });
     if (areThere === undefined) throw error;
     return areThere ? [] : [...searchAttributeNames];
   }
 }
 
 /** The command that registers the search attributes, which differs on Temporal Cloud. */
-export function howToRegister({ address, namespace, cli = 'temporal' }: TemporalPlace): string {
+export function howToRegister({ address, namespace, cli = 'temporal' }: TemporalTarget): string {
   const isCloud = /\.(tmprl\.cloud|temporal\.io)(:\d+)?$/.test(address);
   if (!isCloud) {
     const each = searchAttributeNames.map((name) => `--name ${name} --type Keyword`);

@@ -11,7 +11,7 @@ export async function startRecovery(
   session: Session,
   request: RecoveryRequest,
   runbook: string,
-  isAgain = false,
+  isRetry = false,
 ): Promise<StartedRun> {
   const { cluster } = request;
   const workflowId = recoveryWorkflowId(cluster);
@@ -32,7 +32,7 @@ export async function startRecovery(
     const open = await newestRun(session, cluster);
     if (open && !open.closedAt) return join(session, request, runbook, open);
     // The run has closed in the meantime, so there is nothing to join.
-    if (!isAgain) return startRecovery(session, request, runbook, true);
+    if (!isRetry) return startRecovery(session, request, runbook, true);
     throw failure('TimedOut', {
       what: `Could not start a recovery of ${cluster}: other recoveries were starting and finishing at the same time.`,
       next: 'Try again.',

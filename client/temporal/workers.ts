@@ -1,8 +1,8 @@
-import { asksForWork, queueTypes } from '../../worker/pollers.ts';
+import { isPolling, queueTypes } from '../../worker/pollers.ts';
 import { clusterQueue, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { RunningWorker } from '../gateway.ts';
-import { whereOf } from '../render/place.ts';
+import { describeTarget } from '../render/place.ts';
 import { cancelled, sleep } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
 import { withinDeadline } from './delivered.ts';
@@ -50,10 +50,10 @@ export async function listWorkers(session: Session, cluster?: string): Promise<R
   const pollers = await (cluster === undefined
     ? pollersOf(session, runbookQueue, queueTypes.workflow)
     : pollersOf(session, clusterQueue(cluster), queueTypes.activity));
-  return pollers && [...new Set(pollers)].toSorted().map(workerNamed);
+  return pollers && [...new Set(pollers)].toSorted().map(parseWorkerIdentity);
 }
 
-function workerNamed(identity: string): RunningWorker {
+function parseWorkerIdentity(identity: string): RunningWorker {
   const [, name, version] = /^cpr-worker\/([^/]+\/\d+)(?:\/(.+))?$/.exec(identity) ?? [];
   return { name: name ?? identity, ...(version === undefined ? {} : { version }) };
 }
@@ -61,7 +61,7 @@ function workerNamed(identity: string): RunningWorker {
 function noWorker({ place }: Session, cluster: string, missing: string[]): Error {
   return failure('NoWorker', {
     what: `No worker is polling task queue ${missing.join(' and ')}.`,
-    where: whereOf(place),
+    where: describeTarget(place),
     next: missing.includes(runbookQueue)
       ? 'Run `cpr worker` to start one, or `cpr dev` to start one with its own Temporal server.'
       : `A worker is running, but not for ${cluster}. Start one with a clusters.yaml that lists ${cluster}.`,
@@ -85,7 +85,7 @@ async function pollersOf(
     const { pollers } = await withinDeadline(session, () =>
       client.workflowService.describeTaskQueue(request),
     );
-    const running = (pollers ?? []).filter((poller) => asksForWork(poller));
+    const running = (pollers ?? []).filter((poller) => isPolling(poller));
     return running.map(({ identity }) => identity ?? '');
   } catch (error) {
     // Some users can start runs but not describe task queues.

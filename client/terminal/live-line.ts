@@ -25,7 +25,7 @@ export function liveLine(io: Io, wanted: boolean): LiveLine {
     redraw(draw) {
       if (!shown) return () => {};
       update = () => {
-        const lines = fitting(draw(), io);
+        const lines = fitToTerminal(draw(), io);
         clear();
         io.err(lines.join('\n'));
         rows = lines.length;
@@ -50,7 +50,7 @@ export function liveLine(io: Io, wanted: boolean): LiveLine {
  * Fits text to the terminal, because wrapped or scrolled lines cannot be redrawn. If there are too many lines, keeps
  * the last ones, which contain the next step.
  */
-function fitting(text: string, { columns, rows = 24 }: Io): string[] {
+function fitToTerminal(text: string, { columns, rows = 24 }: Io): string[] {
   const lines = text.split('\n').map((line) => {
     const bare = stripVTControlCharacters(line);
     return bare.length <= columns ? line : cut(bare, columns);

@@ -2,7 +2,7 @@ import type { GlobalOptions, Io } from '../context.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { CommandFailure } from '../failure.ts';
 import { findTopics, readManual } from '../manual.ts';
-import { labelled } from '../render/labelled.ts';
+import { labeled } from '../render/labelled.ts';
 import { printable, type Style, styleFor, wrapKeepingCode } from '../render/text.ts';
 
 /** Prints a failure to stderr in the requested format, and returns its exit code. */
@@ -32,9 +32,9 @@ function errorText({ code, text }: CommandFailure, style: Style, live: boolean):
   return [
     style.red(live ? wrapKeepingCode(message) : message),
     ...rest.map((line) => (live ? wrapKeepingCode(line, '  ') : `  ${line}`)),
-    labelled('Where', where, style),
-    labelled('Reason', isExplained ? '' : reason, style),
-    labelled('Next', next, style, isExplained ? [`cpr explain ${reason}`] : []),
+    labeled('Where', where, style),
+    labeled('Reason', isExplained ? '' : reason, style),
+    labeled('Next', next, style, isExplained ? [`cpr explain ${reason}`] : []),
   ]
     .filter((part) => part !== '')
     .join('\n');

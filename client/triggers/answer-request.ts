@@ -1,25 +1,25 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Triggers } from '../../worker/config/site.ts';
 import type { Logger } from '../../worker/logger.ts';
-import type { Answer, Api, Desk } from './api.ts';
-import { type Limits, networkOf, type Take } from './limits.ts';
-import { addressOf, proveCaller } from './prove-caller.ts';
+import type { ApiResponse, Api, ApiDependencies } from './api.ts';
+import { type Limits, networkOf, type RateLimiter } from './limits.ts';
+import { addressOf, authenticateCaller } from './prove-caller.ts';
 import { discardBody, readBody, readTarget, type Refusal, type Target } from './read-request.ts';
-import { refusalFrom, refusePlainly } from './refuse.ts';
+import { refusalFrom, defaultErrorResponse } from './refuse.ts';
 
 /** The dependencies of the request handler. */
-export interface Service extends Desk {
+export interface Service extends ApiDependencies {
   triggers: Triggers;
   /** In routing order: the first match handles the request. */
   apis: readonly Api[];
   log: Logger;
   limits: Limits;
-  takeOfAddress: Take;
-  takeOfCaller: Take;
+  addressLimiter: RateLimiter;
+  callerLimiter: RateLimiter;
 }
 
 /** Log fields for a request, in addition to the response. */
-interface Heard {
+interface RequestLog {
   caller?: string;
   refused?: string;
   /** Logged but never sent to the client: it may contain host names. */
@@ -29,84 +29,84 @@ interface Heard {
 }
 
 /** Never throws. */
-export async function answerRequest(
+export async function handleRequest(
   request: IncomingMessage,
   response: ServerResponse,
   service: Service,
 ): Promise<void> {
-  const began = performance.now();
+  const startedAt = performance.now();
   const from = addressOf(request.socket);
   const target = readTarget(request);
   const { path } = target;
   const api = service.apis.find((one) => one.owns(path));
-  const heard: Heard = {};
-  let answer: Answer;
+  const requestLog: RequestLog = {};
+  let answer: ApiResponse;
   try {
-    answer = await answerOf(request, target, api, service, heard);
+    answer = await routeRequest(request, target, api, service, requestLog);
   } catch (error) {
     const { problem, sentence, because } = refusalFrom(error);
-    Object.assign(heard, { refused: sentence, because });
+    Object.assign(requestLog, { refused: sentence, because });
     answer = refusalOf(api, { problem, sentence });
   }
   send(response, answer);
-  if (heard.isRepeated) return;
+  if (requestLog.isRepeated) return;
   const { method } = request;
   const { status } = answer;
-  const ms = Math.round(performance.now() - began);
-  const { caller, refused, because } = heard;
+  const ms = Math.round(performance.now() - startedAt);
+  const { caller, refused, because } = requestLog;
   const line = { from, caller, method, path: path.slice(0, 400), status, ms, refused, because };
-  service.log[status >= 500 ? 'error' : refused === undefined ? 'info' : 'warn'](line, saidIn(answer));
+  service.log[status >= 500 ? 'error' : refused === undefined ? 'info' : 'warn'](line, logMessageOf(answer));
 }
 
-async function answerOf(
+async function routeRequest(
   request: IncomingMessage,
   target: Target & { refusal?: Refusal },
   api: Api | undefined,
   service: Service,
-  heard: Heard,
-): Promise<Answer> {
+  requestLog: RequestLog,
+): Promise<ApiResponse> {
   const from = addressOf(request.socket);
   const refuse = async (refusal: Refusal) => {
-    heard.refused = refusal.sentence;
+    requestLog.refused = refusal.sentence;
     await discardBody(request, service.limits);
     return refusalOf(api, refusal);
   };
-  const ofAddress = service.takeOfAddress(networkOf(from));
-  if (ofAddress !== 'taken') {
-    heard.isRepeated = ofAddress === 'still empty';
+  const addressLimit = service.addressLimiter(networkOf(from));
+  if (addressLimit !== 'taken') {
+    requestLog.isRepeated = addressLimit === 'still empty';
     return refuse(tooMany(`from ${from}`));
   }
-  const proved = await proveCaller(request, service.triggers);
-  if ('refused' in proved) return refuse({ problem: 'NotProved', sentence: proved.refused });
-  const caller = `${proved.name} (${from})`;
-  heard.caller = caller;
-  const ofCaller = service.takeOfCaller(proved.name);
-  if (ofCaller !== 'taken') {
-    heard.isRepeated = ofCaller === 'still empty';
-    return refuse(tooMany(`from ${proved.name}`));
+  const identity = await authenticateCaller(request, service.triggers);
+  if ('refused' in identity) return refuse({ problem: 'NotProved', sentence: identity.refused });
+  const caller = `${identity.name} (${from})`;
+  requestLog.caller = caller;
+  const callerLimit = service.callerLimiter(identity.name);
+  if (callerLimit !== 'taken') {
+    requestLog.isRepeated = callerLimit === 'still empty';
+    return refuse(tooMany(`from ${identity.name}`));
   }
   if (target.refusal) return refuse(target.refusal);
   if (!api) return refuse({ problem: 'NotFound', sentence: `Path not found: ${target.path}.` });
   const read = await readBody(request, service.limits);
   if ('problem' in read) {
-    heard.refused = read.sentence;
+    requestLog.refused = read.sentence;
     return refusalOf(api, read);
   }
   const { path, query, base } = target;
   const call = { method: request.method ?? '', path, query, base, caller, body: read.body };
   const { clusters, connect, limits } = service;
-  return within(limits.answerMs, () => api.answer(call, { clusters, connect }));
+  return withTimeout(limits.responseTimeoutMs, () => api.handle(call, { clusters, connect }));
 }
 
-function refusalOf(api: Api | undefined, { problem, sentence }: Refusal): Answer {
-  return api ? api.refuse(problem, sentence) : refusePlainly(problem, sentence);
+function refusalOf(api: Api | undefined, { problem, sentence }: Refusal): ApiResponse {
+  return api ? api.refuse(problem, sentence) : defaultErrorResponse(problem, sentence);
 }
 
 function tooMany(whose: string): Refusal {
   return { problem: 'TooMany', sentence: `Too many requests ${whose}. Try again in a few seconds.` };
 }
 
-function within<T>(ms: number, work: () => Promise<T>): Promise<T> {
+function withTimeout<T>(ms: number, work: () => Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new Error('The request timed out.')), ms);
     work()
@@ -116,7 +116,7 @@ function within<T>(ms: number, work: () => Promise<T>): Promise<T> {
 }
 
 /** One request per connection, so that clients cannot hold one open and certificates are verified every time. */
-function send(response: ServerResponse, { status, headers, body = '' }: Answer): void {
+function send(response: ServerResponse, { status, headers, body = '' }: ApiResponse): void {
   const isText = typeof body === 'string';
   const bytes = Buffer.from(isText ? body : `${JSON.stringify(body, null, 2)}\n`);
   response.writeHead(status, {
@@ -132,9 +132,9 @@ function send(response: ServerResponse, { status, headers, body = '' }: Answer):
 }
 
 /** Extracts the response's message for the log. */
-function saidIn({ status, body }: Answer): string {
+function logMessageOf({ status, body }: ApiResponse): string {
   if (typeof body === 'string') return body.split('\n', 1)[0]!.slice(0, 400) || `responded with ${status}`;
   const { sentence, error } = (body ?? {}) as { sentence?: unknown; error?: { message?: unknown } };
-  const said = sentence ?? error?.message;
-  return typeof said === 'string' ? said : `responded with ${status}`;
+  const text = sentence ?? error?.message;
+  return typeof text === 'string' ? text : `responded with ${status}`;
 }

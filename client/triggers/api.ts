@@ -4,13 +4,13 @@ import type { Gateway } from '../gateway.ts';
 /** An API with its own response and error format: the admin API, the Alertmanager webhook, or the recoveries API. */
 export interface Api {
   owns(path: string): boolean;
-  answer(call: Call, desk: Desk): Promise<Answer>;
+  handle(call: ApiRequest, dependencies: ApiDependencies): Promise<ApiResponse>;
   /** Formats an error for this API's clients, including errors raised before the request is routed to it. */
-  refuse(problem: Problem, sentence: string): Answer;
+  refuse(problem: Problem, sentence: string): ApiResponse;
 }
 
 /** A fully read request from an authenticated caller. */
-export interface Call {
+export interface ApiRequest {
   method: string;
   /** Decoded, without the query. */
   path: string;
@@ -23,7 +23,7 @@ export interface Call {
   caller: string;
 }
 
-export interface Answer {
+export interface ApiResponse {
   status: number;
   headers?: Record<string, string>;
   /** A string is sent as plain text, anything else as JSON. */
@@ -31,7 +31,7 @@ export interface Answer {
 }
 
 /** The dependencies of an API. They include no cluster credentials. */
-export interface Desk {
+export interface ApiDependencies {
   clusters: Record<string, ClusterConfig>;
   /** Fails while Temporal is unreachable, so validate first: an invalid request should be rejected immediately. */
   connect: () => Promise<Gateway>;

@@ -55,29 +55,29 @@ async function read(name: string, file: string): Promise<string> {
  * Reloads the files periodically, because certificates are renewed while the server runs. If they are unusable, such as
  * when only one has been replaced so far, the server keeps its current certificate. Returns a function that stops this.
  */
-export function renewCertificate(
+export function watchCertificate(
   server: Server,
   files: Files,
   { used, everyMs, log }: { used: SecureContextOptions; everyMs: number; log: Logger },
 ): () => void {
   let inUse = JSON.stringify(used);
-  let told = '';
-  const renew = async () => {
+  let lastError = '';
+  const reload = async () => {
     try {
       const context = await readCertificate(files);
       const found = JSON.stringify(context);
-      told = '';
+      lastError = '';
       if (found === inUse) return;
       server.setSecureContext(context);
       inUse = found;
       log.info({ certificate: files.certificate }, 'certificate renewed');
     } catch (error) {
       const { message } = error as Error;
-      if (message !== told) log.error(`${message} The server continues to use its current certificate.`);
-      told = message;
+      if (message !== lastError) log.error(`${message} The server continues to use its current certificate.`);
+      lastError = message;
     }
   };
-  const timer = setInterval(() => void renew(), everyMs);
+  const timer = setInterval(() => void reload(), everyMs);
   timer.unref();
   return () => clearInterval(timer);
 }

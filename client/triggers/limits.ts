@@ -4,47 +4,47 @@ import { isIPv6 } from 'node:net';
 export interface Limits {
   bodyBytes: number;
   /** Timeout for the headers, and again for the body. */
-  withinMs: number;
-  answerMs: number;
+  readTimeoutMs: number;
+  responseTimeoutMs: number;
   connections: number;
-  connectionsFromOneAddress: number;
+  connectionsPerAddress: number;
   /** Rate limits per address and per caller. */
-  address: Allowance;
-  caller: Allowance;
+  address: RateLimit;
+  caller: RateLimit;
 }
 
-interface Allowance {
-  atOnce: number;
-  eachSecond: number;
+interface RateLimit {
+  burst: number;
+  perSecond: number;
 }
 
-export const usualLimits: Limits = {
+export const defaultLimits: Limits = {
   bodyBytes: 1_000_000,
-  withinMs: 5000,
-  answerMs: 60_000,
+  readTimeoutMs: 5000,
+  responseTimeoutMs: 60_000,
   connections: 200,
-  connectionsFromOneAddress: 50,
-  address: { atOnce: 100, eachSecond: 20 },
-  caller: { atOnce: 50, eachSecond: 5 },
+  connectionsPerAddress: 50,
+  address: { burst: 100, perSecond: 20 },
+  caller: { burst: 50, perSecond: 5 },
 };
 
 /** How many addresses or callers are tracked. The least recently seen is evicted first. */
-const rememberedAtMost = 10_000;
+const MAX_BUCKETS = 10_000;
 
-export type Take = (name: string) => 'taken' | 'empty' | 'still empty';
+export type RateLimiter = (name: string) => 'taken' | 'empty' | 'still empty';
 
 /** One token bucket per name. `still empty` means that the previous request was also refused and already logged. */
-export function tokenBuckets({ atOnce, eachSecond }: Allowance, now = () => performance.now()): Take {
+export function tokenBuckets({ burst, perSecond }: RateLimit, now = () => performance.now()): RateLimiter {
   const buckets = new Map<string, { left: number; at: number; refused: boolean }>();
   return (name) => {
     const at = now();
-    const before = buckets.get(name) ?? { left: atOnce, at, refused: false };
-    const left = Math.min(atOnce, before.left + ((at - before.at) / 1000) * eachSecond);
+    const before = buckets.get(name) ?? { left: burst, at, refused: false };
+    const left = Math.min(burst, before.left + ((at - before.at) / 1000) * perSecond);
     const isTaken = left >= 1;
     // Reinsert, so that the first map entry is always the least recently seen.
     buckets.delete(name);
     buckets.set(name, { left: isTaken ? left - 1 : left, at, refused: !isTaken });
-    if (buckets.size > rememberedAtMost) buckets.delete(buckets.keys().next().value!);
+    if (buckets.size > MAX_BUCKETS) buckets.delete(buckets.keys().next().value!);
     if (isTaken) return 'taken';
     return before.refused ? 'still empty' : 'empty';
   };

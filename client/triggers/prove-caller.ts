@@ -3,39 +3,39 @@ import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { BlockList } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { writtenText } from '../../domain/written-text.ts';
+import { decodeTextFile } from '../../domain/written-text.ts';
 import type { Triggers } from '../../worker/config/site.ts';
 
 /** A shorter token could be guessed. */
-const TOKEN_LENGTH = 20;
+const MIN_TOKEN_LENGTH = 20;
 
 const thisHost = new BlockList();
 thisHost.addSubnet('127.0.0.0', 8);
 thisHost.addAddress('::1', 'ipv6');
 
 /** Headers added by proxies, or by browsers on cross-site requests. */
-const sentOn = ['forwarded', 'x-forwarded-for', 'x-real-ip', 'via', 'origin', 'sec-fetch-site'];
+const forwardingHeaders = ['forwarded', 'x-forwarded-for', 'x-real-ip', 'via', 'origin', 'sec-fetch-site'];
 
 /** Returns the caller's name, or the reason why authentication failed. */
-export async function proveCaller(
+export async function authenticateCaller(
   request: IncomingMessage,
   triggers: Triggers,
 ): Promise<{ name: string } | { refused: string }> {
   const { authorization } = request.headers;
-  if (authorization !== undefined) return proveToken(authorization, triggers);
+  if (authorization !== undefined) return authenticateToken(authorization, triggers);
   const name = callerOfCertificate(request.socket as TLSSocket, triggers);
   // A browser presents its certificate for any page that triggers a request, and adds that page's origin.
   if (name !== undefined && request.headers.origin === undefined) return { name };
-  if (!isFromThisHost(request)) return { refused: howToProve };
+  if (!isFromThisHost(request)) return { refused: authenticationRequired };
   return triggers.fromThisHost
     ? { name: 'this host' }
-    : { refused: `${howToProve} The inventory does not allow unauthenticated requests from this host.` };
+    : { refused: `${authenticationRequired} The inventory does not allow unauthenticated requests from this host.` };
 }
 
-const howToProve =
+const authenticationRequired =
   'Authentication required: send an `Authorization: Bearer TOKEN` header or a client certificate.';
 
-async function proveToken(
+async function authenticateToken(
   authorization: string,
   { callers }: Triggers,
 ): Promise<{ name: string } | { refused: string }> {
@@ -53,8 +53,8 @@ async function proveToken(
 async function readTokens(callers: Triggers['callers']): Promise<{ name: string; token: string }[]> {
   const read = Object.entries(callers).map(async ([name, caller]) => {
     const bytes = 'token' in caller ? await readFile(caller.token).catch(() => undefined) : undefined;
-    const token = bytes === undefined ? '' : writtenText(bytes).trim();
-    return token.length < TOKEN_LENGTH ? [] : [{ name, token }];
+    const token = bytes === undefined ? '' : decodeTextFile(bytes).trim();
+    return token.length < MIN_TOKEN_LENGTH ? [] : [{ name, token }];
   });
   return (await Promise.all(read)).flat();
 }
@@ -65,7 +65,7 @@ export async function unusableTokens({ callers }: Triggers): Promise<string[]> {
   return Object.entries(callers).flatMap(([name, caller]) =>
     'token' in caller && usable.every((one) => one.name !== name)
       ? [
-          `${name} cannot authenticate: ${caller.token} must contain a token of at least ${TOKEN_LENGTH} characters`,
+          `${name} cannot authenticate: ${caller.token} must contain a token of at least ${MIN_TOKEN_LENGTH} characters`,
         ]
       : [],
   );
@@ -92,7 +92,7 @@ function callerOfCertificate(socket: TLSSocket, { callers }: Triggers): string |
 function isFromThisHost({ socket, headers }: IncomingMessage): boolean {
   const address = addressOf(socket);
   const isLoopback = thisHost.check(address, address.includes(':') ? 'ipv6' : 'ipv4');
-  return isLoopback && sentOn.every((name) => headers[name] === undefined);
+  return isLoopback && forwardingHeaders.every((name) => headers[name] === undefined);
 }
 
 /** Converts an IPv4-mapped IPv6 address to plain IPv4 notation. */

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { Call, Problem } from './api.ts';
+import type { ApiRequest, Problem } from './api.ts';
 import type { Limits } from './limits.ts';
 
 export interface Refusal {
@@ -7,20 +7,20 @@ export interface Refusal {
   sentence: string;
 }
 
-export type Target = Pick<Call, 'path' | 'query' | 'base'>;
+export type Target = Pick<ApiRequest, 'path' | 'query' | 'base'>;
 
 /** Never throws: an invalid path yields a refusal, formatted by the API that appears to own the path. */
 export function readTarget({ url = '', headers }: IncomingMessage): Target & { refusal?: Refusal } {
-  const [written = '', ...rest] = url.split('?');
+  const [rawPath = '', ...rest] = url.split('?');
   const query = new URLSearchParams(rest.join('?'));
   const { host = '' } = headers;
   const isHost = /^[\w.-]+(:\d+)?$|^\[[0-9a-f:.]+\](:\d+)?$/i.test(host);
-  const target = { path: written.replaceAll(/\/{2,}/g, '/'), query, base: `https://${host}` };
+  const target = { path: rawPath.replaceAll(/\/{2,}/g, '/'), query, base: `https://${host}` };
   const refuse = (sentence: string) => ({ ...target, refusal: { problem: 'BadRequest' as const, sentence } });
   if (!isHost) return refuse('The `Host` header must identify this server.');
-  if (!written.startsWith('/')) return refuse('The request path must start with `/`.');
+  if (!rawPath.startsWith('/')) return refuse('The request path must start with `/`.');
   // These would become separators when decoded.
-  if (/%2f|%5c/i.test(written)) return refuse('The path must not contain an encoded slash.');
+  if (/%2f|%5c/i.test(rawPath)) return refuse('The path must not contain an encoded slash.');
   try {
     const path = decodeURIComponent(target.path);
     // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
@@ -68,7 +68,7 @@ export async function discardBody(request: IncomingMessage, limits: Limits): Pro
 
 function receive(
   request: IncomingMessage,
-  { bodyBytes, withinMs }: Limits,
+  { bodyBytes, readTimeoutMs }: Limits,
   keeps: boolean,
 ): Promise<{ bytes: Buffer } | Refusal> {
   return new Promise((resolve) => {
@@ -80,14 +80,14 @@ function receive(
     };
     const tooSlow: Refusal = {
       problem: 'TooSlow',
-      sentence: `The complete request was not received within ${(2 * withinMs) / 1000} s.`,
+      sentence: `The complete request was not received within ${(2 * readTimeoutMs) / 1000} s.`,
     };
     const end = (result: { bytes: Buffer } | Refusal) => {
       clearTimeout(timer);
       request.removeAllListeners('data');
       resolve(result);
     };
-    const timer = setTimeout(() => end(tooSlow), withinMs);
+    const timer = setTimeout(() => end(tooSlow), readTimeoutMs);
     request.on('data', (chunk: Buffer) => {
       size += chunk.length;
       if (size > bodyBytes) chunks.length = 0;

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { failureFrom } from '../failure.ts';
-import type { Answer, Problem } from './api.ts';
+import type { ApiResponse, Problem } from './api.ts';
 import type { Refusal } from './read-request.ts';
 
 export const statusOf = {
@@ -16,12 +16,12 @@ export const statusOf = {
 } as const satisfies Record<Problem, number>;
 
 /** The error format of the recoveries API, also used for paths that no API owns. */
-export function refusePlainly(problem: Problem, sentence: string): Answer {
+export function defaultErrorResponse(problem: Problem, sentence: string): ApiResponse {
   return { status: statusOf[problem], body: { error: { code: problem, message: sentence } } };
 }
 
 /** Describes the first validation error, which is enough to locate the problem. */
-export function faultIn({ issues }: z.ZodError): string {
+export function firstValidationError({ issues }: z.ZodError): string {
   const [first] = issues;
   const path = first?.path.join('.') ?? '';
   return `${path === '' ? '' : `\`${path.slice(0, 100)}\`: `}${first?.message ?? 'invalid value'}`;

@@ -4,13 +4,13 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { failure } from '../failure.ts';
-import { answerRequest, type Service } from './answer-request.ts';
-import { readCertificate, renewCertificate } from './certificate.ts';
-import { type Limits, networkOf, tokenBuckets, usualLimits } from './limits.ts';
+import { handleRequest, type Service } from './answer-request.ts';
+import { readCertificate, watchCertificate } from './certificate.ts';
+import { type Limits, networkOf, tokenBuckets, defaultLimits } from './limits.ts';
 import { addressOf, unusableTokens } from './prove-caller.ts';
-import { refusePlainly } from './refuse.ts';
+import { defaultErrorResponse } from './refuse.ts';
 
-export interface ServerOptions extends Omit<Service, 'limits' | 'takeOfAddress' | 'takeOfCaller'> {
+export interface ServerOptions extends Omit<Service, 'limits' | 'addressLimiter' | 'callerLimiter'> {
   limits?: Partial<Limits>;
   /** How often the certificate files are reloaded. */
   rereadMs?: number;
@@ -25,12 +25,12 @@ export interface TriggerServer {
 /** Throws `BadConfiguration` or `AddressTaken` if it cannot listen. */
 export async function startServer(options: ServerOptions): Promise<TriggerServer> {
   const { triggers, log, rereadMs = 10_000 } = options;
-  const limits = { ...usualLimits, ...options.limits };
+  const limits = { ...defaultLimits, ...options.limits };
   const service: Service = {
     ...options,
     limits,
-    takeOfAddress: tokenBuckets(limits.address),
-    takeOfCaller: tokenBuckets(limits.caller),
+    addressLimiter: tokenBuckets(limits.address),
+    callerLimiter: tokenBuckets(limits.caller),
   };
   const certificate = await readCertificate(triggers);
   const server = createServer({
@@ -38,33 +38,33 @@ export async function startServer(options: ServerOptions): Promise<TriggerServer
     // An untrusted certificate does not authenticate, but a client may send one along with a token.
     requestCert: triggers.clientAuthorities !== undefined,
     rejectUnauthorized: false,
-    handshakeTimeout: limits.withinMs,
-    headersTimeout: limits.withinMs,
-    requestTimeout: 2 * limits.withinMs,
+    handshakeTimeout: limits.readTimeoutMs,
+    headersTimeout: limits.readTimeoutMs,
+    requestTimeout: 2 * limits.readTimeoutMs,
     connectionsCheckingInterval: 500,
     maxHeaderSize: 16_384,
     // Checked later, to return a descriptive error.
     requireHostHeader: false,
   });
   server.maxConnections = limits.connections;
-  const connections = trackConnections(server, limits.connectionsFromOneAddress);
-  const answering = new Set<ServerResponse>();
+  const connections = trackConnections(server, limits.connectionsPerAddress);
+  const inFlight = new Set<ServerResponse>();
   server.on('request', (request, response) => {
-    answering.add(response);
-    response.once('close', () => answering.delete(response));
-    void answerRequest(request, response, service);
+    inFlight.add(response);
+    response.once('close', () => inFlight.delete(response));
+    void handleRequest(request, response, service);
   });
-  server.on('clientError', answerUnreadable);
+  server.on('clientError', handleClientError);
   for (const sentence of await unusableTokens(triggers)) log.warn(sentence);
   await listen(server, triggers.listen);
-  const stopRenewing = renewCertificate(server, triggers, { used: certificate, everyMs: rereadMs, log });
+  const stopReloading = watchCertificate(server, triggers, { used: certificate, everyMs: rereadMs, log });
   return {
     port: (server.address() as AddressInfo).port,
     stop: async () => {
-      stopRenewing();
+      stopReloading();
       const closed = once(server, 'close');
       server.close();
-      await Promise.all([...answering].map((response) => once(response, 'close')));
+      await Promise.all([...inFlight].map((response) => once(response, 'close')));
       // Connections with incomplete requests would otherwise keep the server alive.
       for (const socket of connections) socket.destroy();
       await closed;
@@ -92,7 +92,7 @@ async function listen(server: Server, address: string): Promise<void> {
 }
 
 /** Limits connections per address. Returns all open connections, including those that have sent nothing yet. */
-function trackConnections(server: Server, atMostOfOne: number): Set<Socket> {
+function trackConnections(server: Server, maxPerAddress: number): Set<Socket> {
   const open = new Set<Socket>();
   const counts = new Map<string, number>();
   server.on('connection', (socket: Socket) => {
@@ -106,20 +106,20 @@ function trackConnections(server: Server, atMostOfOne: number): Set<Socket> {
       if (left === 0) counts.delete(address);
       else counts.set(address, left);
     });
-    if (count > atMostOfOne) socket.destroy();
+    if (count > maxPerAddress) socket.destroy();
   });
   return open;
 }
 
 /** Handles requests that Node could not parse or that timed out. The target API is not known at this point. */
-function answerUnreadable(error: NodeJS.ErrnoException, socket: Duplex): void {
+function handleClientError(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (!socket.writable || error.code === 'ECONNRESET') return void socket.destroy();
   const { status, body } =
     error.code === 'ERR_HTTP_REQUEST_TIMEOUT'
-      ? refusePlainly('TooSlow', 'The complete request was not received in time.')
+      ? defaultErrorResponse('TooSlow', 'The complete request was not received in time.')
       : error.code === 'HPE_HEADER_OVERFLOW'
-        ? refusePlainly('TooLarge', 'The request headers exceed the limit of 16 kB.')
-        : refusePlainly('BadRequest', 'Not a valid HTTP/1.1 request.');
+        ? defaultErrorResponse('TooLarge', 'The request headers exceed the limit of 16 kB.')
+        : defaultErrorResponse('BadRequest', 'Not a valid HTTP/1.1 request.');
   const text = JSON.stringify(body);
   const head = `HTTP/1.1 ${status} Refused\r\ncontent-type: application/json\r\ncontent-length: ${text.length}\r\nconnection: close`;
   socket.end(`${head}\r\n\r\n${text}`);

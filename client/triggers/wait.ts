@@ -1,5 +1,5 @@
 import { phases } from '../../domain/pages/run-summary.ts';
-import { votesMissing } from '../../domain/people/gate.ts';
+import { missingApprovals } from '../../domain/people/gate.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { plural } from '../render/text.ts';
 
@@ -19,7 +19,7 @@ export function waitOf(cluster: string, state: RunState | undefined): Wait {
       next: `cpr status ${cluster}`,
     };
   if (phase === 'waiting-for-approval' && gate) {
-    const approvals = plural(votesMissing(gate), gate.mode === 'signed' ? 'signed approval' : 'approval');
+    const approvals = plural(missingApprovals(gate), gate.mode === 'signed' ? 'signed approval' : 'approval');
     return { waitsFor: `${approvals} until ${gate.deadline}`, next: `cpr approve ${cluster}` };
   }
   if (paused)

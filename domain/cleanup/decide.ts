@@ -1,9 +1,9 @@
 import type { Evidence } from '../cluster/reading.ts';
-import { factOfLease, leftLeases, type LeftLeases } from '../lease/left.ts';
-import { ageObjection, apiObjection } from '../run/guards/look.ts';
+import { describeOverride, findLeftoverOverrides, type LeftoverOverrides } from '../lease/left.ts';
+import { checkObservationAge, checkApiReachable } from '../run/guards/look.ts';
 import type { Plan } from '../run/plan.ts';
 import type { Refuse, Verdict, Wait } from '../run/verdict.ts';
-import { evidenceOf, judgeNode, type NodeQuestion, type Tidying } from './node.ts';
+import { evidenceOf, judgeNode, type NodeQuestion, type NodeCleanup } from './node.ts';
 import { judgePauses, type PausesFound } from './pauses.ts';
 import { planCleanup } from './plan.ts';
 import { refuse, refuseFor } from './refusals.ts';
@@ -31,38 +31,38 @@ export interface CleanupDecision extends NodeQuestion {
  * annotation but was modified afterwards (`LeaseForeign`).
  */
 export function decideCleanup(decision: CleanupDecision, digestOf: (plan: Plan) => string): Verdict {
-  const early = ageObjection(decision.observation, decision.now) ?? apiObjection(decision.observation);
+  const early = checkObservationAge(decision.observation, decision.now) ?? checkApiReachable(decision.observation);
   if (early) return refuseFor(early);
-  const found = findLeft(decision);
+  const found = findLeftovers(decision);
   const { leases, pauses, onNode } = found;
-  const isCluster = leases.held.length > 0 || pauses.due.length > 0;
-  if (onNode.kind === 'tidying' || (isCluster && onNode.reason !== 'UnknownNode'))
-    return planned(decision, found, digestOf);
-  return onNode.reason === 'NothingLeft' ? (leaseRefusal(leases) ?? pauses.barred ?? onNode) : onNode;
+  const hasClusterLeftovers = leases.held.length > 0 || pauses.resumable.length > 0;
+  if (onNode.kind === 'tidying' || (hasClusterLeftovers && onNode.reason !== 'UnknownNode'))
+    return proceedWithPlan(decision, found, digestOf);
+  return onNode.reason === 'NothingLeft' ? (overrideRefusal(leases) ?? pauses.refusal ?? onNode) : onNode;
 }
 
-function findLeft(decision: CleanupDecision): Found {
+function findLeftovers(decision: CleanupDecision): FoundLeftovers {
   const { observation, about, open, leaseWatched } = decision;
   return {
-    leases: about ? noLeases : leftLeases(observation.lentSettings, leaseWatched),
-    pauses: about === 'node' ? { due: [], evidence: [] } : judgePauses(observation, open),
+    leases: about ? noOverrides : findLeftoverOverrides(observation.lentSettings, leaseWatched),
+    pauses: about === 'node' ? { resumable: [], evidence: [] } : judgePauses(observation, open),
     onNode: about === 'pauses' ? nothingPaused(observation.cluster) : judgeNode(decision),
   };
 }
 
-const noLeases: LeftLeases = { held: [], changed: [], unread: [] };
+const noOverrides: LeftoverOverrides = { held: [], changed: [], unread: [] };
 
 function nothingPaused(cluster: string): Refuse {
   return refuse('NothingLeft', `no finished run left health checks paused on ${cluster}`, []);
 }
 
-interface Found {
-  leases: LeftLeases;
+interface FoundLeftovers {
+  leases: LeftoverOverrides;
   pauses: PausesFound;
-  onNode: Tidying | Refuse | Wait;
+  onNode: NodeCleanup | Refuse | Wait;
 }
 
-function leaseRefusal({ changed, unread }: LeftLeases): Refuse | undefined {
+function overrideRefusal({ changed, unread }: LeftoverOverrides): Refuse | undefined {
   const [first] = changed;
   if (first) {
     const because = `${first.target} has a temporary override but was modified afterwards`;
@@ -73,13 +73,13 @@ function leaseRefusal({ changed, unread }: LeftLeases): Refuse | undefined {
   return refuse('EvidenceIncomplete', because, unread.flatMap(evidenceOfSetting));
 }
 
-function evidenceOfSetting({ facts, source }: LeftLeases['changed'][number]): Evidence[] {
+function evidenceOfSetting({ facts, source }: LeftoverOverrides['changed'][number]): Evidence[] {
   return facts.map((fact) => ({ fact, source }));
 }
 
-function planned(
+function proceedWithPlan(
   { observation, runId, scripts }: CleanupDecision,
-  found: Found,
+  found: FoundLeftovers,
   digestOf: (plan: Plan) => string,
 ): Verdict {
   const { leases, pauses, onNode } = found;
@@ -89,17 +89,17 @@ function planned(
     cluster: observation.cluster,
     because,
     ...(node ? { onNode: { node: node.master.name, runs: node.left.runs, etcd: node.left.etcd } } : {}),
-    stays: staying(found),
+    stays: describeRemaining(found),
     pins: {
       runId,
       scripts: node ? scripts : {},
       ...(node?.bootstrap ? { bootstrap: node.bootstrap } : {}),
       leases: leases.held.map(({ lease, back }) => ({ lease, back })),
-      ...(pauses.due.length > 0 ? { pauses: pauses.due } : {}),
+      ...(pauses.resumable.length > 0 ? { pauses: pauses.resumable } : {}),
     },
   });
   const evidence = [
-    ...leases.held.map(({ lease, source }) => ({ fact: factOfLease(lease), source })),
+    ...leases.held.map(({ lease, source }) => ({ fact: describeOverride(lease), source })),
     ...[...leases.changed, ...leases.unread].flatMap(evidenceOfSetting),
     ...pauses.evidence,
     ...(onNode.kind === 'tidying' ? evidenceOf(onNode) : onNode.evidence),
@@ -107,10 +107,10 @@ function planned(
   return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
 }
 
-function reasonsFor({ leases, pauses, onNode }: Found): string[] {
+function reasonsFor({ leases, pauses, onNode }: FoundLeftovers): string[] {
   const reasons: string[] = [];
-  if (leases.held.length > 0) reasons.push(aboutLeases);
-  if (pauses.due.length > 0) reasons.push(aboutPauses);
+  if (leases.held.length > 0) reasons.push(overrideReason);
+  if (pauses.resumable.length > 0) reasons.push(pauseReason);
   if (onNode.kind === 'tidying')
     reasons.push(
       `Leftovers from finished runs on ${onNode.master.name} could be mistaken for a fault, or cause one.`,
@@ -118,18 +118,18 @@ function reasonsFor({ leases, pauses, onNode }: Found): string[] {
   return reasons;
 }
 
-const aboutLeases = 'A temporary override is still set, and no run or watchdog remains to revert it.';
+const overrideReason = 'A temporary override is still set, and no run or watchdog remains to revert it.';
 
-const aboutPauses =
+const pauseReason =
   'Health checks for the masters are still paused by a finished run, and nothing will resume them automatically.';
 
 /** Omits error text, which could differ in the next observation and invalidate an approval. */
-function staying({ leases: { changed }, pauses: { isLeft }, onNode }: Found): string[] {
+function describeRemaining({ leases: { changed }, pauses: { staysPaused }, onNode }: FoundLeftovers): string[] {
   const settings = changed.map(
     ({ target }) =>
       `${target} has a temporary override but was modified afterwards, so it is left unchanged.`,
   );
-  if (isLeft) settings.push('Health checks paused by earlier runs stay paused for now: see the evidence.');
+  if (staysPaused) settings.push('Health checks paused by earlier runs stay paused for now: see the evidence.');
   if (onNode.kind === 'tidying' || onNode.reason === 'NothingLeft') return settings;
   return [...settings, 'Any leftovers on nodes stay for now: see the evidence.'];
 }

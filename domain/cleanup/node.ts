@@ -2,17 +2,17 @@ import { classify } from '../cluster/kubelet/classification/classify.ts';
 import { type Leftovers, leftoversOn, runFacts } from '../cluster/kubelet/leftovers.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { type Evidence, valueOf } from '../cluster/reading.ts';
-import { endpointObjection } from '../run/guards/endpoint.ts';
-import { secretObjection, type Situation } from '../run/guards/masters.ts';
-import { scriptsObjection } from '../run/guards/scripts.ts';
-import type { Question } from '../run/runbook.ts';
+import { checkEndpoint } from '../run/guards/endpoint.ts';
+import { checkBootstrapSecret, type Situation } from '../run/guards/masters.ts';
+import { checkScriptHashes } from '../run/guards/scripts.ts';
+import type { DecisionInput } from '../run/runbook.ts';
 import { scriptsOf } from '../run/step.ts';
 import type { Refuse, Wait } from '../run/verdict.ts';
-import type { LeftBootstrap } from './pins.ts';
+import type { LeftoverBootstrap } from './pins.ts';
 import { refuse, refuseFor } from './refusals.ts';
 import { cleanupSteps } from './steps/index.ts';
 
-export interface NodeQuestion extends Omit<Question, 'policy' | 'now'> {
+export interface NodeQuestion extends Omit<DecisionInput, 'policy' | 'now'> {
   /** IDs of the recoveries that are running in Temporal, possibly including this one. */
   open: string[];
 }
@@ -22,9 +22,9 @@ interface Candidate {
   left: Leftovers;
 }
 
-export interface Tidying extends Candidate {
+export interface NodeCleanup extends Candidate {
   kind: 'tidying';
-  bootstrap?: LeftBootstrap;
+  bootstrap?: LeftoverBootstrap;
 }
 
 /**
@@ -37,12 +37,12 @@ export interface Tidying extends Candidate {
  * 4. For a long-lived bootstrap kubeconfig: the server and CA are unambiguous (`EndpointMismatch`) and the secret
  *    exists (`BootstrapSecretMissing`).
  */
-export function judgeNode(decision: NodeQuestion): Tidying | Refuse | Wait {
+export function judgeNode(decision: NodeQuestion): NodeCleanup | Refuse | Wait {
   const { observation } = decision;
   const chosen = chooseNode(decision);
   if ('kind' in chosen) return chosen;
-  if (chosen.left.lockHeld) return locked(chosen);
-  return nothingRefusal(chosen, decision) ?? healthRefusal(chosen, observation) ?? tidying(chosen, decision);
+  if (chosen.left.lockHeld) return waitForLock(chosen);
+  return noLeftoversRefusal(chosen, decision) ?? healthRefusal(chosen, observation) ?? planNodeCleanup(chosen, decision);
 }
 
 function chooseNode({ observation, request, open, runId }: NodeQuestion): Candidate | Refuse {
@@ -53,7 +53,7 @@ function chooseNode({ observation, request, open, runId }: NodeQuestion): Candid
     return kubelet ? [{ master, left: leftoversOn(kubelet, others) }] : [];
   });
   if (request.node !== undefined) return namedNode(request.node, observation, candidates);
-  const [first, ...more] = candidates.filter(({ left }) => isAny(left));
+  const [first, ...more] = candidates.filter(({ left }) => hasLeftovers(left));
   if (first && more.length === 0) return first;
   if (first) {
     const names = [first, ...more].map(({ master }) => master.name).join(' and ');
@@ -63,8 +63,8 @@ function chooseNode({ observation, request, open, runId }: NodeQuestion): Candid
       [...evidenceOf(first), ...more.flatMap(evidenceOf)],
     );
   }
-  const unseen = masters.find(({ kubelet }) => !kubelet.known);
-  if (unseen) return unseenRefusal(unseen);
+  const notInspected = masters.find(({ kubelet }) => !kubelet.known);
+  if (notInspected) return notInspectedRefusal(notInspected);
   return refuse('NothingLeft', `no master of ${cluster} has leftovers from earlier runs`, []);
 }
 
@@ -75,17 +75,17 @@ function namedNode(
 ): Candidate | Refuse {
   const master = masters.find((one) => one.name === name);
   if (!master) return refuse('UnknownNode', `${name} is not a master of ${cluster}`, []);
-  return candidates.find((one) => one.master === master) ?? unseenRefusal(master);
+  return candidates.find((one) => one.master === master) ?? notInspectedRefusal(master);
 }
 
-function unseenRefusal({ name, kubelet }: MasterObservation): Refuse {
+function notInspectedRefusal({ name, kubelet }: MasterObservation): Refuse {
   const why = kubelet.known ? '' : kubelet.why;
   return refuse('EvidenceIncomplete', `${name} could not be inspected: ${why}`, [
     { fact: `${name}: ${why}`, source: kubelet.source },
   ]);
 }
 
-function isAny({ runs, credential, lockHeld }: Leftovers): boolean {
+function hasLeftovers({ runs, credential, lockHeld }: Leftovers): boolean {
   return runs.length > 0 || credential?.by !== undefined || lockHeld;
 }
 
@@ -95,7 +95,7 @@ export function evidenceOf({ master, left }: Candidate): Evidence[] {
   return facts.map((fact) => ({ fact, source: master.kubelet.source }));
 }
 
-function locked(chosen: Candidate): Wait {
+function waitForLock(chosen: Candidate): Wait {
   return {
     kind: 'wait',
     reason: 'NodeLocked',
@@ -104,11 +104,11 @@ function locked(chosen: Candidate): Wait {
   };
 }
 
-function nothingRefusal({ master, left }: Candidate, { open, runId }: NodeQuestion): Refuse | undefined {
-  if (isAny(left)) return undefined;
+function noLeftoversRefusal({ master, left }: Candidate, { open, runId }: NodeQuestion): Refuse | undefined {
+  if (hasLeftovers(left)) return undefined;
   const traces = valueOf(master.kubelet)?.traces.runs ?? [];
-  const going = traces.find((run) => run.runId !== runId && open.includes(run.runId));
-  if (going) return refuse('RunStillOpen', `run ${going.runId} is still in progress on ${master.name}`, []);
+  const openRun = traces.find((run) => run.runId !== runId && open.includes(run.runId));
+  if (openRun) return refuse('RunStillOpen', `run ${openRun.runId} is still in progress on ${master.name}`, []);
   const kept = traces.filter(({ hasDirectory }) => hasDirectory).map(({ runId: id }) => id);
   return refuse('NothingLeft', `${master.name} has no leftovers from earlier runs`, [
     { fact: `backups from finished runs: ${kept.join(', ') || 'none'}`, source: master.kubelet.source },
@@ -123,25 +123,25 @@ function healthRefusal({ master }: Candidate, observation: Observation): Refuse 
   return refuse('RecoveryNeededFirst', because, evidence);
 }
 
-function tidying(chosen: Candidate, { observation, scripts, runId }: NodeQuestion): Tidying | Refuse {
-  const bootstrap = credentialPins(chosen, observation);
+function planNodeCleanup(chosen: Candidate, { observation, scripts, runId }: NodeQuestion): NodeCleanup | Refuse {
+  const bootstrap = credentialParameters(chosen, observation);
   if (bootstrap && 'kind' in bootstrap) return bootstrap;
-  const unnamed = scriptsObjection(scriptsOf(cleanupSteps), { scripts, runId });
-  if (unnamed) return refuseFor(unnamed);
+  const scriptsFailure = checkScriptHashes(scriptsOf(cleanupSteps), { scripts, runId });
+  if (scriptsFailure) return refuseFor(scriptsFailure);
   return { kind: 'tidying', ...chosen, ...(bootstrap ? { bootstrap } : {}) };
 }
 
 /** Undefined if there is no cpr credential to replace. A credential that no run installed is left alone. */
-function credentialPins(
+function credentialParameters(
   { master, left }: Candidate,
   observation: Observation,
-): LeftBootstrap | Refuse | undefined {
+): LeftoverBootstrap | Refuse | undefined {
   const by = left.credential?.by;
   if (!by) return undefined;
   const kubeconfig = valueOf(master.kubelet)?.kubeconfig;
   const situation: Situation = { observation, target: master, classes: [] };
-  const objection = endpointObjection(situation) ?? (by.aborted ? undefined : secretObjection(situation));
-  if (objection) return refuseFor(objection);
+  const failure = checkEndpoint(situation) ?? (by.aborted ? undefined : checkBootstrapSecret(situation));
+  if (failure) return refuseFor(failure);
   if (kubeconfig?.state !== 'present')
     return refuse('EndpointMismatch', `the kubeconfig of ${master.name} is ${kubeconfig?.state}`, []);
   return {

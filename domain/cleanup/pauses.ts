@@ -1,18 +1,18 @@
 import { classify } from '../cluster/kubelet/classification/classify.ts';
 import type { Observation } from '../cluster/observation.ts';
 import type { Evidence } from '../cluster/reading.ts';
-import { factOfPause, type LeftPause, leftPauses } from '../run/remediators/left.ts';
+import { describePause, type LeftoverPause, findLeftoverPauses } from '../run/remediators/left.ts';
 import type { Refuse } from '../run/verdict.ts';
 import { refuse } from './refusals.ts';
 
 export interface PausesFound {
   /** Pauses that can be lifted now. */
-  due: LeftPause[];
+  resumable: LeftoverPause[];
   evidence: Evidence[];
   /** Why nothing is resumed now, although health checks are or may be paused. */
-  barred?: Refuse;
+  refusal?: Refuse;
   /** Health checks are known to be paused but cannot be resumed yet. */
-  isLeft?: true;
+  staysPaused?: true;
 }
 
 /**
@@ -24,22 +24,22 @@ export function judgePauses(observation: Observation, open: readonly string[]): 
   const { source } = remediators;
   if (!remediators.known) {
     // Without permission to read them, cpr cannot have paused any.
-    if (remediators.cause === 'ApiForbidden') return { due: [], evidence: [] };
+    if (remediators.cause === 'ApiForbidden') return { resumable: [], evidence: [] };
     const evidence = [{ fact: `could not read the health checks: ${remediators.why}`, source }];
     const because = 'could not determine whether a run left health checks paused';
-    return { due: [], evidence, barred: refuse('EvidenceIncomplete', because, evidence) };
+    return { resumable: [], evidence, refusal: refuse('EvidenceIncomplete', because, evidence) };
   }
-  const due = leftPauses(remediators.value, open);
-  const evidence = due.map((pause) => ({ fact: factOfPause(pause), source }));
+  const due = findLeftoverPauses(remediators.value, open);
+  const evidence = due.map((pause) => ({ fact: describePause(pause), source }));
   const barred = due.length === 0 ? undefined : healthRefusal(observation, evidence);
-  return barred ? { due: [], evidence, barred, isLeft: true } : { due, evidence };
+  return barred ? { resumable: [], evidence, refusal: barred, staysPaused: true } : { resumable: due, evidence };
 }
 
 function healthRefusal(observation: Observation, evidence: Evidence[]): Refuse | undefined {
   const classes = observation.masters.map((master) => classify(master, observation));
-  const ill = classes.find(({ standing }) => standing !== 'healthy');
-  if (!ill) return undefined;
-  const because = `${ill.sentence}: the paused health checks would remediate this node, so they are resumed only when every master is healthy`;
-  const reason = ill.standing === 'unknown' ? 'EvidenceIncomplete' : 'RecoveryNeededFirst';
-  return refuse(reason, because, [...evidence, ...ill.evidence]);
+  const unhealthy = classes.find(({ standing }) => standing !== 'healthy');
+  if (!unhealthy) return undefined;
+  const because = `${unhealthy.sentence}: the paused health checks would remediate this node, so they are resumed only when every master is healthy`;
+  const reason = unhealthy.standing === 'unknown' ? 'EvidenceIncomplete' : 'RecoveryNeededFirst';
+  return refuse(reason, because, [...evidence, ...unhealthy.evidence]);
 }

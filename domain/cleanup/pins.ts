@@ -1,20 +1,20 @@
-import type { LeftLease } from '../lease/left.ts';
-import type { Plan, RunPins } from '../run/plan.ts';
-import type { LeftPause } from '../run/remediators/left.ts';
+import type { LeftoverOverride } from '../lease/left.ts';
+import type { Plan, RunParameters } from '../run/plan.ts';
+import type { LeftoverPause } from '../run/remediators/left.ts';
 
-export type CleanupPlan = Plan<'Cleanup', CleanupPins>;
+export type CleanupPlan = Plan<'Cleanup', CleanupParameters>;
 
 /** The plan parameters of Cleanup. `scripts` is empty if the plan changes nothing on a node. */
-export interface CleanupPins extends RunPins {
+export interface CleanupParameters extends RunParameters {
   /** The temporary credential to replace, if any. */
-  bootstrap?: LeftBootstrap;
+  bootstrap?: LeftoverBootstrap;
   /** The overrides to revert, as observed. */
-  leases: LeftLease[];
+  leases: LeftoverOverride[];
   /** The health checks to resume, if any. */
-  pauses?: LeftPause[];
+  pauses?: LeftoverPause[];
 }
 
-export interface LeftBootstrap {
+export interface LeftoverBootstrap {
   /** The run that installed the credential. */
   runId: string;
   /** That run was aborted: the previous file is restored instead of installing a long-lived one. */

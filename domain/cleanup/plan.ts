@@ -1,10 +1,10 @@
 import { backupDirectory } from '../cluster/kubelet/names.ts';
 import { planSteps } from '../run/step.ts';
-import type { CleanupPins, CleanupPlan } from './pins.ts';
-import type { CleanupCase } from './stage.ts';
+import type { CleanupParameters, CleanupPlan } from './pins.ts';
+import type { CleanupPlanInput } from './stage.ts';
 import { cleanupSteps } from './steps/index.ts';
 
-export function planCleanup(found: CleanupCase): CleanupPlan {
+export function planCleanup(found: CleanupPlanInput): CleanupPlan {
   const { cluster, because, onNode, stays, pins } = found;
   const target = onNode?.node ?? cluster;
   return {
@@ -13,13 +13,13 @@ export function planCleanup(found: CleanupCase): CleanupPlan {
     target,
     because,
     steps: planSteps(cleanupSteps, found, target),
-    proof: [...proofOfCluster(pins), ...(onNode ? proofOfNode(onNode.node) : [])],
-    residualRisk: [...(onNode ? keptOn(onNode) : []), ...stays],
+    proof: [...clusterSuccessCriteria(pins), ...(onNode ? nodeSuccessCriteria(onNode.node) : [])],
+    residualRisk: [...(onNode ? describeKeptFiles(onNode) : []), ...stays],
     pins,
   };
 }
 
-function proofOfCluster({ leases, pauses = [] }: CleanupPins): string[] {
+function clusterSuccessCriteria({ leases, pauses = [] }: CleanupParameters): string[] {
   return [
     ...(leases.length > 0
       ? ['no setting in this plan is still overridden or has an override annotation']
@@ -28,7 +28,7 @@ function proofOfCluster({ leases, pauses = [] }: CleanupPins): string[] {
   ];
 }
 
-function proofOfNode(node: string): string[] {
+function nodeSuccessCriteria(node: string): string[] {
   return [
     `the kubelet on ${node} is as healthy as before`,
     'every finished run has its outcome recorded in its directory',
@@ -36,7 +36,7 @@ function proofOfNode(node: string): string[] {
   ];
 }
 
-function keptOn({ node, runs, etcd }: NonNullable<CleanupCase['onNode']>): string[] {
+function describeKeptFiles({ node, runs, etcd }: NonNullable<CleanupPlanInput['onNode']>): string[] {
   const backups = runs.filter(({ hasDirectory }) => hasDirectory);
   return [
     ...backups.map(({ runId }) => `The backup ${backupDirectory(runId)}`),

@@ -1,4 +1,4 @@
-import { commonRefusals, type Refusal, refusing } from '../run/refusals.ts';
+import { commonRefusals, type Refusal, createRefusers } from '../run/refusals.ts';
 
 export const cleanupRefusals = {
   ...commonRefusals,
@@ -14,4 +14,4 @@ export const cleanupRefusals = {
   SeveralNodesWithLeftovers: { handOver: 'Select one node with `--node`; the others are cleaned up next.' },
 } satisfies Record<string, Refusal>;
 
-export const { refuse, refuseFor } = refusing(cleanupRefusals);
+export const { refuse, refuseFor } = createRefusers(cleanupRefusals);

@@ -1,4 +1,4 @@
-import type { AlsoSeen, Question, Runbook } from '../run/runbook.ts';
+import type { ExtraObservations, DecisionInput, Runbook } from '../run/runbook.ts';
 import { decideCleanup } from './decide.ts';
 import type { CleanupPlan } from './pins.ts';
 import { cleanupRefusals } from './refusals.ts';
@@ -12,9 +12,9 @@ export const cleanup = {
   name: 'Cleanup',
   command: 'clean',
   title: 'Clean up after a terminated run',
-  does: 'removes the leftovers of an earlier run',
+  purpose: 'removes the leftovers of an earlier run',
   refusals: cleanupRefusals,
-  healthy: 'NothingLeft',
+  healthyRefusal: 'NothingLeft',
   decide: decideCleanup,
   steps: cleanupSteps,
   advice: {
@@ -36,6 +36,6 @@ export const cleanup = {
         ? `All overrides and pauses that terminated runs left on ${target} are reverted.`
         : `Leftovers from terminated runs on ${target} are cleaned up; only their backups remain.`,
   }),
-  question: (asked: Question, { leaseWatched }: AlsoSeen) => ({ ...asked, leaseWatched, open: [] }),
+  healthCheckInput: (question: DecisionInput, { leaseWatched }: ExtraObservations) => ({ ...question, leaseWatched, open: [] }),
   oneAfterAnother: true,
 } satisfies Runbook;

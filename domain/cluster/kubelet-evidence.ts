@@ -24,7 +24,7 @@ export interface KubeletEvidence {
    */
   temporaryCredentials: string[];
   /** What cpr runs, finished or not, have left on the node. */
-  traces: Traces;
+  traces: NodeLeftovers;
   /** Static pods that run without a manifest on disk. */
   orphanPods: { namespace: string; name: string }[];
   /** Free bytes under /var/lib/kubelet, and whether it is writable. */
@@ -185,16 +185,16 @@ export interface StaticPodManifest {
 }
 
 /** What cpr runs have left on one node. Source: `/var/lib/kubelet-recovery` and the node script lock. */
-export interface Traces {
+export interface NodeLeftovers {
   runs: RunOnNode[];
   /** A cpr node script is running or hung. */
   lockHeld: boolean;
   /** Data retained by etcd recoveries; absent if there is none. */
-  etcd?: KeptOfEtcd[];
+  etcd?: RetainedEtcdData[];
 }
 
 /** An etcd data directory retained on purpose by a recovery or, for `archive`, by the etcd pod. */
-export interface KeptOfEtcd {
+export interface RetainedEtcdData {
   kind: 'quarantine' | 'snapshot' | 'archive';
   /** Absent for `archive`, which does not record the run that removed the member. */
   runId?: string;

@@ -1,5 +1,5 @@
-import type { LeaseTargetName } from '../lease/lease.ts';
-import type { LeaseReading } from '../lease/rules.ts';
+import type { OverrideTargetName } from '../lease/lease.ts';
+import type { OverrideReading } from '../lease/rules.ts';
 import type { MemberView } from './etcd/member.ts';
 import type { Health } from './health.ts';
 import type { ApiFaults, JournalCounts, KubeletEvidence } from './kubelet-evidence.ts';
@@ -30,15 +30,15 @@ export interface Observation {
   /** The token secret from which a long-lived bootstrap kubeconfig can be rebuilt. */
   bootstrapSecret: Reading<BootstrapSecret>;
   /** The permissions of cpr's own credential. A strategy that it could not complete is not proposed. */
-  powers: Reading<Powers>;
+  powers: Reading<Permissions>;
   /** What the platform operators report. */
   platform: PlatformView;
   /** Settings that a run may temporarily override, if the object exists and is readable. */
-  lentSettings: LentSetting[];
+  lentSettings: OverridableSetting[];
   /** Every Node that is not a master in the inventory. Older workers omit this field and those below. */
   workers?: Reading<WorkerNode[]>;
   /** Pending kubelet CSRs, client and serving, for masters and worker nodes. At most 200. */
-  waitingRequests?: Reading<WaitingRequest[]>;
+  waitingRequests?: Reading<PendingKubeletCsr[]>;
   /** How many more CSRs are pending; absent if none. */
   otherWaiting?: number;
   /** The newest etcd snapshot found, or `none`. */
@@ -55,7 +55,7 @@ export interface WorkerNode {
   cordoned: boolean;
 }
 
-export interface WaitingRequest {
+export interface PendingKubeletCsr {
   name: string;
   /** `serving`: signer `kubernetes.io/kubelet-serving`. Without it `oc logs` and `oc exec` fail on that node. */
   kind: 'client' | 'serving';
@@ -72,13 +72,13 @@ export interface Snapshot {
   where: string;
 }
 
-export interface LentSetting {
-  target: LeaseTargetName;
-  lease: Reading<LeaseReading>;
+export interface OverridableSetting {
+  target: OverrideTargetName;
+  lease: Reading<OverrideReading>;
 }
 
 /** Source: the worker's SelfSubjectReview and SelfSubjectAccessReview. */
-export interface Powers {
+export interface Permissions {
   /** cpr's username on the API server, which becomes the requester of any CSR that cpr creates. */
   username: string;
   /** `create serviceaccounts/token` of node-bootstrapper. */

@@ -17,7 +17,7 @@ export interface PlatformView {
   /** Only hosts that are not `provisioned`, `externally provisioned` or `available`, or that have an error. */
   hosts?: Reading<BareMetalHost[] | 'none'>;
   /** Member addresses that the etcd operator logs as unreachable: `no route to host`, `connection refused`. */
-  unreached?: Reading<UnreachedAddress[]>;
+  unreached?: Reading<UnreachableAddress[]>;
 }
 
 export interface BareMetalHost {
@@ -30,7 +30,7 @@ export interface BareMetalHost {
   since?: string;
 }
 
-export interface UnreachedAddress {
+export interface UnreachableAddress {
   address: string;
   /** From the log: `connect: no route to host`. */
   because: string;
@@ -93,4 +93,4 @@ export interface Remediator {
 }
 
 /** A remediator that a run pauses. `pausedBy` is its value at planning time. */
-export type RemediatorPin = Pick<Remediator, 'kind' | 'namespace' | 'name' | 'pausedBy'>;
+export type PlannedRemediator = Pick<Remediator, 'kind' | 'namespace' | 'name' | 'pausedBy'>;

@@ -43,9 +43,9 @@ export interface Evidence {
 }
 
 /** A reading as one line of evidence, or why it could not be read. */
-export function factOf<T>(reading: Reading<T>, what: string, say: (value: T) => string): Evidence {
-  const said = reading.known ? say(reading.value) : `could not be read (${reading.why})`;
-  return { fact: `${what}: ${said}`, source: reading.source };
+export function factOf<T>(reading: Reading<T>, what: string, describe: (value: T) => string): Evidence {
+  const text = reading.known ? describe(reading.value) : `could not be read (${reading.why})`;
+  return { fact: `${what}: ${text}`, source: reading.source };
 }
 
 export function evidenceFrom(source: string, facts: readonly string[]): Evidence[] {

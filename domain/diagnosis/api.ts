@@ -1,29 +1,29 @@
 import { isReached } from '../cluster/kubelet/classification/classify.ts';
-import { hasEnded } from '../cluster/own-token.ts';
+import { isTokenExpired } from '../cluster/own-token.ts';
 import { factOf, valueOf } from '../cluster/reading.ts';
 import { isApiServerStarting } from '../cluster/starting.ts';
-import { signerObjection } from '../run/guards/masters.ts';
-import { type Entry, severityOfStart } from './entry.ts';
+import { checkSigner } from '../run/guards/masters.ts';
+import { type FindingDefinition, startupSeverity } from './entry.ts';
 import { apiServerFacts, unhealthy } from './health.ts';
-import { restarts, withoutEtcd, withoutKubelet } from './possible-causes.ts';
+import { restarts, etcdOutages, kubeletOutages } from './possible-causes.ts';
 
 /** Findings about the API, the API servers and the certificate signer. */
 export const apiFindings = {
   ApiServerUnhealthy: {
     headline: ['the API server on NODE is not ready', 'the API server on NODE is not responding yet'],
     causedBy: [
-      ...withoutEtcd,
+      ...etcdOutages,
       ...restarts,
       'EtcdMemberAddressChanged',
       'EtcdMemberDataLost',
       'EtcdMemberDataCorrupt',
       'EtcdMemberCertificateBroken',
-      ...withoutKubelet,
+      ...kubeletOutages,
       'ContainerRuntimeHung',
       'NodeNotReady',
     ],
-    find: unhealthy('apiServer', 'the API server', (master, looks) =>
-      isApiServerStarting(master, looks.observation) ? severityOfStart(looks) : 'critical',
+    find: unhealthy('apiServer', 'the API server', (master, context) =>
+      isApiServerStarting(master, context.observation) ? startupSeverity(context) : 'critical',
     ),
   },
 
@@ -49,10 +49,10 @@ export const apiFindings = {
 
   ApiUnreachable: {
     headline: 'the control plane is unreachable',
-    causedBy: [...withoutEtcd, 'ClusterUnreachable'],
+    causedBy: [...etcdOutages, 'ClusterUnreachable'],
     find: ({ observation: { api, at, cluster, masters, ownToken } }) => {
       // An API that responds but rejects the expired token is reported as OwnTokenEnding.
-      const isRefused = !api.known && api.cause === 'ApiForbidden' && ownToken && hasEnded(ownToken, at);
+      const isRefused = !api.known && api.cause === 'ApiForbidden' && ownToken && isTokenExpired(ownToken, at);
       if (api.known || isRefused) return [];
       return [
         {
@@ -85,7 +85,7 @@ export const apiFindings = {
   /** No kubelet has a fault of its own, so a shared dependency has failed. */
   NodesLostTogether: {
     headline: 'all masters stopped reporting at the same time',
-    causedBy: [...withoutEtcd, 'EtcdOutOfSpace', 'WritesRefused', 'ApiEndpointDown'],
+    causedBy: [...etcdOutages, 'EtcdOutOfSpace', 'WritesRefused', 'ApiEndpointDown'],
     find: ({ masters }) => {
       const times = masters.map(({ master, kubelet }) => {
         const node = valueOf(master.node);
@@ -108,14 +108,14 @@ export const apiFindings = {
 
   SignerDown: {
     headline: ['the certificate signer is down', 'the certificate signer may be down'],
-    causedBy: [...withoutEtcd, 'EtcdOutOfSpace', 'WritesRefused'],
+    causedBy: [...etcdOutages, 'EtcdOutOfSpace', 'WritesRefused'],
     find: ({ observation }) => {
       // An unreachable API is a separate finding. A must-gather does not include the Lease.
-      const isAsked = observation.api.known && (observation.signer.known || observation.origin === undefined);
-      const objection = isAsked ? signerObjection({ observation }) : undefined;
-      if (!objection) return [];
-      const { because: sentence, evidence } = objection;
+      const canCheck = observation.api.known && (observation.signer.known || observation.origin === undefined);
+      const failure = canCheck ? checkSigner({ observation }) : undefined;
+      if (!failure) return [];
+      const { because: sentence, evidence } = failure;
       return [{ severity: observation.signer.known ? 'critical' : 'warning', sentence, evidence }];
     },
   },
-} satisfies Record<string, Entry>;
+} satisfies Record<string, FindingDefinition>;

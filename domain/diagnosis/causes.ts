@@ -7,11 +7,11 @@ const severities = ['critical', 'warning', 'info'] as const;
  * finding are downgraded to `info`, because they start and end with a rollout.
  */
 export function causesFirst(found: Finding[]): Finding[] {
-  const told = found.map((one) => withCause(one, found));
-  const [causes, effects] = [told.filter(isCause), told.filter((one) => !isCause(one))];
+  const linked = found.map((one) => withCause(one, found));
+  const [causes, effects] = [linked.filter(isCause), linked.filter((one) => !isCause(one))];
   return [
-    ...inOrder(causes, (one) => [one, ...effects.filter((effect) => isCausedBy(effect, one))]),
-    ...inOrder(effects, (one) => [one]),
+    ...sortBySeverity(causes, (one) => [one, ...effects.filter((effect) => isCausedBy(effect, one))]),
+    ...sortBySeverity(effects, (one) => [one]),
   ];
 }
 
@@ -25,13 +25,13 @@ export function isCausedBy({ cause }: Finding, { code, node }: Finding): boolean
 }
 
 /** An effect is fixed together with its cause, never by its own runbook. */
-export function isMendedBy(runbook: string, finding: Finding): boolean {
+export function isFixedBy(runbook: string, finding: Finding): boolean {
   const { remedy } = finding;
   return isCause(finding) && 'runbook' in remedy && remedy.runbook === runbook;
 }
 
 function withCause(finding: Finding, found: Finding[]): Finding {
-  const root = rootOf(finding, found);
+  const root = rootCauseOf(finding, found);
   if (root === finding) return finding;
   const { code, node, severity } = root;
   return {
@@ -43,24 +43,24 @@ function withCause(finding: Finding, found: Finding[]): Finding {
 }
 
 /** Follows the first matching cause recursively. Returns the finding itself if it has no cause. */
-function rootOf(finding: Finding, found: Finding[]): Finding {
+function rootCauseOf(finding: Finding, found: Finding[]): Finding {
   const possible = findings[finding.code].causedBy ?? [];
-  const cause = found.find((one) => possible.includes(one.code) && isNear(one, finding) && !isDoubtful(one));
-  return cause ? rootOf(cause, found) : finding;
+  const cause = found.find((one) => possible.includes(one.code) && isInScope(one, finding) && !isUnconfirmed(one));
+  return cause ? rootCauseOf(cause, found) : finding;
 }
 
 /** With two headlines, a warning means unconfirmed or not yet an outage, so it cannot explain other findings. */
-function isDoubtful({ code, severity }: Finding): boolean {
+function isUnconfirmed({ code, severity }: Finding): boolean {
   return severity === 'warning' && typeof findings[code].headline !== 'string';
 }
 
 /** A fault on one node explains neither another node's findings nor cluster-wide findings. */
-function isNear(cause: Finding, { node }: Finding): boolean {
+function isInScope(cause: Finding, { node }: Finding): boolean {
   return cause.node === undefined || cause.node === node;
 }
 
-function inOrder(some: Finding[], judgedBy: (one: Finding) => Finding[]): Finding[] {
+function sortBySeverity(some: Finding[], rankedBy: (one: Finding) => Finding[]): Finding[] {
   const rank = (one: Finding) =>
-    Math.min(...judgedBy(one).map(({ severity }) => severities.indexOf(severity)));
+    Math.min(...rankedBy(one).map(({ severity }) => severities.indexOf(severity)));
   return some.toSorted((left, right) => rank(left) - rank(right));
 }

@@ -1,28 +1,28 @@
-import { complaintsAbout } from '../cluster/kubelet/classification/consequences.ts';
+import { conditionsMentioning } from '../cluster/kubelet/classification/consequences.ts';
 import type { PlatformView, StaticPodOperator } from '../cluster/platform-view.ts';
 import { factOf, valueOf } from '../cluster/reading.ts';
 import { listOf } from '../text.ts';
 import { operatorNames } from './at-a-glance.ts';
 import {
-  type Entry,
+  type FindingDefinition,
   existing,
-  type Found,
+  type Occurrence,
   isUpdating,
-  isYoung,
-  type Looks,
-  type MasterLook,
+  isWithinMinutes,
+  type DiagnosisContext,
+  type ObservedMaster,
   onEachMaster,
-  updaterWaitsMinutes,
+  updaterTimeoutMinutes,
 } from './entry.ts';
 
 /** Changes that OpenShift is currently making. These are `info` findings that explain their own side effects. */
 export const changeFindings = {
   UpdateUnderWay: {
     headline: 'OpenShift is being updated',
-    find: (looks) => {
-      const { version } = looks.observation.platform;
+    find: (context) => {
+      const { version } = context.observation.platform;
       const seen = existing(version);
-      if (!seen || !version || !isUpdating(looks)) return [];
+      if (!seen || !version || !isUpdating(context)) return [];
       return [
         {
           severity: 'info',
@@ -37,7 +37,7 @@ export const changeFindings = {
   /** An update restarts one master at a time, so it cannot explain two being down. */
   MasterUpdating: {
     headline: 'NODE is restarting for an update',
-    find: (looks) => (looks.masters.filter(isAway).length > 1 ? [] : onEachMaster(restarting)(looks)),
+    find: (context) => (context.masters.filter(isDown).length > 1 ? [] : onEachMaster(restarting)(context)),
   },
 
   /** Separate from RevisionRollOut, because an API server restart does not explain an etcd outage. */
@@ -50,18 +50,18 @@ export const changeFindings = {
     headline: 'a new static pod revision is rolling out on NODE',
     find: rollOut(({ kind }) => kind !== 'etcd'),
   },
-} satisfies Record<string, Entry>;
+} satisfies Record<string, FindingDefinition>;
 
-function rollOut(isMeant: (operator: StaticPodOperator) => boolean): Entry['find'] {
+function rollOut(matches: (operator: StaticPodOperator) => boolean): FindingDefinition['find'] {
   return onEachMaster(({ master: { name }, kubelet }, { observation: { platform, at } }) => {
     // Without a working kubelet, the rollout on this node is stalled.
     if (['lost', 'stopped'].includes(kubelet.standing) || kubelet.fault) return undefined;
     const working = (existing(platform.operators) ?? []).filter(
-      (operator) => isMeant(operator) && installsOn(operator, name),
+      (operator) => matches(operator) && isInstallingOn(operator, name),
     );
     // Operators report a pod that is not up yet, but a few minutes of startup are normal.
-    const isStuck = complaintsAbout(name, platform.operators).some(({ since }) => !isYoung(since, at, 5));
-    if (working.length === 0 || isStuck || working.some((one) => lastsTooLong(one, platform, at)))
+    const isStuck = conditionsMentioning(name, platform.operators).some(({ since }) => !isWithinMinutes(since, at, 5));
+    if (working.length === 0 || isStuck || working.some((one) => isRolloutOverdue(one, platform, at)))
       return undefined;
     const what = listOf(
       working.map(({ kind, latestAvailableRevision }) => `${operatorNames[kind]} ${latestAvailableRevision}`),
@@ -75,12 +75,12 @@ function rollOut(isMeant: (operator: StaticPodOperator) => boolean): Entry['find
 }
 
 /** A dead operator reports no errors, so the rollout also needs a time limit. */
-function lastsTooLong({ kind }: StaticPodOperator, { clusterOperators }: PlatformView, at: string): boolean {
+function isRolloutOverdue({ kind }: StaticPodOperator, { clusterOperators }: PlatformView, at: string): boolean {
   const operator = existing(clusterOperators)?.find(({ name }) => name === operatorNames[kind]);
-  return operator?.since !== undefined && !isYoung(operator.since, at, updaterWaitsMinutes);
+  return operator?.since !== undefined && !isWithinMinutes(operator.since, at, updaterTimeoutMinutes);
 }
 
-function isAway({ master }: MasterLook): boolean {
+function isDown({ master }: ObservedMaster): boolean {
   const node = valueOf(master.node);
   return node !== undefined && (node.ready !== 'True' || !master.kubelet.known);
 }
@@ -89,19 +89,19 @@ function isAway({ master }: MasterLook): boolean {
 const minutes = { away: 15, back: 5 };
 
 /** A pool also reports Updating while a node is not Ready, so the update must predate the node's outage. */
-function restarting(look: MasterLook, { observation }: Looks): Found | undefined {
+function restarting(observed: ObservedMaster, { observation }: DiagnosisContext): Occurrence | undefined {
   const { platform, at, origin } = observation;
   const pool = existing(platform.pools)?.find(({ name, updating }) => name === 'master' && updating);
-  const node = valueOf(look.master.node);
+  const node = valueOf(observed.master.node);
   if (!pool || !platform.pools || !node || origin === 'must-gather') return undefined;
-  const state = isAway(look) ? 'away' : 'back';
+  const state = isDown(observed) ? 'away' : 'back';
   // A Node stays Ready for up to a minute after it goes down.
   const since = state === 'away' && node.ready === 'True' ? node.leaseRenewedAt : node.readySince;
-  if (!(Date.parse(pool.since) < Date.parse(since ?? '')) || !isYoung(since, at, minutes[state]))
+  if (!(Date.parse(pool.since) < Date.parse(since ?? '')) || !isWithinMinutes(since, at, minutes[state]))
     return undefined;
   return {
     severity: 'info',
-    sentence: `${look.master.name} has been ${state === 'away' ? 'down' : 'back up'} since ${since}: each master reboots to apply a new machine config`,
+    sentence: `${observed.master.name} has been ${state === 'away' ? 'down' : 'back up'} since ${since}: each master reboots to apply a new machine config`,
     evidence: [
       { fact: `MachineConfigPool master updating since ${pool.since}`, source: platform.pools.source },
     ],
@@ -109,7 +109,7 @@ function restarting(look: MasterLook, { observation }: Looks): Found | undefined
 }
 
 /** A failed revision is retried indefinitely, so it does not count as a rollout in progress. */
-function installsOn({ nodeStatuses }: StaticPodOperator, node: string): boolean {
+function isInstallingOn({ nodeStatuses }: StaticPodOperator, node: string): boolean {
   return nodeStatuses.some(
     ({ nodeName, targetRevision, lastFailedRevision }) =>
       nodeName === node && targetRevision !== 0 && targetRevision !== lastFailedRevision,

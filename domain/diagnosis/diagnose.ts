@@ -6,9 +6,9 @@ import type { Observation } from '../cluster/observation.ts';
 import { type Reading, valueOf } from '../cluster/reading.ts';
 import { sentenceCase } from '../text.ts';
 import { causesFirst } from './causes.ts';
-import type { Found, Looks, OpenWork } from './entry.ts';
+import type { Occurrence, DiagnosisContext, OpenWork } from './entry.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from './finding.ts';
-import { memberLooks } from './members.ts';
+import { observedMembers } from './members.ts';
 
 /**
  * Returns all findings, causes first. Symptoms on the faulty node are not separate findings: a lost certificate is one
@@ -23,23 +23,23 @@ export function diagnose(
   etcd?: EtcdObservation,
 ): Finding[] {
   const runs = valueOf(open)?.runs ?? [];
-  const looks: Looks = {
+  const context: DiagnosisContext = {
     observation,
     masters: observation.masters.map((master) => ({
       master,
       kubelet: classify(master, observation),
       left: master.kubelet.known ? leftoversOn(master.kubelet.value, runs) : undefined,
     })),
-    members: memberLooks(observation, etcd),
+    members: observedMembers(observation, etcd),
     etcd: etcd?.operator.known ? assess(etcd) : undefined,
     open,
   };
   return causesFirst(
-    findingCodes.flatMap((code) => findings[code].find(looks).map((one) => named(code, one))),
+    findingCodes.flatMap((code) => findings[code].find(context).map((one) => toFinding(code, one))),
   );
 }
 
-function named(code: FindingCode, found: Found): Finding {
+function toFinding(code: FindingCode, found: Occurrence): Finding {
   const { sentence, remedy = { page: `docs/findings.md#${code.toLowerCase()}` } } = found;
   const end = /[.?!]$/.test(sentence) ? '' : '.';
   return { code, ...found, sentence: `${sentenceCase(sentence)}${end}`, remedy };

@@ -6,7 +6,7 @@ import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { type Evidence, type Reading, valueOf } from '../cluster/reading.ts';
 
 /** Defines one finding. Its key is the finding's name, and docs/findings.md has a section for it. */
-export interface Entry {
+export interface FindingDefinition {
   /**
    * A short description; NODE is replaced with the node name. In a pair, the second headline is for non-critical
    * findings: unconfirmed, or not yet an outage.
@@ -18,10 +18,10 @@ export interface Entry {
    */
   causedBy?: readonly string[];
   /** Returns every occurrence. */
-  find: (looks: Looks) => Found[];
+  find: (context: DiagnosisContext) => Occurrence[];
 }
 
-export interface Found {
+export interface Occurrence {
   severity: 'critical' | 'warning' | 'info';
   /** The affected node, or undefined for the whole cluster. */
   node?: string;
@@ -43,25 +43,25 @@ export interface Found {
 }
 
 /** All observations, with each component classified once. */
-export interface Looks {
+export interface DiagnosisContext {
   observation: Observation;
   /** In inventory order. */
-  masters: MasterLook[];
+  masters: ObservedMaster[];
   /** The latest observation of each etcd member, in inventory order. */
-  members: MemberLook[];
+  members: ObservedMember[];
   /** From the detailed etcd observation. Undefined if none was made or the operator could not be read. */
   etcd: Assessment | undefined;
   open: Reading<OpenWork>;
 }
 
-export interface MasterLook {
+export interface ObservedMaster {
   master: MasterObservation;
   kubelet: Classification;
   /** Undefined if the node could not be inspected. */
   left: Leftovers | undefined;
 }
 
-export interface MemberLook {
+export interface ObservedMember {
   name: string;
   /** The result of the health check run on the member's node. */
   health: MasterObservation['etcd'];
@@ -81,32 +81,32 @@ export interface OpenWork {
 
 /** Applies a check to each master. */
 export function onEachMaster(
-  find: (look: MasterLook, looks: Looks) => Found | undefined,
-): (looks: Looks) => Found[] {
-  return (looks) =>
-    looks.masters.flatMap((look) => {
-      const found = find(look, looks);
-      return found ? [{ node: look.master.name, ...found }] : [];
+  find: (observed: ObservedMaster, context: DiagnosisContext) => Occurrence | undefined,
+): (context: DiagnosisContext) => Occurrence[] {
+  return (context) =>
+    context.masters.flatMap((observed) => {
+      const found = find(observed, context);
+      return found ? [{ node: observed.master.name, ...found }] : [];
     });
 }
 
 /** The kubelet has created a CSR and only needs it approved. */
-export function waitsForApproval({ kubelet }: MasterLook): boolean {
+export function waitsForApproval({ kubelet }: ObservedMaster): boolean {
   return kubelet.standing === 'lost' && kubelet.class === 'C1';
 }
 
 /** True during an update or the initial installation. */
-export function isUpdating({ observation }: Looks): boolean {
+export function isUpdating({ observation }: DiagnosisContext): boolean {
   const version = existing(observation.platform.version);
   return version !== undefined && (version.progressing || version.state === 'Partial');
 }
 
 /** How long the platform's updater waits for an operator before it reports an error. */
-export const updaterWaitsMinutes = 40;
+export const updaterTimeoutMinutes = 40;
 
 /** A component that may still be starting is not yet an outage, and an update restarts everything once. */
-export function severityOfStart(looks: Looks): Found['severity'] {
-  return isUpdating(looks) ? 'info' : 'warning';
+export function startupSeverity(context: DiagnosisContext): Occurrence['severity'] {
+  return isUpdating(context) ? 'info' : 'warning';
 }
 
 /** Treats `none` (the cluster has no such objects) as undefined. */
@@ -115,6 +115,6 @@ export function existing<T>(reading: Reading<T | 'none'> | undefined): T | undef
   return value === 'none' ? undefined : value;
 }
 
-export function isYoung(since: string | undefined, at: string, minutes: number): boolean {
+export function isWithinMinutes(since: string | undefined, at: string, minutes: number): boolean {
   return Date.parse(at) - Date.parse(since ?? '') < minutes * 60_000;
 }

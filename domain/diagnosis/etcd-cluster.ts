@@ -2,16 +2,16 @@ import { quorumOf } from '../cluster/etcd/assessment/quorum.ts';
 import { healthFact } from '../cluster/health-fact.ts';
 import { valueOf } from '../cluster/reading.ts';
 import { listOf } from '../text.ts';
-import { workingBeside } from './at-a-glance.ts';
-import type { Entry, Found } from './entry.ts';
+import { healthyComponents } from './at-a-glance.ts';
+import type { FindingDefinition, Occurrence } from './entry.ts';
 import {
   alarmsOf,
   canRead,
   clusterFacts,
   clustersAmong,
   dataFaultOf,
-  factsOfData,
-  isTooFew,
+  dataFaultEvidence,
+  breaksQuorum,
   lacksLeader,
   quorumLoss,
   revisionFacts,
@@ -21,14 +21,14 @@ import {
 export const etcdClusterFindings = {
   EtcdDataInconsistent: {
     headline: 'the etcd members have inconsistent data',
-    find: (looks) => {
-      const raised = alarmsOf(looks, 'CORRUPT');
+    find: (context) => {
+      const raised = alarmsOf(context, 'CORRUPT');
       if (raised.length === 0) return [];
       return [
         {
           severity: 'critical',
           sentence: 'the etcd members have inconsistent data: etcd has raised the CORRUPT alarm',
-          evidence: [...raised, ...looks.members.flatMap(revisionFacts)],
+          evidence: [...raised, ...context.members.flatMap(revisionFacts)],
           consequences: ['API responses depend on which member serves the request'],
         },
       ];
@@ -40,7 +40,7 @@ export const etcdClusterFindings = {
     find: ({ members }) => {
       const [largest = [], ...others] = clustersAmong(members);
       const evidence = members.flatMap(clusterFacts);
-      return others.flat().map(({ name }): Found => ({
+      return others.flat().map(({ name }): Occurrence => ({
         severity: 'critical',
         node: name,
         // With two equal halves, there is no way to determine which is correct.
@@ -59,7 +59,7 @@ export const etcdClusterFindings = {
     headline: 'the masters have new addresses, but etcd still uses the old ones',
     find: ({ members }) => {
       const moved = members.filter(({ host }) => ((host && valueOf(host)?.log.addressRefused) ?? 0) > 0);
-      if (!isTooFew(members, moved)) return [];
+      if (!breaksQuorum(members, moved)) return [];
       return [
         {
           severity: 'critical',
@@ -81,10 +81,10 @@ export const etcdClusterFindings = {
       const unreached = (platform.unreached && valueOf(platform.unreached)) ?? [];
       const gone = unreached.filter(({ because }) => because.includes('no route to host'));
       // If all members are healthy, the log line is stale. An unreachable master is a separate finding.
-      const isOpen = members.some(({ health }) =>
+      const mayBeUnhealthy = members.some(({ health }) =>
         health.known ? !health.value.healthy : origin === 'must-gather',
       );
-      if (gone.length === 0 || !isOpen || etcd?.fault?.cause === 'address-changed') return [];
+      if (gone.length === 0 || !mayBeUnhealthy || etcd?.fault?.cause === 'address-changed') return [];
       return [
         {
           severity: 'critical',
@@ -103,16 +103,16 @@ export const etcdClusterFindings = {
     find: ({ members, observation }) => {
       const broken = members.filter(dataFaultOf);
       // During a restore, masters that have not joined yet have no data, but they are not voting members either.
-      if (!isTooFew(members, broken) || members.some(canRead)) return [];
+      if (!breaksQuorum(members, broken) || members.some(canRead)) return [];
       const names = listOf(broken.map(({ name }) => name));
       return [
         {
           severity: 'critical',
           sentence: `the etcd data on ${names} is missing or unreadable, and quorum requires ${quorumOf(members.length)} of ${members.length} members`,
-          evidence: factsOfData(broken),
+          evidence: dataFaultEvidence(broken),
           remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
           repairFirst: true,
-          working: workingBeside(observation, 'etcd'),
+          working: healthyComponents(observation, 'etcd'),
         },
       ];
     },
@@ -121,23 +121,23 @@ export const etcdClusterFindings = {
   EtcdQuorumLost: {
     headline: 'etcd has lost quorum',
     causedBy: ['MastersMoved', 'EtcdDataUnreadable'],
-    find: (looks) => {
-      const down = quorumLoss(looks);
+    find: (context) => {
+      const down = quorumLoss(context);
       if (!down) return [];
-      const { members, observation } = looks;
+      const { members, observation } = context;
       const left = members.length - down.length;
-      const isSeen = down.every(({ health }) => health.known);
+      const isConfirmed = down.every(({ health }) => health.known);
       return [
         {
           severity: 'critical',
-          sentence: `${left === 0 ? 'no etcd member' : `only ${left} of ${members.length} etcd members`} ${left > 1 ? 'are' : 'is'} left, and quorum requires ${quorumOf(members.length)}: etcd is down${isSeen ? '' : ' or unreachable'} on ${listOf(down.map(({ name }) => name))}. Do not remove anything, and do not restart anything that is still running`,
+          sentence: `${left === 0 ? 'no etcd member' : `only ${left} of ${members.length} etcd members`} ${left > 1 ? 'are' : 'is'} left, and quorum requires ${quorumOf(members.length)}: etcd is down${isConfirmed ? '' : ' or unreachable'} on ${listOf(down.map(({ name }) => name))}. Do not remove anything, and do not restart anything that is still running`,
           evidence: [
             ...members.map(({ name, health }) => healthFact(`etcd on ${name}`, health)),
-            ...factsOfData(down),
+            ...dataFaultEvidence(down),
           ],
           remedy: { runbook: 'EtcdQuorumRestore', target: observation.cluster },
           repairFirst: true,
-          working: workingBeside(observation, 'etcd'),
+          working: healthyComponents(observation, 'etcd'),
         },
       ];
     },
@@ -155,9 +155,9 @@ export const etcdClusterFindings = {
           severity: 'critical',
           sentence: `the etcd members on ${listOf(leaderless.map(({ name }) => name))} are running but have no leader: they cannot reach each other in time`,
           evidence: leaderless.flatMap(revisionFacts),
-          working: workingBeside(observation, 'etcd'),
+          working: healthyComponents(observation, 'etcd'),
         },
       ];
     },
   },
-} satisfies Record<string, Entry>;
+} satisfies Record<string, FindingDefinition>;

@@ -2,7 +2,7 @@ import { apiFindings } from './api.ts';
 import { authenticationFindings } from './authentication.ts';
 import { certificateFindings } from './certificates.ts';
 import { changeFindings } from './changes.ts';
-import type { Entry, Found } from './entry.ts';
+import type { FindingDefinition, Occurrence } from './entry.ts';
 import { etcdClusterFindings } from './etcd-cluster.ts';
 import { etcdMemberFindings } from './etcd-member.ts';
 import { etcdSpaceFindings } from './etcd-space.ts';
@@ -10,7 +10,7 @@ import { leftoverFindings } from './leftovers.ts';
 import { nodeFindings } from './node.ts';
 import { platformFindings } from './platform.ts';
 import { podFindings } from './pods.ts';
-import { rightsFindings } from './rights.ts';
+import { permissionFindings } from './rights.ts';
 
 /** Findings of equal severity are listed in this order. */
 const entries = {
@@ -25,28 +25,28 @@ const entries = {
   ...platformFindings,
   ...podFindings,
   ...leftoverFindings,
-  ...rightsFindings,
+  ...permissionFindings,
 };
 
 export type FindingCode = keyof typeof entries;
 
-export const findings: Record<FindingCode, Entry> = entries;
+export const findings: Record<FindingCode, FindingDefinition> = entries;
 export const findingCodes = Object.keys(findings) as FindingCode[];
 
 /** An occurrence together with its finding name. */
-export interface Finding extends Omit<Found, 'remedy'> {
+export interface Finding extends Omit<Occurrence, 'remedy'> {
   code: FindingCode;
   /** The root cause; fixing it also clears this finding. Absent if this finding is a root cause. */
   cause?: { code: FindingCode; node?: string };
   /** The runbook that fixes it, or the page to read. */
-  remedy: NonNullable<Found['remedy']> | { page: string };
+  remedy: NonNullable<Occurrence['remedy']> | { page: string };
 }
 
 /** Falls back to the sentence, because a worker of another version may report findings unknown to this one. */
 export function headlineOf({ code, severity, node = '', sentence, headline: own }: Finding): string {
-  const entry: Entry | undefined = findings[code];
+  const entry: FindingDefinition | undefined = findings[code];
   if (entry === undefined || own !== undefined) return own ?? sentence;
   const { headline } = entry;
-  const words = typeof headline === 'string' ? headline : headline[severity === 'critical' ? 0 : 1];
-  return words.replace('NODE', () => node);
+  const template = typeof headline === 'string' ? headline : headline[severity === 'critical' ? 0 : 1];
+  return template.replace('NODE', () => node);
 }

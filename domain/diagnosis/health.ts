@@ -1,21 +1,21 @@
 import { healthFact } from '../cluster/health-fact.ts';
 import type { MasterObservation } from '../cluster/observation.ts';
 import type { Evidence } from '../cluster/reading.ts';
-import { type Entry, type Found, type Looks, onEachMaster } from './entry.ts';
+import { type FindingDefinition, type Occurrence, type DiagnosisContext, onEachMaster } from './entry.ts';
 
 /** Checks the health of one component, as probed on each master. */
 export function unhealthy(
   part: 'etcd' | 'apiServer',
   what: string,
-  severityOf: (master: MasterObservation, looks: Looks) => Found['severity'] = () => 'critical',
-): Entry['find'] {
-  return onEachMaster(({ master }, looks) => {
+  severityOf: (master: MasterObservation, context: DiagnosisContext) => Occurrence['severity'] = () => 'critical',
+): FindingDefinition['find'] {
+  return onEachMaster(({ master }, context) => {
     const reading = master[part];
     // A master that could not be inspected is a separate finding.
     if (reading.known ? reading.value.healthy : !master.kubelet.known) return undefined;
     const where = `${what} on ${master.name}`;
     return {
-      severity: reading.known ? severityOf(master, looks) : 'warning',
+      severity: reading.known ? severityOf(master, context) : 'warning',
       sentence: reading.known
         ? `${where} is unhealthy: ${reading.value.detail}`
         : `${where} could not be checked: ${reading.why}`,

@@ -1,11 +1,11 @@
-import { factOfKept } from '../cluster/etcd/kept.ts';
+import { describeRetainedData } from '../cluster/etcd/kept.ts';
 import { vendorRestoreWarning } from '../cluster/etcd/quarantine.ts';
 import { runFacts } from '../cluster/kubelet/leftovers.ts';
 import { bootstrapPath } from '../cluster/kubelet/names.ts';
 import { evidenceFrom, valueOf } from '../cluster/reading.ts';
-import { factOfLease, leftLeases } from '../lease/left.ts';
-import { factOfPause, leftPauses } from '../run/remediators/left.ts';
-import { type Entry, type Found, type Looks, onEachMaster } from './entry.ts';
+import { describeOverride, findLeftoverOverrides } from '../lease/left.ts';
+import { describePause, findLeftoverPauses } from '../run/remediators/left.ts';
+import { type FindingDefinition, type Occurrence, type DiagnosisContext, onEachMaster } from './entry.ts';
 
 /** Findings about leftovers from terminated runs. */
 export const leftoverFindings = {
@@ -13,15 +13,15 @@ export const leftoverFindings = {
   OverrideLeaseLeft: {
     headline: 'a temporary override was not reverted',
     find: leftBehind(({ observation: { cluster, lentSettings }, open }) => {
-      const { held, changed } = leftLeases(lentSettings, valueOf(open)?.leaseWatched ?? false);
+      const { held, changed } = findLeftoverOverrides(lentSettings, valueOf(open)?.leaseWatched ?? false);
       return [
-        ...held.map(({ lease, source }): Found => ({
+        ...held.map(({ lease, source }): Occurrence => ({
           severity: 'warning',
           sentence: `The setting ${lease.target} still has a temporary override from a run, and no watchdog is running to revert it`,
-          evidence: evidenceFrom(source, [factOfLease(lease)]),
+          evidence: evidenceFrom(source, [describeOverride(lease)]),
           remedy: { runbook: 'Cleanup', target: cluster },
         })),
-        ...changed.map(({ target, facts, source }): Found => ({
+        ...changed.map(({ target, facts, source }): Occurrence => ({
           severity: 'warning',
           sentence: `The setting ${target} was changed after a run temporarily overrode it, so you must decide on the correct value`,
           evidence: evidenceFrom(source, facts),
@@ -33,13 +33,13 @@ export const leftoverFindings = {
   RemediatorLeftPaused: {
     headline: 'node health checks are still paused',
     find: leftBehind(({ observation: { cluster, platform }, open }) => {
-      const left = leftPauses(valueOf(platform.remediators) ?? [], valueOf(open)?.runs ?? []);
+      const left = findLeftoverPauses(valueOf(platform.remediators) ?? [], valueOf(open)?.runs ?? []);
       if (left.length === 0) return [];
       return [
         {
           severity: 'warning',
           sentence: 'A finished run left node health checks paused',
-          evidence: evidenceFrom(platform.remediators.source, left.map(factOfPause)),
+          evidence: evidenceFrom(platform.remediators.source, left.map(describePause)),
           remedy: { runbook: 'Cleanup', target: cluster },
         },
       ];
@@ -82,10 +82,10 @@ export const leftoverFindings = {
           const sentence = `A cpr script is running or hung on ${name}, but no recovery is open`;
           return { severity: 'warning', sentence, evidence };
         }
-        const [who, they] = runs.length === 1 ? ['A run', 'its'] : [`${runs.length} runs`, 'their'];
+        const [who, their] = runs.length === 1 ? ['A run', 'its'] : [`${runs.length} runs`, 'their'];
         return {
           severity: 'warning',
-          sentence: `${who} stopped before completion, and ${they} leftovers are still on ${name}`,
+          sentence: `${who} stopped before completion, and ${their} leftovers are still on ${name}`,
           evidence,
           remedy: { runbook: 'Cleanup', target: name },
         };
@@ -114,26 +114,26 @@ export const leftoverFindings = {
             : kept,
           evidence: evidenceFrom(
             kubelet.source,
-            left.etcd.map((one) => factOfKept(one, nodeTime)),
+            left.etcd.map((one) => describeRetainedData(one, nodeTime)),
           ),
         };
       }),
     ),
   },
-} satisfies Record<string, Entry>;
+} satisfies Record<string, FindingDefinition>;
 
 /** If the open runs are unknown, apparent leftovers may belong to a run that is still open. */
-function leftBehind(find: Entry['find']): Entry['find'] {
-  return (looks) => find(looks).map((found) => asKnown(found, looks.open));
+function leftBehind(find: FindingDefinition['find']): FindingDefinition['find'] {
+  return (context) => find(context).map((found) => downgradeIfUncertain(found, context.open));
 }
 
-function asKnown(found: Found, open: Looks['open']): Found {
+function downgradeIfUncertain(found: Occurrence, open: DiagnosisContext['open']): Occurrence {
   if (open.known) return found;
-  const { remedy: _, ...told } = found;
-  const doubt = `could not determine whether the run is still open: ${open.why}`;
+  const { remedy: _, ...rest } = found;
+  const caveat = `could not determine whether the run is still open: ${open.why}`;
   return {
-    ...told,
+    ...rest,
     severity: 'info',
-    evidence: [...found.evidence, { fact: doubt, source: open.source }],
+    evidence: [...found.evidence, { fact: caveat, source: open.source }],
   };
 }

@@ -4,21 +4,21 @@ import type { EtcdAlarm, EtcdObservation, MemberStatus } from '../cluster/etcd/o
 import type { Observation } from '../cluster/observation.ts';
 import { type Evidence, factOf, valueOf } from '../cluster/reading.ts';
 import { sizeOf } from '../text.ts';
-import type { Looks, MemberLook } from './entry.ts';
+import type { DiagnosisContext, ObservedMember } from './entry.ts';
 
 /** Combines the observations of all etcd members. Works even if the operator could not be read. */
 
 /** Prefers the detailed observation, which is newer and includes the members' files. */
-export function memberLooks({ masters }: Observation, etcd?: EtcdObservation): MemberLook[] {
+export function observedMembers({ masters }: Observation, etcd?: EtcdObservation): ObservedMember[] {
   return masters.map(({ name, etcd: health, member }) => {
-    const again = etcd?.masters.find((one) => one.name === name);
-    const view = again?.view ?? member;
-    return { name, health, ...(view && { view }), ...(again && { host: again.host }) };
+    const detailed = etcd?.masters.find((one) => one.name === name);
+    const view = detailed?.view ?? member;
+    return { name, health, ...(view && { view }), ...(detailed && { host: detailed.host }) };
   });
 }
 
 /** True if all members are healthy and report no problems, so that no detailed observation is needed. */
-export function areMembersWell(members: MemberLook[]): boolean {
+export function areMembersHealthy(members: ObservedMember[]): boolean {
   return (
     members.every(({ health }) => valueOf(health)?.healthy) &&
     !members.some(lacksLeader) &&
@@ -28,7 +28,7 @@ export function areMembersWell(members: MemberLook[]): boolean {
 }
 
 /** Deduplicates alarms, because every member reports all of them. */
-export function alarmsOf({ members }: Looks, wanted: EtcdAlarm['type']): Evidence[] {
+export function alarmsOf({ members }: DiagnosisContext, wanted: EtcdAlarm['type']): Evidence[] {
   const raised = new Map<string, Evidence>();
   for (const { view } of members) {
     if (!view?.alarms.known) continue;
@@ -42,8 +42,8 @@ export function alarmsOf({ members }: Looks, wanted: EtcdAlarm['type']): Evidenc
   return [...raised.values()];
 }
 
-function statusFacts(say: (status: MemberStatus) => string): (member: MemberLook) => Evidence[] {
-  return ({ name, view }) => (view ? [factOf(view.status, `etcd on ${name}`, say)] : []);
+function statusFacts(format: (status: MemberStatus) => string): (member: ObservedMember) => Evidence[] {
+  return ({ name, view }) => (view ? [factOf(view.status, `etcd on ${name}`, format)] : []);
 }
 
 export const sizeFacts = statusFacts(({ dbSizeBytes, dbInUseBytes, dbQuotaBytes }) => {
@@ -55,7 +55,7 @@ export const revisionFacts = statusFacts(({ revision, raftTerm, raftIndex, leade
   return `revision ${revision}, term ${raftTerm}, index ${raftIndex}, ${leader === '0' ? 'no leader' : `leader ${leader}`}`;
 });
 
-export function clusterFacts({ name, view }: MemberLook): Evidence[] {
+export function clusterFacts({ name, view }: ObservedMember): Evidence[] {
   if (!view?.members.known) return [];
   const listed = view.members.value.map((one) => one.name || one.id).join(', ');
   return [
@@ -67,17 +67,17 @@ export function clusterFacts({ name, view }: MemberLook): Evidence[] {
  * Groups members by cluster, largest first. Cluster IDs can match after a restore, so members must also list each
  * other. A member that cannot serve a read is ignored, because its member list may be stale.
  */
-export function clustersAmong(members: MemberLook[]): MemberLook[][] {
-  const clusters: MemberLook[][] = [];
+export function clustersAmong(members: ObservedMember[]): ObservedMember[][] {
+  const clusters: ObservedMember[][] = [];
   for (const member of members.filter(canRead)) {
-    const own = clusters.find(([first]) => first && areTogether(first, member));
+    const own = clusters.find(([first]) => first && areInSameCluster(first, member));
     if (own) own.push(member);
     else clusters.push([member]);
   }
   return clusters.toSorted((left, right) => right.length - left.length);
 }
 
-function areTogether({ view: one }: MemberLook, { view: other }: MemberLook): boolean {
+function areInSameCluster({ view: one }: ObservedMember, { view: other }: ObservedMember): boolean {
   const [left, right] = [one && valueOf(one.self), other && valueOf(other.self)];
   if (!one?.members.known || !other?.members.known || !left || !right) return true;
   return (
@@ -88,11 +88,11 @@ function areTogether({ view: one }: MemberLook, { view: other }: MemberLook): bo
 }
 
 /** A linearizable read, which requires quorum. */
-export function canRead({ view }: MemberLook): boolean {
+export function canRead({ view }: ObservedMember): boolean {
   return (view && valueOf(view.read)?.healthy) === true;
 }
 
-export function lacksLeader({ view }: MemberLook): boolean {
+export function lacksLeader({ view }: ObservedMember): boolean {
   const status = view && valueOf(view.status);
   return (
     status !== undefined && (status.leader === '0' || status.errors.some((one) => one.includes('no leader')))
@@ -100,7 +100,7 @@ export function lacksLeader({ view }: MemberLook): boolean {
 }
 
 /** A data fault shown by the member's log and files. Healthy members are skipped. */
-export function dataFaultOf({ name, health, host }: MemberLook): DataFault | undefined {
+export function dataFaultOf({ name, health, host }: ObservedMember): DataFault | undefined {
   if (!host || valueOf(health)?.healthy) return undefined;
   const master = { name, host };
   const [lost, corrupt] = [dataLostSignals({ master }), dataCorruptSignals({ master })];
@@ -119,23 +119,23 @@ interface DataFault {
  * not failed, but it confirms that unreachable members are down. Evidence that etcd still commits (a read, an alarm,
  * a recently renewed Lease) rules out quorum loss.
  */
-export function quorumLoss({ members, observation }: Looks): MemberLook[] | undefined {
+export function quorumLoss({ members, observation }: DiagnosisContext): ObservedMember[] | undefined {
   const [leaderless, others] = [members.filter(lacksLeader), members.filter((one) => !lacksLeader(one))];
   const down = others.filter(({ health }) => (health.known ? !health.value.healthy : leaderless.length > 0));
-  const decides =
+  const isCommitting =
     valueOf(observation.signer)?.alive === true ||
     members.some((member) => !down.includes(member) && canRead(member)) ||
     members.some(({ view }) => (view && valueOf(view.alarms))?.length) ||
     // Without quorum, the API could not have returned Nodes for the must-gather.
     (observation.origin === 'must-gather' && observation.masters.some(({ node }) => node.known));
-  return !decides && isTooFew(members, down) ? down : undefined;
+  return !isCommitting && breaksQuorum(members, down) ? down : undefined;
 }
 
 /** Whether quorum is lost without the `down` members. */
-export function isTooFew(members: MemberLook[], down: MemberLook[]): boolean {
+export function breaksQuorum(members: ObservedMember[], down: ObservedMember[]): boolean {
   return down.length > 0 && toleranceOf(members.length, members.length - down.length) < 0;
 }
 
-export function factsOfData(members: MemberLook[]): Evidence[] {
+export function dataFaultEvidence(members: ObservedMember[]): Evidence[] {
   return members.flatMap((member) => dataFaultOf(member)?.evidence ?? []);
 }

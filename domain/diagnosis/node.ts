@@ -1,23 +1,23 @@
 import { isMachineStale } from '../cluster/etcd/machines.ts';
 import type { Classification } from '../cluster/kubelet/classification/classes.ts';
 import { isReached } from '../cluster/kubelet/classification/classify.ts';
-import { notReadyBy } from '../cluster/kubelet/classification/from-files.ts';
+import { parseNotReadyNodes } from '../cluster/kubelet/classification/from-files.ts';
 import { isLeaseFresh } from '../cluster/kubelet/identity.ts';
 import { missingMirrorPods } from '../cluster/kubelet/mirror-pods.ts';
 import { apiAheadMs } from '../cluster/kubelet/own-requests.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { factOf, valueOf } from '../cluster/reading.ts';
-import { atAGlance, workingBeside } from './at-a-glance.ts';
+import { impactSummary, healthyComponents } from './at-a-glance.ts';
 import {
-  type Entry,
+  type FindingDefinition,
   existing,
-  type Found,
-  isYoung,
-  type Looks,
+  type Occurrence,
+  isWithinMinutes,
+  type DiagnosisContext,
   onEachMaster,
-  severityOfStart,
+  startupSeverity,
 } from './entry.ts';
-import { cutOff, restarts } from './possible-causes.ts';
+import { apiOutages, restarts } from './possible-causes.ts';
 
 /** Findings about each master's reachability, kubelet and Node status. One kubelet fault yields one finding. */
 export const nodeFindings = {
@@ -27,14 +27,14 @@ export const nodeFindings = {
     find: onEachMaster(({ master, kubelet }, { observation }) => {
       // A must-gather never includes a node inspection.
       if (master.kubelet.known || observation.origin === 'must-gather') return undefined;
-      if (isReady(master) && !isSilent(master, observation))
-        return { severity: 'warning', ...wordsOf(kubelet) };
+      if (isReady(master) && !isLeaseStale(master, observation))
+        return { severity: 'warning', ...sentenceAndEvidence(kubelet) };
       const headline = `${master.name} is not Ready and cannot be inspected`;
       return {
         severity: 'critical',
         ...(isReached(master) ? { headline } : {}),
-        ...wordsOf(kubelet),
-        ...atAGlance(master, observation),
+        ...sentenceAndEvidence(kubelet),
+        ...impactSummary(master, observation),
       };
     }),
   },
@@ -47,8 +47,8 @@ export const nodeFindings = {
       const { name } = master;
       return {
         severity: 'critical',
-        ...wordsOf(kubelet),
-        ...atAGlance(master, observation),
+        ...sentenceAndEvidence(kubelet),
+        ...impactSummary(master, observation),
         remedy: { runbook: 'KubeletRestart', target: name },
       };
     }),
@@ -56,27 +56,27 @@ export const nodeFindings = {
 
   KubeletHung: {
     headline: "NODE's kubelet is unresponsive",
-    find: ailing('hung'),
+    find: kubeletFault('hung'),
   },
 
   ContainerRuntimeHung: {
     headline: 'the container runtime on NODE is unresponsive',
-    find: ailing('runtime-hung'),
+    find: kubeletFault('runtime-hung'),
   },
 
   KubeletCutOff: {
     headline: "NODE's kubelet cannot reach the API",
-    causedBy: [...cutOff, 'MasterUpdating'],
-    find: ailing('cut-off'),
+    causedBy: [...apiOutages, 'MasterUpdating'],
+    find: kubeletFault('cut-off'),
   },
 
   NodeNotReady: {
     headline: ['NODE is not Ready', 'NODE appears Ready but may not be'],
-    causedBy: [...cutOff, 'MasterUpdating'],
-    find: (looks) => {
-      const told = notReadyByOperators(looks);
-      const unread = unreadNodes(looks).filter(({ node }) => !told.some((one) => one.node === node));
-      return [...notReady(looks), ...told, ...unread];
+    causedBy: [...apiOutages, 'MasterUpdating'],
+    find: (context) => {
+      const reported = notReadyByOperators(context);
+      const unread = unreadNodes(context).filter(({ node }) => !reported.some((one) => one.node === node));
+      return [...notReady(context), ...reported, ...unread];
     },
   },
 
@@ -84,9 +84,9 @@ export const nodeFindings = {
   MachineAddressStale: {
     headline: 'the Machine for NODE has a stale address',
     find: ({ etcd }) =>
-      (etcd?.observation.masters ?? []).flatMap((master): Found[] => {
+      (etcd?.observation.masters ?? []).flatMap((master): Occurrence[] => {
         const machine = valueOf(master.machine);
-        const isStale = etcd && isMachineStale(master, etcd.observation.masters, etcd.survey.voters);
+        const isStale = etcd && isMachineStale(master, etcd.observation.masters, etcd.clusterView.voters);
         if (!isStale || machine?.state !== 'present') return [];
         const fact = `${machine.name} has ${machine.addresses.join(', ') || 'no address'}`;
         return [
@@ -102,7 +102,7 @@ export const nodeFindings = {
 
   MirrorPodMissing: {
     headline: 'static pods of NODE are missing from the API',
-    causedBy: [...cutOff, ...restarts],
+    causedBy: [...apiOutages, ...restarts],
     find: onEachMaster(({ master, kubelet }) => {
       if (kubelet.standing !== 'ailing' || !lacksOnlyPods(master)) return undefined;
       const [first, ...more] = missingMirrorPods(master);
@@ -110,37 +110,37 @@ export const nodeFindings = {
       return { severity: 'warning', sentence, evidence: kubelet.evidence };
     }),
   },
-} satisfies Record<string, Entry>;
+} satisfies Record<string, FindingDefinition>;
 
 /** Finds kubelets that have the given fault. */
-function ailing(fault: Classification['fault']): Entry['find'] {
+function kubeletFault(fault: Classification['fault']): FindingDefinition['find'] {
   return onEachMaster(({ master, kubelet }, { observation }) => {
     if (kubelet.fault !== fault) return undefined;
-    const glance = atAGlance(master, observation);
+    const impact = impactSummary(master, observation);
     // The node's network may be down, so do not list it as healthy.
-    if (fault === 'cut-off') glance.working = workingBeside(observation);
+    if (fault === 'cut-off') impact.working = healthyComponents(observation);
     // A restart does not help a kubelet that cannot reach the API.
     const remedy = { runbook: 'KubeletRestart', target: master.name };
     return {
       severity: 'critical',
-      ...wordsOf(kubelet),
-      ...glance,
+      ...sentenceAndEvidence(kubelet),
+      ...impact,
       ...(fault === 'cut-off' ? {} : { remedy }),
     };
   });
 }
 
-const notReady = onEachMaster(({ master, kubelet }, looks) => {
+const notReady = onEachMaster(({ master, kubelet }, context) => {
   if (kubelet.standing !== 'ailing' || kubelet.fault || lacksOnlyPods(master)) return undefined;
-  const said = ownWords(master);
-  if (said === undefined) return { severity: isReady(master) ? 'warning' : 'critical', ...wordsOf(kubelet) };
+  const message = notReadyMessage(master);
+  if (message === undefined) return { severity: isReady(master) ? 'warning' : 'critical', ...sentenceAndEvidence(kubelet) };
   // Every kubelet reports NotReady for a few seconds after it starts.
-  const isStarting = isYoung(valueOf(master.node)?.readySince, looks.observation.at, 1);
+  const isStarting = isWithinMinutes(valueOf(master.node)?.readySince, context.observation.at, 1);
   return {
-    severity: isStarting ? severityOfStart(looks) : 'critical',
+    severity: isStarting ? startupSeverity(context) : 'critical',
     ...(isStarting ? { headline: `${master.name} is not Ready yet` } : {}),
-    ...wordsOf(kubelet),
-    sentence: `the Node ${master.name} is not Ready: ${said}`,
+    ...sentenceAndEvidence(kubelet),
+    sentence: `the Node ${master.name} is not Ready: ${message}`,
   };
 });
 
@@ -157,12 +157,12 @@ const unreadNodes = onEachMaster(({ master: { name, node } }, { observation: { a
 );
 
 /** If the Node could not be read, operator messages may still quote its status. */
-function notReadyByOperators({ observation: { platform, masters } }: Looks): Found[] {
+function notReadyByOperators({ observation: { platform, masters } }: DiagnosisContext): Occurrence[] {
   const read = masters.filter(({ node }) => node.known).map(({ name }) => name);
   const { clusterOperators } = platform;
-  const told = (existing(clusterOperators) ?? []).flatMap(({ message }) => notReadyBy(message));
+  const reported = (existing(clusterOperators) ?? []).flatMap(({ message }) => parseNotReadyNodes(message));
   const unread = new Map(
-    told.filter(({ node }) => !read.includes(node)).map((one) => [one.node, one.because]),
+    reported.filter(({ node }) => !read.includes(node)).map((one) => [one.node, one.because]),
   );
   return [...unread].map(([node, because]) => ({
     severity: 'critical',
@@ -173,7 +173,7 @@ function notReadyByOperators({ observation: { platform, masters } }: Looks): Fou
 }
 
 /** The kubelet's NotReady message often gives the cause, such as a missing network plugin or a full disk. */
-function ownWords({ node }: MasterObservation): string | undefined {
+function notReadyMessage({ node }: MasterObservation): string | undefined {
   const seen = valueOf(node);
   return seen?.ready === 'False' && seen.readyMessage !== ''
     ? seen.readyMessage.replace(/\.$/, '')
@@ -185,7 +185,7 @@ function isReady({ node }: MasterObservation): boolean {
 }
 
 /** A Node can stay Ready briefly after its Lease expires. */
-function isSilent({ node }: MasterObservation, observation: Observation): boolean {
+function isLeaseStale({ node }: MasterObservation, observation: Observation): boolean {
   const renewedAt = valueOf(node)?.leaseRenewedAt;
   if (renewedAt === undefined) return false;
   const now = Date.parse(observation.at) + apiAheadMs(observation);
@@ -196,6 +196,6 @@ function lacksOnlyPods(master: MasterObservation): boolean {
   return isReady(master) && missingMirrorPods(master).length > 0;
 }
 
-function wordsOf({ sentence, evidence }: Classification): Pick<Found, 'sentence' | 'evidence'> {
+function sentenceAndEvidence({ sentence, evidence }: Classification): Pick<Occurrence, 'sentence' | 'evidence'> {
   return { sentence, evidence };
 }

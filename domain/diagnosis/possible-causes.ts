@@ -1,13 +1,13 @@
 /** Lists of finding names that several findings share as possible causes. */
 
 /** An etcd outage also takes down the API. */
-export const withoutEtcd = ['MastersMoved', 'EtcdDataUnreadable', 'EtcdQuorumLost', 'EtcdNoLeader'];
+export const etcdOutages = ['MastersMoved', 'EtcdDataUnreadable', 'EtcdQuorumLost', 'EtcdNoLeader'];
 
 /** Faults that prevent all kubelets from reporting node status to the API. */
-export const cutOff = [
+export const apiOutages = [
   'EtcdOutOfSpace',
   'WritesRefused',
-  ...withoutEtcd,
+  ...etcdOutages,
   'ApiUnreachable',
   'ApiEndpointDown',
   'NodesLostTogether',
@@ -17,14 +17,14 @@ export const cutOff = [
 export const restarts = ['MasterUpdating', 'EtcdRollOut', 'RevisionRollOut'];
 
 /** Without a working kubelet, a static pod that exits is not restarted. */
-export const withoutKubelet = ['KubeletStopped', 'KubeletHung', 'KubeletClientCredentialLost'];
+export const kubeletOutages = ['KubeletStopped', 'KubeletHung', 'KubeletClientCredentialLost'];
 
 /** Faults that take down a master or one of its components. */
 export const nodeFaults = [
   ...restarts,
   'ClusterWasOff',
   'NodeUnreachable',
-  ...withoutKubelet,
+  ...kubeletOutages,
   'ContainerRuntimeHung',
   'KubeletCutOff',
   'KubeletAuthenticationFault',

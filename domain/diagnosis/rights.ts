@@ -1,18 +1,18 @@
 import type { Observation } from '../cluster/observation.ts';
-import { hasEnded, isRunningOut } from '../cluster/own-token.ts';
+import { isTokenExpired, isExpiringSoon } from '../cluster/own-token.ts';
 import type { Reading } from '../cluster/reading.ts';
-import type { Entry } from './entry.ts';
+import type { FindingDefinition } from './entry.ts';
 
 /** Current or upcoming problems with cpr's own access. These are not cluster faults. */
-export const rightsFindings = {
+export const permissionFindings = {
   OwnTokenEnding: {
     headline: "cpr's token is not being renewed",
     find: ({ observation: { ownToken, at, cluster } }) => {
-      if (!ownToken || !isRunningOut(ownToken, at)) return [];
+      if (!ownToken || !isExpiringSoon(ownToken, at)) return [];
       const { account, from, until } = ownToken;
       const hours = Math.floor((Date.parse(until) - Date.parse(at)) / 3_600_000);
       const left = hours >= 48 ? `${Math.floor(hours / 24)} days` : `${hours} hours`;
-      const what = hasEnded(ownToken, at)
+      const what = isTokenExpired(ownToken, at)
         ? 'has expired, so cpr can inspect the masters only over SSH'
         : `expires in ${left}, and the worker is not renewing it`;
       return [
@@ -30,20 +30,20 @@ export const rightsFindings = {
     find: ({ observation }) => {
       const files = [
         ...(isForbidden(observation.workers) ? ['10-observe.yaml'] : []),
-        ...(ofPlatform(observation).some(isForbidden) ? ['15-observe-platform.yaml'] : []),
+        ...(platformReadings(observation).some(isForbidden) ? ['15-observe-platform.yaml'] : []),
       ];
       // If the API is unreachable, reads fail regardless of RBAC.
       if (files.length === 0 || !observation.api.known) return [];
-      const evidence = [observation.workers, ...ofPlatform(observation)].flatMap((reading) =>
+      const evidence = [observation.workers, ...platformReadings(observation)].flatMap((reading) =>
         isForbidden(reading) ? [{ fact: reading.why, source: reading.source }] : [],
       );
       const sentence = `the RBAC roles for cpr in ${observation.cluster} lack some read permissions: apply deploy/rbac/${files.join(' and ')} again`;
       return [{ severity: 'info', sentence, evidence }];
     },
   },
-} satisfies Record<string, Entry>;
+} satisfies Record<string, FindingDefinition>;
 
-function ofPlatform({ platform: { version, pools, hosts, clusterOperators } }: Observation) {
+function platformReadings({ platform: { version, pools, hosts, clusterOperators } }: Observation) {
   return [version, pools, hosts, clusterOperators];
 }
 

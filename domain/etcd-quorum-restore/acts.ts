@@ -1,12 +1,12 @@
-import type { ActResult } from '../run/acts.ts';
-import type { QuorumPins } from './plan/pins.ts';
+import type { ActivityResult } from '../run/acts.ts';
+import type { QuorumParameters } from './plan/pins.ts';
 
-export interface QuorumActInput {
+export interface QuorumActivityInput {
   cluster: string;
-  pins: QuorumPins;
+  pins: QuorumParameters;
 }
 
-type Waiting = QuorumActInput & { soakMs: number; timeoutMs: number };
+type VerifyInput = QuorumActivityInput & { soakMs: number; timeoutMs: number };
 
 /** The result of one round of adding masters. */
 export interface Admission {
@@ -19,34 +19,34 @@ export interface Admission {
 }
 
 /** The activities of EtcdQuorumRestore. Each checks the current state first, so it is safe to retry. */
-export interface QuorumActs {
+export interface QuorumActivities {
   /** Takes and verifies the snapshot, and restores it next to the old data. Stops nothing. */
-  prepareRestore(input: QuorumActInput): Promise<ActResult>;
+  prepareRestore(input: QuorumActivityInput): Promise<ActivityResult>;
   /** Lists the changes that will be lost, from audit logs and kubelets. Names masters without a list; does not fail. */
-  noteLoss(input: QuorumActInput): Promise<ActResult & { changes: string[] }>;
+  noteLoss(input: QuorumActivityInput): Promise<ActivityResult & { changes: string[] }>;
   /** Rechecks all masters, then stops etcd and quarantines its data, one master at a time. */
-  fenceMasters(input: QuorumActInput): Promise<ActResult>;
+  fenceMasters(input: QuorumActivityInput): Promise<ActivityResult>;
   /** Rolls back the fencing. If this run has started etcd, throws before restoring any old member. */
-  unfenceMasters(input: QuorumActInput & { nodes: string[] }): Promise<ActResult>;
+  unfenceMasters(input: QuorumActivityInput & { nodes: string[] }): Promise<ActivityResult>;
   /** Rechecks all masters, then starts the restored member or the old members. */
-  startQuorum(input: QuorumActInput): Promise<ActResult>;
+  startQuorum(input: QuorumActivityInput): Promise<ActivityResult>;
   /** Waits for a leader, makes the kubelets restart failed containers, and waits for the API. */
-  bringApiBack(input: QuorumActInput & { timeoutMs: number }): Promise<ActResult>;
+  bringApiBack(input: QuorumActivityInput & { timeoutMs: number }): Promise<ActivityResult>;
   /** Lets one of `nodes` join, preferring one that is already joining, and waits up to a minute for it. */
-  admitNext(input: QuorumActInput & { nodes: string[] }): Promise<Admission>;
+  admitNext(input: QuorumActivityInput & { nodes: string[] }): Promise<Admission>;
   /** Throws `NotYetHealthy` unless every `verifyServingState` postcondition holds for `soakMs`. */
-  proveQuorumServes(input: Waiting): Promise<{ proofs: string[] }>;
+  proveQuorumServes(input: VerifyInput): Promise<{ proofs: string[] }>;
   /** The same, with the postconditions of EtcdRecovery. */
-  proveEtcdWhole(input: Waiting): Promise<{ proofs: string[] }>;
+  proveEtcdWhole(input: VerifyInput): Promise<{ proofs: string[] }>;
   /** Throws `NotYetHealthy` unless the operators settle. `notReady`: worker nodes, left to other runbooks. */
-  provePlatformRestored(input: Waiting): Promise<{ proofs: string[]; notReady: string[] }>;
+  provePlatformRestored(input: VerifyInput): Promise<{ proofs: string[]; notReady: string[] }>;
   /**
    * Waits up to `forMs` until the restored cluster has started and one of `nodes` responds. `over`: why there is
    * nothing left to fence.
    */
   awaitOldMembers(
-    input: QuorumActInput & { nodes: string[]; forMs: number },
+    input: QuorumActivityInput & { nodes: string[]; forMs: number },
   ): Promise<{ back: string[]; over?: string }>;
   /** Fences a master that has returned, unless it has joined the restored cluster. */
-  fenceOldMember(input: QuorumActInput & { node: string }): Promise<ActResult>;
+  fenceOldMember(input: QuorumActivityInput & { node: string }): Promise<ActivityResult>;
 }

@@ -1,12 +1,12 @@
 import { fieldsOf } from '../people/input.ts';
 
 /** Restore methods (`--way`), from least to most data loss. */
-export const ways = ['as-they-are', 'survivor', 'copy', 'database', 'snapshot'] as const;
-export type Way = (typeof ways)[number];
+export const restoreMethods = ['as-they-are', 'survivor', 'copy', 'database', 'snapshot'] as const;
+export type RestoreMethod = (typeof restoreMethods)[number];
 
 /** Facts and choices that only a person can supply. They are part of the plan, so the approvals cover them. */
 export interface RestoreChoices {
-  way?: Way;
+  way?: RestoreMethod;
   /** An absolute path on one of the masters. */
   snapshot?: string;
   /** Masters whose data is unchanged since their member stopped. */
@@ -17,40 +17,40 @@ export interface RestoreChoices {
   off?: string[];
 }
 
-const isNames = (value: unknown) =>
+const isNameList = (value: unknown) =>
   Array.isArray(value) &&
   value.length < 10 &&
   value.every((name) => typeof name === 'string' && /^[\w.-]{1,253}$/.test(name));
 
-const forms: Record<keyof RestoreChoices, [must: string, fits: (value: unknown) => boolean]> = {
-  way: [`be one of ${ways.join(', ')}`, (value) => ways.some((way) => way === value)],
+const validators: Record<keyof RestoreChoices, [must: string, fits: (value: unknown) => boolean]> = {
+  way: [`be one of ${restoreMethods.join(', ')}`, (value) => restoreMethods.some((way) => way === value)],
   snapshot: [
     'be an absolute path on a master',
     (value) => typeof value === 'string' && /^\/[ -~]{1,300}$/.test(value),
   ],
-  intact: ['list master names', isNames],
-  setBack: ['list master names', isNames],
-  off: ['list master names', isNames],
+  intact: ['list master names', isNameList],
+  setBack: ['list master names', isNameList],
+  off: ['list master names', isNameList],
 };
 
 /** Returns why the input is invalid, or undefined. `label` formats a field name the way the user entered it. */
-export function choicesFault(input: unknown, named: (field: string) => string): string | undefined {
+export function validateRestoreChoices(input: unknown, label: (field: string) => string): string | undefined {
   const fields = fieldsOf(input);
   if (!fields) return 'the restore options must be an object';
   for (const [field, value] of Object.entries(fields)) {
-    if (!Object.hasOwn(forms, field)) return `unknown option ${named(field.slice(0, 40))}`;
-    const [must, fits] = forms[field as keyof RestoreChoices];
-    if (!fits(value)) return `${named(field)} must ${must}`;
+    if (!Object.hasOwn(validators, field)) return `unknown option ${label(field.slice(0, 40))}`;
+    const [must, fits] = validators[field as keyof RestoreChoices];
+    if (!fits(value)) return `${label(field)} must ${must}`;
   }
-  return contradictionIn(fields, named);
+  return contradictionIn(fields, label);
 }
 
 function contradictionIn(
   { way = 'snapshot', snapshot, intact, setBack }: RestoreChoices,
-  named: (field: string) => string,
+  label: (field: string) => string,
 ) {
   if (snapshot !== undefined && way !== 'snapshot')
-    return `${named('snapshot')} cannot be combined with ${named('way')} ${way}`;
+    return `${label('snapshot')} cannot be combined with ${label('way')} ${way}`;
   const both = intact?.find((name) => setBack?.includes(name));
-  return both && `${both} cannot be both ${named('intact')} and ${named('setBack')}`;
+  return both && `${both} cannot be both ${label('intact')} and ${label('setBack')}`;
 }

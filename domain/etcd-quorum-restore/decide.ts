@@ -1,21 +1,21 @@
 import { canQuarantineBeside } from '../cluster/etcd/quarantine.ts';
 import type { EtcdPolicy } from '../etcd-recovery/policy.ts';
-import { ageObjection } from '../run/guards/look.ts';
-import { scriptsObjection } from '../run/guards/scripts.ts';
-import type { Question } from '../run/runbook.ts';
+import { checkObservationAge } from '../run/guards/look.ts';
+import { checkScriptHashes } from '../run/guards/scripts.ts';
+import type { DecisionInput } from '../run/runbook.ts';
 import { scriptsOf } from '../run/step.ts';
 import { type Verdict, wait } from '../run/verdict.ts';
-import { surveyFacts } from './facts.ts';
-import { mastersObjection, namesObjection } from './guards/masters.ts';
-import { quorumObjection, silenceObjection, tooEarly } from './guards/quorum.ts';
-import { chooseWay, type Chosen } from './plan/choose-way.ts';
-import type { QuorumPins, QuorumPlan } from './plan/pins.ts';
+import { inspectionFacts } from './facts.ts';
+import { checkMasters, checkMasterNames } from './guards/masters.ts';
+import { checkQuorumIsLost, checkUnreachableMasters, reasonToWait } from './guards/quorum.ts';
+import { chooseMethod, type ChosenMethod } from './plan/choose-way.ts';
+import type { QuorumParameters, QuorumPlan } from './plan/pins.ts';
 import { planQuorumRestore } from './plan/plan.ts';
-import { type Against, refuse } from './refusals.ts';
+import { type QuorumPreflightFailure, refuse } from './refusals.ts';
 import { quorumSteps } from './steps/index.ts';
-import { highestRevision, lastWriteIn, type Reached, reachedIn, silentIn, type Survey } from './survey.ts';
+import { highestRevision, lastWriteIn, type ReachableMaster, reachedIn, unreachableMasters, type Inspection } from './survey.ts';
 
-export interface QuorumDecision extends Question<Survey> {
+export interface QuorumDecision extends DecisionInput<Inspection> {
   etcdPolicy: EtcdPolicy;
   /** When this run first observed the ongoing loss of quorum. Absent for the first observation. */
   firstSeen?: string | undefined;
@@ -41,14 +41,14 @@ export function decideQuorumRestore(
   decision: QuorumDecision,
   digestOf: (plan: QuorumPlan) => string,
 ): Verdict<QuorumPlan> {
-  const { observation: survey, request, now, firstSeen = survey.at } = decision;
-  const unusable = ageObjection(survey, now) ?? scriptsObjection(scriptsOf(quorumSteps), decision);
+  const { observation: inspection, request, now, firstSeen = inspection.at } = decision;
+  const unusable = checkObservationAge(inspection, now) ?? checkScriptHashes(scriptsOf(quorumSteps), decision);
   if (unusable) return refuse(unusable.reason, unusable.because, unusable.evidence);
 
-  const evidence = surveyFacts(survey, request.restore ?? {});
-  const chosen = firstAgainst(decision) ?? chooseWay(survey, request);
+  const evidence = inspectionFacts(inspection, request.restore ?? {});
+  const chosen = firstPreflightFailure(decision) ?? chooseMethod(inspection, request);
   if (Array.isArray(chosen)) return refuse(...chosen, evidence);
-  const early = tooEarly(survey, firstSeen, decision.etcdPolicy);
+  const early = reasonToWait(inspection, firstSeen, decision.etcdPolicy);
   if (early !== undefined) return wait('QuorumMayReturn', early, evidence);
   if (decision.recoveryRefuses === false)
     return refuse(
@@ -58,37 +58,37 @@ export function decideQuorumRestore(
     );
 
   const { because, ...way } = chosen;
-  const pins = pinsFor(decision, way);
-  const unnamed = survey.masters.find(({ name }) => pins.hosts[name] === undefined);
+  const pins = parametersFor(decision, way);
+  const unnamed = inspection.masters.find(({ name }) => pins.hosts[name] === undefined);
   if (unnamed)
     return refuse(
       'EvidenceIncomplete',
       `the etcd manifest on ${pins.first} does not list ${unnamed.name}`,
       evidence,
     );
-  const plan = planQuorumRestore({ cluster: survey.cluster, pins }, because);
+  const plan = planQuorumRestore({ cluster: inspection.cluster, pins }, because);
   return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
 }
 
-function firstAgainst({ observation: survey, request, policy }: QuorumDecision): Against | undefined {
+function firstPreflightFailure({ observation: inspection, request, policy }: QuorumDecision): QuorumPreflightFailure | undefined {
   const { intact = [], setBack = [], off = [] } = request.restore ?? {};
   return (
-    namesObjection(survey, [request.node ?? [], intact, setBack, off].flat()) ??
-    quorumObjection(survey) ??
-    silenceObjection(survey, off, policy.approvals) ??
-    mastersObjection(survey)
+    checkMasterNames(inspection, [request.node ?? [], intact, setBack, off].flat()) ??
+    checkQuorumIsLost(inspection) ??
+    checkUnreachableMasters(inspection, off, policy.approvals) ??
+    checkMasters(inspection)
   );
 }
 
-function pinsFor(
-  { observation: survey, request, runId, scripts }: QuorumDecision,
-  chosen: Omit<Chosen, 'because'>,
-): QuorumPins {
-  const peers = reachedIn(survey).find(({ name }) => name === chosen.first)?.peers ?? [];
-  const silent = silentIn(survey);
-  const until = lastWriteIn(survey);
-  const namesOf = (is: (master: Reached) => boolean | undefined) =>
-    reachedIn(survey)
+function parametersFor(
+  { observation: inspection, request, runId, scripts }: QuorumDecision,
+  chosen: Omit<ChosenMethod, 'because'>,
+): QuorumParameters {
+  const peers = reachedIn(inspection).find(({ name }) => name === chosen.first)?.peers ?? [];
+  const silent = unreachableMasters(inspection);
+  const until = lastWriteIn(inspection);
+  const namesOf = (is: (master: ReachableMaster) => boolean | undefined) =>
+    reachedIn(inspection)
       .filter(is)
       .map(({ name }) => name);
   return {
@@ -101,6 +101,6 @@ function pinsFor(
     arbiters: namesOf(({ isArbiter }) => isArbiter),
     silent,
     off: silent.filter((node) => request.restore?.off?.includes(node)),
-    lastSeen: { revision: highestRevision(survey), ...(until && { until }) },
+    lastSeen: { revision: highestRevision(inspection), ...(until && { until }) },
   };
 }

@@ -1,29 +1,29 @@
 import { type Evidence, evidenceFrom } from '../cluster/reading.ts';
 import { listOf } from '../text.ts';
 import type { RestoreChoices } from './choices.ts';
-import { hasUsableDatabase, type Past, rankedPasts, readablePasts, whyLost } from './pasts.ts';
+import { hasUsableDatabase, type DataHistory, rankDataDirectories, readableDataDirectories, whyCannotVote } from './pasts.ts';
 import { snapshotFault } from './sources.ts';
 import {
   type Directory,
   ownDirectory,
   type Progress,
-  type Reached,
-  type Remains,
-  type Survey,
+  type ReachableMaster,
+  type EtcdNodeState,
+  type Inspection,
 } from './survey.ts';
 
 /** One line for each master's member, data directories and snapshots. */
-export function surveyFacts(survey: Survey, choices: RestoreChoices): Evidence[] {
-  return survey.masters.flatMap(({ name, seen }) => {
+export function inspectionFacts(inspection: Inspection, choices: RestoreChoices): Evidence[] {
+  return inspection.masters.flatMap(({ name, seen }) => {
     if (!seen.known) return [{ fact: seen.why, source: seen.source }];
     const { directories, snapshots, answer } = seen.value;
     const files = [
       ...directories.map(
         (directory) =>
-          `${directory.path}: ${directoryFact({ name, ...seen.value }, directory, survey, choices)}${alarmText(directory)}`,
+          `${directory.path}: ${directoryFact({ name, ...seen.value }, directory, inspection, choices)}${alarmText(directory)}`,
       ),
       ...snapshots.map(
-        (file) => `${file.path}: ${snapshotFault(file, survey) ?? progressText(file)}${alarmText(file)}`,
+        (file) => `${file.path}: ${snapshotFault(file, inspection) ?? progressText(file)}${alarmText(file)}`,
       ),
     ];
     const facts = [memberFact(seen.value), ...(answer?.hasLeader ? [] : files)];
@@ -34,11 +34,11 @@ export function surveyFacts(survey: Survey, choices: RestoreChoices): Evidence[]
   });
 }
 
-function memberFact(remains: Remains): string {
-  const { answer, listening, manifest } = remains;
+function memberFact(nodeState: EtcdNodeState): string {
+  const { answer, listening, manifest } = nodeState;
   if (answer) return `etcd is running ${answer.hasLeader ? 'with' : 'without'} a leader`;
   if (listening) return 'etcd is running but unresponsive';
-  const lacks = [manifest !== 'in-place' && 'no manifest', !ownDirectory(remains) && 'no data'].filter(
+  const lacks = [manifest !== 'in-place' && 'no manifest', !ownDirectory(nodeState) && 'no data'].filter(
     Boolean,
   );
   return `etcd is not running${lacks.length > 0 ? `; it has ${lacks.join(' and ')}` : ''}`;
@@ -48,7 +48,7 @@ function alarmText({ contents }: Pick<Directory, 'contents'>): string {
   return contents?.alarms?.length ? `; alarm ${listOf(contents.alarms)}` : '';
 }
 
-function damageFact(master: Reached, directory: Directory): string {
+function damageFact(master: ReachableMaster, directory: Directory): string {
   if (!directory.database) return 'unreadable';
   const progress = progressText(directory.database);
   return hasUsableDatabase(master, directory)
@@ -57,20 +57,20 @@ function damageFact(master: Reached, directory: Directory): string {
 }
 
 function directoryFact(
-  master: Reached,
+  master: ReachableMaster,
   directory: Directory,
-  survey: Survey,
+  inspection: Inspection,
   choices: RestoreChoices,
 ): string {
-  const isIt = (past: Past) => past.master.name === master.name && past.path === directory.path;
-  const past = readablePasts(survey).find(isIt);
-  if (!past) return damageFact(master, directory);
-  const lost = rankedPasts(survey).some(isIt)
-    ? whyLost(past, survey, choices)
+  const matches = (history: DataHistory) => history.master.name === master.name && history.path === directory.path;
+  const history = readableDataDirectories(inspection).find(matches);
+  if (!history) return damageFact(master, directory);
+  const lost = rankDataDirectories(inspection).some(matches)
+    ? whyCannotVote(history, inspection, choices)
     : 'belongs to a removed member or an earlier cluster';
-  const { term, index, commit } = past.log;
+  const { term, index, commit } = history.log;
   const open = index > commit ? ` (committed ${commit})` : '';
-  return `term ${term}, index ${index}${open}, ${progressText(past)}${lost ? `; ${lost}` : ''}`;
+  return `term ${term}, index ${index}${open}, ${progressText(history)}${lost ? `; ${lost}` : ''}`;
 }
 
 /** `revision 5918 (2026-12-18 02:04:31 UTC)`. */

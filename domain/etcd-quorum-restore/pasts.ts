@@ -5,19 +5,19 @@ import {
   type Directory,
   masterAt,
   type Progress,
-  type Reached,
+  type ReachableMaster,
   reachedIn,
-  type Survey,
+  type Inspection,
 } from './survey.ts';
 
 /** A readable data directory and how recent its data is. */
-export interface Past
+export interface DataHistory
   extends Progress, Required<Omit<Directory, 'until' | 'contents'>>, Pick<Directory, 'contents'> {
-  master: Reached;
+  master: ReachableMaster;
 }
 
-export function readablePasts(survey: Survey): Past[] {
-  return reachedIn(survey).flatMap((master) =>
+export function readableDataDirectories(inspection: Inspection): DataHistory[] {
+  return reachedIn(inspection).flatMap((master) =>
     master.directories.flatMap((directory) => {
       const { log, database, path } = directory;
       if (!log || !database || (path === dataDirectory && isCorrupt(master))) return [];
@@ -27,18 +27,18 @@ export function readablePasts(survey: Survey): Past[] {
 }
 
 /** etcd verifies every byte itself, and logs the corruption when it exits. */
-function isCorrupt({ host, answer }: Reached): boolean {
+function isCorrupt({ host, answer }: ReachableMaster): boolean {
   return !answer && host !== undefined && host.log.dataCorrupt + host.data.faults.length > 0;
 }
 
 /** Whether the database can be restored without its WAL. Its pages are checked before anything is stopped. */
-export function hasUsableDatabase({ host, answer }: Reached, { path, database }: Directory): boolean {
+export function hasUsableDatabase({ host, answer }: ReachableMaster, { path, database }: Directory): boolean {
   return database !== undefined && !(path === dataDirectory && !answer && host?.databaseDamaged);
 }
 
 /** Data directories of the newest cluster, excluding removed members, best first. */
-export function rankedPasts(survey: Survey): Past[] {
-  const all = readablePasts(survey);
+export function rankDataDirectories(inspection: Inspection): DataHistory[] {
+  const all = readableDataDirectories(inspection);
   const clusterId = all.toSorted(newestFirst)[0]?.log.clusterId;
   const own = all.filter(({ log }) => log.clusterId === clusterId);
   const removed = own.flatMap(({ database }) => database.removed);
@@ -48,16 +48,16 @@ export function rankedPasts(survey: Survey): Past[] {
 }
 
 /** Raft's election order. Revisions are not comparable: each database lags its log by a different amount. */
-function longestFirst(one: Past['log'], other: Past['log']): number {
+function longestFirst(one: DataHistory['log'], other: DataHistory['log']): number {
   return other.term - one.term || other.index - one.index;
 }
 
-function readiness(past: Past): number {
-  return Number(past.path === dataDirectory) + Number(isRunning(past));
+function readiness(history: DataHistory): number {
+  return Number(history.path === dataDirectory) + Number(isRunning(history));
 }
 
 /** The member kept running through the quorum loss, so its data cannot have been reverted. */
-export function isRunning({ path, master }: Past): boolean {
+export function isRunning({ path, master }: DataHistory): boolean {
   return path === dataDirectory && master.answer !== undefined;
 }
 
@@ -68,33 +68,33 @@ export function newestFirst(one: Progress, other: Progress): number {
 }
 
 /** One directory per master if together they form a quorum; otherwise empty. */
-export function quorumAmong(survey: Survey, choices: RestoreChoices): Past[] {
-  const ranked = rankedPasts(survey);
+export function quorumAmong(inspection: Inspection, choices: RestoreChoices): DataHistory[] {
+  const ranked = rankDataDirectories(inspection);
   const voters = ranked[0]?.database.members ?? [];
-  const fit = ranked.filter(
-    (past) =>
+  const eligible = ranked.filter(
+    (history) =>
       voters.some(
-        ({ id, host }) => id === past.log.memberId && masterAt(survey, host) === past.master.name,
-      ) && whyLost(past, survey, choices) === undefined,
+        ({ id, host }) => id === history.log.memberId && masterAt(inspection, host) === history.master.name,
+      ) && whyCannotVote(history, inspection, choices) === undefined,
   );
-  const each = reachedIn(survey).flatMap(({ name }) => fit.find(({ master }) => master.name === name) ?? []);
+  const each = reachedIn(inspection).flatMap(({ name }) => eligible.find(({ master }) => master.name === name) ?? []);
   return each.length >= quorumOf(voters.length) ? each : [];
 }
 
 /** Why the member must not vote again: it may have lost writes that it acknowledged. A copy can still be restored. */
-export function whyLost(
-  { master, log, revision }: Past,
-  survey: Survey,
+export function whyCannotVote(
+  { master, log, revision }: DataHistory,
+  inspection: Inspection,
   { setBack }: RestoreChoices,
 ): string | undefined {
   if (setBack?.includes(master.name)) return 'declared as reverted to older data';
-  if (revision < restoredAt(survey)) return 'predates an earlier restore attempt';
+  if (revision < restoredAt(inspection)) return 'predates an earlier restore attempt';
   const later = master.directories.find(
     (other) => other.log?.clusterId === log.clusterId && longestFirst(log, other.log) > 0,
   );
   return later && `the log in ${later.path} is further ahead`;
 }
 
-export function restoredAt(survey: Survey): number {
-  return Math.max(0, ...reachedIn(survey).map((master) => master.restoredAt));
+export function restoredAt(inspection: Inspection): number {
+  return Math.max(0, ...reachedIn(inspection).map((master) => master.restoredAt));
 }

@@ -1,8 +1,8 @@
 import type { Observation } from '../cluster/observation.ts';
 import { type Reading, valueOf } from '../cluster/reading.ts';
 import type { DataHash } from '../etcd-recovery/proof.ts';
-import { type Claim, faultOf, prove, type Proved } from '../run/proof/claims.ts';
-import { provePlatform, workersNotReady } from '../run/proof/platform.ts';
+import { type Postcondition, faultOf, evaluatePostconditions, type VerificationResult } from '../run/proof/claims.ts';
+import { verifyPlatformOperators, workersNotReady } from '../run/proof/platform.ts';
 import { listOf } from '../text.ts';
 
 /** Compares the objects in one API server's cache with those in etcd. */
@@ -27,18 +27,18 @@ export interface Serving {
 }
 
 /** An incorrectly restored cluster passes every health check, but fails these postconditions. */
-export function proveServing(
+export function verifyServingState(
   { apiServers, collected, members }: Serving,
   raisedTo = 0,
   unauthenticated: string[] = [],
-): Proved {
+): VerificationResult {
   const unrenewed = apiServers
     .filter(({ node }) => !unauthenticated.includes(node))
     .filter(
       ({ comparison, leaseBefore = Infinity }) => !comparison.known || comparison.value.lease <= leaseBefore,
     )
     .map(({ node }) => `not yet renewed on ${node}`);
-  return prove([
+  return evaluatePostconditions([
     ...apiServers.map(({ node, comparison }) =>
       claimOn(comparison, `the API server on ${node} lists the same objects as etcd`, (one) =>
         listFault(one, raisedTo),
@@ -52,26 +52,26 @@ export function proveServing(
       fault: apiServers.length > 0 ? faultOf(unrenewed) : 'no kubelet was checked',
     },
     claimOn(members, 'all members have the same cluster ID and data hash', (all) => {
-      const said = all.map(
+      const reported = all.map(
         ({ clusterId, hash, compactRevision }) =>
           `cluster ${clusterId} with hash ${hash} from revision ${compactRevision}`,
       );
-      return new Set(said).size === 1
+      return new Set(reported).size === 1
         ? undefined
-        : listOf(all.map(({ node }, at) => `${node} reports ${said[at]}`));
+        : listOf(all.map(({ node }, at) => `${node} reports ${reported[at]}`));
     }),
   ]);
 }
 
 /** After older data is restored, operators can remain stuck even though etcd and the API work. */
-export function proveSettled(observation: Observation): Proved & { notReady: string[] } {
+export function verifyOperatorsSettled(observation: Observation): VerificationResult & { notReady: string[] } {
   const { masters, workers } = observation;
   const each = masters
     .filter(({ node }) => !valueOf(node)?.isArbiter)
-    .map(({ name }) => provePlatform(observation, name));
+    .map(({ name }) => verifyPlatformOperators(observation, name));
   const notReady = workersNotReady(observation);
   const nodes = workers?.known && notReady.length === 0 ? 'every Node is Ready' : 'every master is Ready';
-  const { proofs, missing } = prove([
+  const { proofs, missing } = evaluatePostconditions([
     {
       claim: nodes,
       fault: faultOf(
@@ -96,7 +96,7 @@ export function proveSettled(observation: Observation): Proved & { notReady: str
   };
 }
 
-function claimOn<T>(reading: Reading<T>, claim: string, faultIn: (value: T) => string | undefined): Claim {
+function claimOn<T>(reading: Reading<T>, claim: string, faultIn: (value: T) => string | undefined): Postcondition {
   return { claim, fault: reading.known ? faultIn(reading.value) : reading.why };
 }
 

@@ -1,5 +1,5 @@
 import { etcdRefusals } from '../etcd-recovery/refusals.ts';
-import { commonRefusals, type Refusal, refusing } from '../run/refusals.ts';
+import { commonRefusals, type Refusal, createRefusers } from '../run/refusals.ts';
 
 /** Reasons to refuse a quorum restore, each with the next step to take. */
 export const quorumRefusals = {
@@ -64,6 +64,6 @@ export const quorumRefusals = {
 } satisfies Record<string, Refusal>;
 
 /** Carries no evidence, because every refusal shows the same: the state of each master. */
-export type Against = [reason: keyof typeof quorumRefusals, because: string];
+export type QuorumPreflightFailure = [reason: keyof typeof quorumRefusals, because: string];
 
-export const { refuse } = refusing(quorumRefusals);
+export const { refuse } = createRefusers(quorumRefusals);

@@ -1,6 +1,6 @@
 import type { Finding } from '../diagnosis/finding.ts';
-import { quorumLostObjection } from '../etcd-recovery/guards/cluster.ts';
-import type { AlsoSeen, Question, Runbook } from '../run/runbook.ts';
+import { checkQuorum } from '../etcd-recovery/guards/cluster.ts';
+import type { ExtraObservations, DecisionInput, Runbook } from '../run/runbook.ts';
 import { decideQuorumRestore } from './decide.ts';
 import { achievedBy, summaryOfQuorumPlan } from './plan/summary.ts';
 import { quorumRefusals } from './refusals.ts';
@@ -14,21 +14,21 @@ export const etcdQuorumRestore = {
   name: 'EtcdQuorumRestore',
   command: 'recover',
   title: 'Restore etcd quorum',
-  does: 'restores quorum with the least data loss, and requires a second approver',
+  purpose: 'restores quorum with the least data loss, and requires a second approver',
   refusals: quorumRefusals,
-  healthy: 'EtcdHasQuorum',
+  healthyRefusal: 'EtcdHasQuorum',
   decide: decideQuorumRestore,
   steps: quorumSteps,
   newMemory: () => ({}),
-  closerLook: 'surveyEtcd',
-  question: ({ closer, ...asked }: Question, { etcd, etcdPolicy }: AlsoSeen) => ({
-    ...asked,
+  detailActivity: 'surveyEtcd',
+  healthCheckInput: ({ closer, ...question }: DecisionInput, { etcd, etcdPolicy }: ExtraObservations) => ({
+    ...question,
     observation: closer,
     // The run that the health check starts observes the loss twice.
     etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
-    recoveryRefuses: etcd !== undefined && quorumLostObjection(etcd) !== undefined,
+    recoveryRefuses: etcd !== undefined && checkQuorum(etcd) !== undefined,
   }),
-  explains: ({ findings }) =>
+  explainsRefusal: ({ findings }) =>
     findings.some(({ code }) => code === 'MastersMoved') || mayHaveLostQuorum(findings),
   summary: summaryOfQuorumPlan,
   achieved: achievedBy,

@@ -1,54 +1,54 @@
-import { hasUsableDatabase, isRunning, newestFirst, type Past, rankedPasts, readablePasts } from './pasts.ts';
+import { hasUsableDatabase, isRunning, newestFirst, type DataHistory, rankDataDirectories, readableDataDirectories } from './pasts.ts';
 import type { Source } from './plan/pins.ts';
 import {
   type Contents,
   dataDirectory,
   masterAt,
   ownDirectory,
-  type Reached,
+  type ReachableMaster,
   reachedIn,
   type SnapshotFile,
-  type Survey,
+  type Inspection,
 } from './survey.ts';
 
-export type Sized = Source & { bytes: number; contents?: Contents | undefined };
+export type SizedSource = Source & { bytes: number; contents?: Contents | undefined };
 
 /** Every possible restore source, sorted by data loss, least first. */
-export function sourcesIn(survey: Survey): Sized[] {
-  const masters = reachedIn(survey);
-  const pasts = rankedPasts(survey);
+export function sourcesIn(inspection: Inspection): SizedSource[] {
+  const masters = reachedIn(inspection);
+  const histories = rankDataDirectories(inspection);
   // A running member whose files were deleted still has its database open.
   const withoutFiles = masters.filter(
-    ({ name }) => !pasts.some((past) => isRunning(past) && past.master.name === name),
+    ({ name }) => !histories.some((history) => isRunning(history) && history.master.name === name),
   );
-  const databases = masters.flatMap((master) => databasesOn(master, survey));
-  const withDamagedLog = databases.filter((one) => !readablePasts(survey).some((past) => isOf(past, one)));
+  const databases = masters.flatMap((master) => databasesOn(master, inspection));
+  const withDamagedLog = databases.filter((one) => !readableDataDirectories(inspection).some((history) => isOf(history, one)));
   const withoutLog = [
     ...withoutFiles.flatMap(survivorOn),
     ...withDamagedLog,
     ...masters.flatMap(({ name, snapshots }) =>
       snapshots
-        .filter((file) => snapshotFault(file, survey) === undefined)
+        .filter((file) => snapshotFault(file, inspection) === undefined)
         .map((file) => snapshotOn(name, file)),
     ),
   ].toSorted(newestFirst);
-  const withLog = pasts.flatMap((past) =>
-    (isRunning(past) ? survivorOn(past.master) : []).concat(copyOf(past)),
+  const withLog = histories.flatMap((history) =>
+    (isRunning(history) ? survivorOn(history.master) : []).concat(copyOf(history)),
   );
   const newer = withoutLog.filter((one) => withLog.every((other) => newestFirst(one, other) < 0));
   // Only etcd verifies WAL checksums. If it rejects a copy, the database alone can still be chosen.
-  const lastResort = databases.filter((one) => pasts.some((past) => isOf(past, one)));
+  const lastResort = databases.filter((one) => histories.some((history) => isOf(history, one)));
   return [...newer, ...withLog, ...withoutLog.filter((one) => !newer.includes(one)), ...lastResort];
 }
 
-function isOf({ master, path }: Past, source: Source): boolean {
+function isOf({ master, path }: DataHistory, source: Source): boolean {
   return master.name === source.node && path === source.path;
 }
 
-function databasesOn(master: Reached, survey: Survey): Sized[] {
+function databasesOn(master: ReachableMaster, inspection: Inspection): SizedSource[] {
   return master.directories.flatMap((directory) => {
     const { path, database, contents } = directory;
-    const listed = database?.members.find(({ host }) => masterAt(survey, host));
+    const listed = database?.members.find(({ host }) => masterAt(inspection, host));
     if (!database || !listed || !hasUsableDatabase(master, directory)) return [];
     const { revision, until, bytes = directory.bytes } = database;
     return [
@@ -68,15 +68,15 @@ function databasesOn(master: Reached, survey: Survey): Sized[] {
 
 export function snapshotFault(
   { whole, revision, until, hosts }: SnapshotFile,
-  survey: Survey,
+  inspection: Inspection,
 ): string | undefined {
   if (whole === 'no' || revision === 0) return 'damaged, or not a snapshot';
-  return until !== undefined || hosts.some((host) => masterAt(survey, host))
+  return until !== undefined || hosts.some((host) => masterAt(inspection, host))
     ? undefined
     : 'taken from different masters';
 }
 
-function survivorOn(master: Reached): Sized[] {
+function survivorOn(master: ReachableMaster): SizedSource[] {
   if (!master.answer) return [];
   const { clusterId, revision, bytes, alarms = [] } = master.answer;
   const { until } = ownDirectory(master) ?? {};
@@ -94,7 +94,7 @@ function survivorOn(master: Reached): Sized[] {
   ];
 }
 
-function copyOf({ master, path, log, revision, until, bytes, contents }: Past): Sized {
+function copyOf({ master, path, log, revision, until, bytes, contents }: DataHistory): SizedSource {
   return {
     way: 'copy',
     node: master.name,
@@ -107,7 +107,7 @@ function copyOf({ master, path, log, revision, until, bytes, contents }: Past): 
   };
 }
 
-function snapshotOn(node: string, { path, trailer, revision, until, bytes, contents }: SnapshotFile): Sized {
+function snapshotOn(node: string, { path, trailer, revision, until, bytes, contents }: SnapshotFile): SizedSource {
   return {
     way: 'snapshot',
     node,

@@ -3,18 +3,18 @@ import type { EtcdHost } from '../cluster/etcd/observation.ts';
 import type { Reading } from '../cluster/reading.ts';
 
 /** The state of etcd, read directly on the masters. Times are ISO 8601; IDs are as in `EtcdMember`. */
-export interface Survey {
+export interface Inspection {
   cluster: string;
   at: string;
   /** In inventory order. */
-  masters: { name: string; seen: Reading<Remains> }[];
+  masters: { name: string; seen: Reading<EtcdNodeState> }[];
   /** The API endpoint served a read that requires quorum. */
   apiReads: boolean;
   /** The newest copy listed by `cpr snapshots`. */
   encryptedCopy?: Progress & { path: string };
 }
 
-export interface Remains {
+export interface EtcdNodeState {
   bootedAt: string;
   kubeletRuns: boolean;
   /** /var/lib/etcd should be a separate disk but is not mounted. */
@@ -94,41 +94,41 @@ export interface SnapshotFile extends Progress {
 
 export const dataDirectory = '/var/lib/etcd/member';
 
-export type Reached = Remains & { name: string };
+export type ReachableMaster = EtcdNodeState & { name: string };
 
-export function reachedIn({ masters }: Survey): Reached[] {
+export function reachedIn({ masters }: Inspection): ReachableMaster[] {
   return masters.flatMap(({ name, seen }) => (seen.known ? [{ name, ...seen.value }] : []));
 }
 
 /** Excludes masters where the inspection started and then failed, because those are powered on. */
-export function silentIn({ masters }: Survey): string[] {
+export function unreachableMasters({ masters }: Inspection): string[] {
   return masters
     .filter(({ seen }) => !seen.known && seen.cause === 'NodeUnreachable')
     .map(({ name }) => name);
 }
 
 /** The master whose member has this host. */
-export function masterAt(survey: Survey, host: string): string | undefined {
-  return reachedIn(survey)
+export function masterAt(inspection: Inspection, host: string): string | undefined {
+  return reachedIn(inspection)
     .flatMap(({ peers }) => peers)
     .find((peer) => includesHost([peer.host], host))?.node;
 }
 
-export function ownDirectory({ directories }: Remains): Directory | undefined {
+export function ownDirectory({ directories }: EtcdNodeState): Directory | undefined {
   return directories.find(({ path }) => path === dataDirectory);
 }
 
 /** Across all members and data directories; 0 if none is readable. */
-export function highestRevision(survey: Survey): number {
-  const revisions = reachedIn(survey).flatMap(({ answer, directories }) =>
+export function highestRevision(inspection: Inspection): number {
+  const revisions = reachedIn(inspection).flatMap(({ answer, directories }) =>
     directories.map(({ database }) => database?.revision ?? 0).concat(answer?.revision ?? 0),
   );
   return Math.max(0, ...revisions);
 }
 
 /** The time of the last known write to etcd. */
-export function lastWriteIn(survey: Survey): string | undefined {
-  return reachedIn(survey)
+export function lastWriteIn(inspection: Inspection): string | undefined {
+  return reachedIn(inspection)
     .flatMap(({ lastWriteAt, directories, snapshots }) =>
       [...directories, ...snapshots].map(({ until }) => until).concat(lastWriteAt),
     )

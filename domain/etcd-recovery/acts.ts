@@ -1,11 +1,11 @@
-import type { ActResult } from '../run/acts.ts';
-import type { RemediatorActs } from '../run/remediators/acts.ts';
-import type { EtcdPins } from './plan/pins.ts';
+import type { ActivityResult } from '../run/acts.ts';
+import type { RemediatorActivities } from '../run/remediators/acts.ts';
+import type { EtcdParameters } from './plan/pins.ts';
 
 /** Every activity receives the approved plan parameters and derives nothing itself. */
-export interface EtcdActInput {
+export interface EtcdActivityInput {
   cluster: string;
-  pins: EtcdPins;
+  pins: EtcdParameters;
 }
 
 export interface SnapshotTaken {
@@ -18,23 +18,23 @@ export interface SnapshotTaken {
 }
 
 /** The mutating activities of EtcdRecovery. Each makes one change and checks first, so it is safe to retry. */
-export interface EtcdActs extends RemediatorActs {
+export interface EtcdRecoveryActivities extends RemediatorActivities {
   /** Takes a snapshot through the executor and verifies it there. Reuses this run's verified snapshot, if any. */
-  takeSnapshot(input: EtcdActInput): Promise<ActResult & SnapshotTaken>;
+  takeSnapshot(input: EtcdActivityInput): Promise<ActivityResult & SnapshotTaken>;
   /** Copies the snapshot to the worker's host, encrypting it in transit, and applies the retention policy. */
-  copySnapshot(input: EtcdActInput & { snapshot: SnapshotTaken }): Promise<ActResult & { path: string }>;
+  copySnapshot(input: EtcdActivityInput & { snapshot: SnapshotTaken }): Promise<ActivityResult & { path: string }>;
   /** Removes the manifest, waits for the containers to exit, quarantines the data, and restores the manifest. */
-  quarantineEtcd(input: EtcdActInput): Promise<ActResult & { directory: string }>;
+  quarantineEtcd(input: EtcdActivityInput): Promise<ActivityResult & { directory: string }>;
   /** Throws `MemberRemoved` if the member was removed, because its data must never be restored. */
-  restoreEtcd(input: EtcdActInput): Promise<ActResult>;
-  renewCertificates(input: EtcdActInput): Promise<ActResult>;
+  restoreEtcd(input: EtcdActivityInput): Promise<ActivityResult>;
+  renewCertificates(input: EtcdActivityInput): Promise<ActivityResult>;
   /**
    * Removes the member by ID through the executor, if its ID and peer URL still match the plan. All survivors must
    * confirm the removal; throws `MembershipUnclear` if they disagree.
    */
-  removeMember(input: EtcdActInput): Promise<ActResult>;
+  removeMember(input: EtcdActivityInput): Promise<ActivityResult>;
   /** Sets the approved member's peer URLs to `to`: the plan's new URL, or the old ones for a rollback. */
-  updateMember(input: EtcdActInput & { to: string[] }): Promise<ActResult>;
+  updateMember(input: EtcdActivityInput & { to: string[] }): Promise<ActivityResult>;
   /** Sets `forceRedeploymentReason` to a value with this run's ID. */
-  forceRedeployment(input: { cluster: string; pins: Pick<EtcdPins, 'runId'> }): Promise<ActResult>;
+  forceRedeployment(input: { cluster: string; pins: Pick<EtcdParameters, 'runId'> }): Promise<ActivityResult>;
 }

@@ -1,31 +1,31 @@
 import { assess, type Assessment, targetOf } from '../cluster/etcd/assessment/assess.ts';
 import type { Fault } from '../cluster/etcd/assessment/fault.ts';
-import { arithmetic } from '../cluster/etcd/assessment/quorum.ts';
-import type { Standing } from '../cluster/etcd/assessment/standing.ts';
+import { describeQuorumImpact } from '../cluster/etcd/assessment/quorum.ts';
+import type { MemberState } from '../cluster/etcd/assessment/standing.ts';
 import type { EtcdObservation } from '../cluster/etcd/observation.ts';
-import { gateOf, type OperatorKind } from '../cluster/etcd/operator-kind.ts';
+import { quorumGuardOf, type OperatorKind } from '../cluster/etcd/operator-kind.ts';
 import { valueOf } from '../cluster/reading.ts';
-import { ageObjection } from '../run/guards/look.ts';
-import { scriptsObjection } from '../run/guards/scripts.ts';
-import { objection } from '../run/refusals.ts';
-import type { Question } from '../run/runbook.ts';
+import { checkObservationAge } from '../run/guards/look.ts';
+import { checkScriptHashes } from '../run/guards/scripts.ts';
+import { preflightFailure } from '../run/refusals.ts';
+import type { DecisionInput } from '../run/runbook.ts';
 import type { Refuse, Verdict, Wait } from '../run/verdict.ts';
 import {
   hasArbiter,
   kindOf,
-  type LeaseOwner,
-  quorumLostObjection,
-  readObjection,
-  topologyObjection,
+  type OverrideOwnerRef,
+  checkQuorum,
+  checkRequiredReadings,
+  checkTopology,
 } from './guards/cluster.ts';
-import { clusterObjection } from './guards/guards.ts';
+import { checkEtcdCluster } from './guards/guards.ts';
 import {
-  causeObjection,
-  certificatesObjection,
-  learnerRoomObjection,
-  machineObjection,
-  nodeObjection,
-  roomObjection,
+  checkCause,
+  checkCertificatesRead,
+  checkLearnerSpace,
+  checkMachine,
+  checkTargetNode,
+  checkSnapshotSpace,
 } from './guards/target.ts';
 import {
   failingWait,
@@ -33,7 +33,7 @@ import {
   joiningWait,
   machineWait,
   platformWait,
-  rollOutWait,
+  rolloutWait,
   sightingWait,
 } from './guards/waits.ts';
 import { scriptsNeeded } from './plan/pinning.ts';
@@ -41,11 +41,11 @@ import type { EtcdPlan } from './plan/pins.ts';
 import { planEtcdRecovery } from './plan/plan.ts';
 import { strategyFor } from './plan/strategy.ts';
 import type { EtcdPolicy } from './policy.ts';
-import { type EtcdObjection, refuseFor } from './refusals.ts';
+import { type EtcdPreflightFailure, refuseFor } from './refusals.ts';
 
-export interface EtcdDecision extends Question<EtcdObservation, EtcdPolicy> {
+export interface EtcdDecision extends DecisionInput<EtcdObservation, EtcdPolicy> {
   /** Identifies this run as an override owner, so that its own override does not block it. Absent if it has none. */
-  owner?: LeaseOwner;
+  owner?: OverrideOwnerRef;
 }
 
 export type EtcdVerdict = Verdict<EtcdPlan>;
@@ -79,42 +79,42 @@ export function decideEtcdRecovery(
   digestOf: (plan: EtcdPlan) => string,
 ): EtcdVerdict {
   const { observation, policy } = decision;
-  const early = lookObjection(decision);
+  const early = checkObservation(decision);
   if (early) return refuseFor(early);
   const found = kindOf(observation);
   if ('reason' in found) return refuseFor(found);
 
   const assessment = assess(observation);
-  const unfit = clusterObjection(assessment, decision.request.node, decision);
-  if (unfit) return refuseFor(unfit);
+  const failure = checkEtcdCluster(assessment, decision.request.node, decision);
+  if (failure) return refuseFor(failure);
   const target = targetOf(assessment);
-  const held = platformWait(assessment, policy) ?? (target ? rollOutWait : joiningWait)(assessment, policy);
+  const held = platformWait(assessment, policy) ?? (target ? rolloutWait : joiningWait)(assessment, policy);
   if (held) return held;
-  if (!target) return refuseFor(nothingToMend(assessment));
-  const whole: Target = { ...target, assessment, kind: found.kind };
-  return targetVerdict(whole, decision) ?? proceed(whole, decision, digestOf);
+  if (!target) return refuseFor(nothingToRepair(assessment));
+  const fullTarget: Target = { ...target, assessment, kind: found.kind };
+  return targetVerdict(fullTarget, decision) ?? proceed(fullTarget, decision, digestOf);
 }
 
-function lookObjection({ observation, now }: EtcdDecision): EtcdObjection | undefined {
-  const other = topologyObjection(observation);
+function checkObservation({ observation, now }: EtcdDecision): EtcdPreflightFailure | undefined {
+  const other = checkTopology(observation);
   return (
-    ageObjection(observation, now) ??
+    checkObservationAge(observation, now) ??
     (hasArbiter(observation) ? undefined : other) ??
-    quorumLostObjection(observation) ??
+    checkQuorum(observation) ??
     other ??
-    readObjection(observation)
+    checkRequiredReadings(observation)
   );
 }
 
 /** Should be unreachable: an earlier check handles an observation without a broken master. */
-function nothingToMend({ observation }: Assessment): EtcdObjection {
-  return objection('EvidenceIncomplete', `no master of ${observation.cluster} needs repair`, [
+function nothingToRepair({ observation }: Assessment): EtcdPreflightFailure {
+  return preflightFailure('EvidenceIncomplete', `no master of ${observation.cluster} needs repair`, [
     { fact: 'no master is broken', source: 'the observation' },
   ]);
 }
 
 interface Target {
-  standing: Standing;
+  state: MemberState;
   fault: Fault;
   assessment: Assessment;
   kind: OperatorKind;
@@ -122,52 +122,52 @@ interface Target {
 
 /** Checks that concern only the broken master; undefined if all pass. */
 function targetVerdict(
-  { standing, fault, assessment }: Target,
+  { state, fault, assessment }: Target,
   decision: EtcdDecision,
 ): Wait | Refuse | undefined {
   const { policy } = decision;
   const strategy = strategyFor(fault, policy);
-  const early = nodeObjection(standing);
+  const early = checkTargetNode(state);
   if (early) return refuseFor(early);
   const failing = failingWait(assessment, fault);
   if (failing) return failing;
-  const unfit =
-    causeObjection(fault, standing) ??
-    machineObjection(standing, assessment, strategy) ??
-    certificatesObjection(standing);
-  if (unfit) return refuseFor(unfit);
+  const failure =
+    checkCause(fault, state) ??
+    checkMachine(state, assessment, strategy) ??
+    checkCertificatesRead(state);
+  if (failure) return refuseFor(failure);
   const waiting =
     sightingWait(assessment, fault, policy) ??
-    machineWait(assessment, standing, { strategy, policy }) ??
+    machineWait(assessment, state, { strategy, policy }) ??
     graceWait(assessment, fault, policy);
-  return waiting ?? preflightRefusal({ standing, fault, assessment }, decision);
+  return waiting ?? preflightRefusal({ state, fault, assessment }, decision);
 }
 
 function preflightRefusal(
-  { standing, fault, assessment }: Omit<Target, 'kind'>,
+  { state, fault, assessment }: Omit<Target, 'kind'>,
   decision: EtcdDecision,
 ): Refuse | undefined {
   const room =
-    roomObjection(assessment) ??
-    learnerRoomObjection(standing, assessment, strategyFor(fault, decision.policy)) ??
-    scriptsObjection(scriptsNeeded(fault, standing), decision);
+    checkSnapshotSpace(assessment) ??
+    checkLearnerSpace(state, assessment, strategyFor(fault, decision.policy)) ??
+    checkScriptHashes(scriptsNeeded(fault, state), decision);
   return room && refuseFor(room);
 }
 
 function proceed(
-  { standing, fault, assessment, kind }: Target,
+  { state, fault, assessment, kind }: Target,
   decision: EtcdDecision,
   digestOf: (plan: EtcdPlan) => string,
 ): EtcdVerdict {
-  const plan = planEtcdRecovery({ standing, fault, assessment, kind, decision });
+  const plan = planEtcdRecovery({ state, fault, assessment, kind, decision });
   if ('reason' in plan) return refuseFor(plan);
-  const { survey, observation, standings } = assessment;
-  const healthy = standings.filter((one) => one.standing === 'healthy').length;
-  const count = { voters: survey.voters.length, healthy };
-  const sums = arithmetic(count, changeOf(plan)).map((fact) => ({ fact, source: 'counted' }));
+  const { clusterView, observation, memberStates } = assessment;
+  const healthy = memberStates.filter((one) => one.state === 'healthy').length;
+  const count = { voters: clusterView.voters.length, healthy };
+  const quorumImpact = describeQuorumImpact(count, changeOf(plan)).map((fact) => ({ fact, source: 'counted' }));
   const operator = valueOf(observation.operator);
-  const gate = {
-    fact: `the operator's quorum guard is ${operator && gateOf(operator).gate === 'shut' ? 'active' : 'not reported as active'}`,
+  const quorumGuard = {
+    fact: `the operator's quorum guard is ${operator && quorumGuardOf(operator).gate === 'shut' ? 'active' : 'not reported as active'}`,
     source: observation.operator.source,
   };
   return {
@@ -175,7 +175,7 @@ function proceed(
     plan,
     digest: digestOf(plan),
     because: plan.because,
-    evidence: [...fault.signals, ...sums, gate],
+    evidence: [...fault.signals, ...quorumImpact, quorumGuard],
   };
 }
 

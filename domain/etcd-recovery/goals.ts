@@ -6,14 +6,14 @@ import { ipVariable, urlHostVariable } from '../cluster/etcd/names.ts';
 import type { EtcdMaster, EtcdMember, EtcdPod, NodeCertificates } from '../cluster/etcd/observation.ts';
 import type { EtcdOperator } from '../cluster/etcd/operator.ts';
 import { type Reading, valueOf } from '../cluster/reading.ts';
-import type { GoalPins } from './plan/pins.ts';
+import type { GoalParameters } from './plan/pins.ts';
 
 /** Each function lists the unmet conditions of a goal; empty if it is reached. Unreadable data counts as unmet. */
 
 /** Requires a revision newer than `after` and, if planned, certificates for the node's current addresses. */
 export function missingForRevision(
   seen: { operator: Reading<EtcdOperator>; target: Pick<EtcdMaster, 'name' | 'node' | 'certificates'> },
-  { after, pins, at }: { after: number; pins: GoalPins; at: string },
+  { after, pins, at }: { after: number; pins: GoalParameters; at: string },
 ): string[] {
   const { operator, target } = seen;
   const newest = operator.known
@@ -38,10 +38,10 @@ function staleCertificates(
 }
 
 /** Requires that the target's pod has the latest revision and its node's addresses. */
-export function missingForRollOut(
+export function missingForRollout(
   operator: Reading<EtcdOperator>,
   pod: Reading<EtcdPod>,
-  { target: { node, addresses } }: GoalPins,
+  { target: { node, addresses } }: GoalParameters,
 ): string[] {
   if (!operator.known) return [`etcds/cluster could not be read (${operator.why})`];
   if (!pod.known) return [`pod etcd-${node} could not be read (${pod.why})`];
@@ -53,16 +53,16 @@ export function missingForRollOut(
   if (value.revision !== newest)
     return [`pod etcd-${node} is at revision ${value.revision}, not yet at ${newest}`];
   return [ipVariable(node), urlHostVariable(node)].flatMap((variable) => {
-    const said = value.env[variable];
-    if (said !== undefined && includesHost(addresses, said)) return [];
-    return [`${variable}=${said ?? '(unset)'} in pod etcd-${node}, but the node has ${addresses.join(', ')}`];
+    const reported = value.env[variable];
+    if (reported !== undefined && includesHost(addresses, reported)) return [];
+    return [`${variable}=${reported ?? '(unset)'} in pod etcd-${node}, but the node has ${addresses.join(', ')}`];
   });
 }
 
-type Asked = Pick<EtcdMaster, 'name' | 'view'>;
+type QueriedMaster = Pick<EtcdMaster, 'name' | 'view'>;
 
 /** Requires one voter at the target's addresses that every survivor in the plan lists and can reach. */
-export function missingForVoter(masters: Asked[], pins: GoalPins): string[] {
+export function missingForVoter(masters: QueriedMaster[], pins: GoalParameters): string[] {
   const reports = pins.survivors.map(({ node }) =>
     reportOf(
       masters.find(({ name }) => name === node),
@@ -82,7 +82,7 @@ interface Report {
   missing?: string;
 }
 
-function reportOf(survivor: Asked | undefined, name: string, pins: GoalPins): Report {
+function reportOf(survivor: QueriedMaster | undefined, name: string, pins: GoalParameters): Report {
   const { addresses } = pins.target;
   const where = addresses.join(' or ');
   if (!survivor) return { missing: `${name} was not checked` };
@@ -100,8 +100,8 @@ function reportOf(survivor: Asked | undefined, name: string, pins: GoalPins): Re
 
 function reportOn(
   member: EtcdMember,
-  { name, view }: Asked,
-  { strategy, target: { addresses, member: old } }: GoalPins,
+  { name, view }: QueriedMaster,
+  { strategy, target: { addresses, member: old } }: GoalParameters,
 ): Report {
   const { id, learner } = member;
   const what = `${id} at ${addresses.join(' or ')}`;
@@ -109,15 +109,15 @@ function reportOn(
     return { id, missing: `${name} still lists the old member ${id}` };
   if (!hasStarted(member)) return { id, missing: `${name} lists ${what}, which has not started` };
   if (learner) return { id, missing: `${name} lists ${what}, which is still a learner` };
-  const said = valueOf(view.reach)?.find(({ memberId }) => memberId === id);
-  if (said?.healthy === true) return { id };
-  return { id, missing: `${name} cannot reach ${what} (${said?.detail ?? 'not checked'})` };
+  const reported = valueOf(view.reach)?.find(({ memberId }) => memberId === id);
+  if (reported?.healthy === true) return { id };
+  return { id, missing: `${name} cannot reach ${what} (${reported?.detail ?? 'not checked'})` };
 }
 
 /** While the Machine status has an old address, the operator adds no member, and logs that only at high verbosity. */
 export function waitsForMachine(
   masters: EtcdMaster[],
-  { strategy, target: { node: name }, survivors }: GoalPins,
+  { strategy, target: { node: name }, survivors }: GoalParameters,
 ): string | undefined {
   const target = masters.find((one) => one.name === name);
   const machine = target && valueOf(target.machine);

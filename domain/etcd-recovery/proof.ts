@@ -7,11 +7,11 @@ import { type NamedReading, unreadFacts } from '../cluster/etcd/facts.ts';
 import { overrideKey } from '../cluster/etcd/names.ts';
 import type { EtcdMaster, EtcdObservation } from '../cluster/etcd/observation.ts';
 import type { EtcdOperator } from '../cluster/etcd/operator.ts';
-import type { RollOut } from '../cluster/etcd/roll-out.ts';
+import type { Rollout } from '../cluster/etcd/roll-out.ts';
 import { valueOf } from '../cluster/reading.ts';
-import { faultOf, prove, type Proved } from '../run/proof/claims.ts';
+import { faultOf, evaluatePostconditions, type VerificationResult } from '../run/proof/claims.ts';
 import { overridesForm } from './plan/pinning.ts';
-import type { GoalPins } from './plan/pins.ts';
+import type { GoalParameters } from './plan/pins.ts';
 
 /** From `etcdctl endpoint hashkv --rev`. Hashes are comparable only at the same revision. */
 export interface DataHash {
@@ -21,8 +21,8 @@ export interface DataHash {
   hash: string;
 }
 
-export interface EtcdProofExpected {
-  pins: GoalPins;
+export interface EtcdExpectations {
+  pins: GoalParameters;
   raftGapAtMost: number;
 }
 
@@ -30,14 +30,14 @@ export interface EtcdProofExpected {
  * Verifies that the cluster has recovered. A Ready pod is not enough, because its probe does not need quorum, and
  * ClusterOperator/etcd lags by ten minutes.
  */
-export function proveEtcdRecovered(
+export function verifyEtcdRecovered(
   observation: EtcdObservation,
   hashes: DataHash[],
-  { pins, raftGapAtMost }: EtcdProofExpected,
-): Proved {
+  { pins, raftGapAtMost }: EtcdExpectations,
+): VerificationResult {
   const assessment = assess(observation);
   const target = observation.masters.find(({ name }) => name === pins.target.node);
-  return prove([
+  return evaluatePostconditions([
     { claim: 'all required data was read', fault: unreadFault(observation) },
     { claim: `this is cluster ${pins.clusterId}`, fault: clusterFault(assessment, pins) },
     {
@@ -78,37 +78,37 @@ function unreadFault({ masters, operator }: EtcdObservation): string | undefined
   return faultOf(unread.map(({ fact }) => fact));
 }
 
-function clusterFault({ survey }: Assessment, { clusterId }: GoalPins): string | undefined {
+function clusterFault({ clusterView }: Assessment, { clusterId }: GoalParameters): string | undefined {
   return (
-    survey.disagreement ??
-    (survey.clusterId === clusterId ? undefined : `the cluster ID is ${survey.clusterId}`)
+    clusterView.disagreement ??
+    (clusterView.clusterId === clusterId ? undefined : `the cluster ID is ${clusterView.clusterId}`)
   );
 }
 
-function votersFault({ survey, observation: { masters } }: Assessment): string | undefined {
-  const pending = survey.members.filter((member) => member.learner || !hasStarted(member));
+function votersFault({ clusterView, observation: { masters } }: Assessment): string | undefined {
+  const pending = clusterView.members.filter((member) => member.learner || !hasStarted(member));
   return faultOf([
-    ...(survey.voters.length === masters.length ? [] : [`${survey.voters.length} voters`]),
+    ...(clusterView.voters.length === masters.length ? [] : [`${clusterView.voters.length} voters`]),
     ...pending.map(({ id }) => `${id} is a learner or has not started`),
-    ...membersWithoutMaster(survey.members, masters).map(
+    ...membersWithoutMaster(clusterView.members, masters).map(
       ({ id }) => `${id} does not match any master's address`,
     ),
   ]);
 }
 
-function healthFault({ standings, survey }: Assessment): string | undefined {
-  const asked = survey.survivors.map(({ master }) => master.name);
+function healthFault({ memberStates, clusterView }: Assessment): string | undefined {
+  const responded = clusterView.survivors.map(({ master }) => master.name);
   return faultOf([
-    ...standings
-      .filter(({ standing }) => standing !== 'healthy')
-      .map((one) => `${one.master.name}: ${memberStateText[one.standing]}`),
-    ...standings
-      .filter(({ master }) => !asked.includes(master.name))
+    ...memberStates
+      .filter(({ state }) => state !== 'healthy')
+      .map((one) => `${one.master.name}: ${memberStateText[one.state]}`),
+    ...memberStates
+      .filter(({ master }) => !responded.includes(master.name))
       .map(({ master }) => `${master.name} did not respond directly`),
   ]);
 }
 
-function memberClaim({ strategy, target }: GoalPins): string {
+function memberClaim({ strategy, target }: GoalParameters): string {
   const where = `a voter is at ${target.addresses.join(' or ')}`;
   if (!target.member) return where;
   return strategy === 'replace'
@@ -118,10 +118,10 @@ function memberClaim({ strategy, target }: GoalPins): string {
 
 /** Compares IDs, not names: the old member has the same name and may still be listed. */
 function memberFault(
-  { survey, observation }: Assessment,
-  { target, strategy }: GoalPins,
+  { clusterView, observation }: Assessment,
+  { target, strategy }: GoalParameters,
 ): string | undefined {
-  const there = survey.voters.filter(({ peerUrls }) =>
+  const there = clusterView.voters.filter(({ peerUrls }) =>
     hostsOf(peerUrls).some((host) => includesHost(target.addresses, host)),
   );
   const [only] = there;
@@ -154,8 +154,8 @@ function alarmFault({ masters }: EtcdObservation): string | undefined {
   return faultOf([...new Set(alarms.map(({ type, memberId }) => `${type} on member ${memberId}`))]);
 }
 
-function hashFault({ survey }: Assessment, hashes: DataHash[]): string | undefined {
-  const missing = survey.voters.filter(({ id }) => !hashes.some(({ memberId }) => memberId === id));
+function hashFault({ clusterView }: Assessment, hashes: DataHash[]): string | undefined {
+  const missing = clusterView.voters.filter(({ id }) => !hashes.some(({ memberId }) => memberId === id));
   if (missing.length > 0 || hashes.length === 0)
     return `no hash from ${missing.map(({ id }) => id).join(', ') || 'any member'}`;
   const same = new Set(
@@ -193,8 +193,8 @@ function operatorFault({ rollOut, observation: { operator } }: Assessment): stri
  * A promotion is followed by one or two more revisions, each of which restarts every member. Until they start, the
  * operator looks settled, but its pods do not yet list the new member as an endpoint.
  */
-function endpointsFault({ survey, observation: { masters } }: Assessment): string | undefined {
-  const voters = survey.voters.flatMap(({ peerUrls }) => hostsOf(peerUrls)).toSorted();
+function endpointsFault({ clusterView, observation: { masters } }: Assessment): string | undefined {
+  const voters = clusterView.voters.flatMap(({ peerUrls }) => hostsOf(peerUrls)).toSorted();
   const behind = masters.filter(({ pod }) => {
     const seen = valueOf(pod);
     const endpoints = seen?.state === 'present' ? (seen.env['ALL_ETCD_ENDPOINTS'] ?? '') : '';
@@ -204,7 +204,7 @@ function endpointsFault({ survey, observation: { masters } }: Assessment): strin
 }
 
 /** What the operator's status reports as unfinished; empty if it has settled. */
-export function unsettledIn({ conditions }: EtcdOperator, rollOut: RollOut | undefined): string[] {
+export function unsettledIn({ conditions }: EtcdOperator, rollOut: Rollout | undefined): string[] {
   const wrong = conditions.filter(
     ({ type, status }) => settled[type] !== undefined && settled[type] !== status,
   );
@@ -218,7 +218,7 @@ export function unsettledIn({ conditions }: EtcdOperator, rollOut: RollOut | und
 
 function overrideFault(
   operator: EtcdOperator | undefined,
-  { overrides: before }: GoalPins,
+  { overrides: before }: GoalParameters,
 ): string | undefined {
   if (!operator) return 'etcds/cluster could not be read';
   if (operator.lease.state !== 'free') return `${overrideKey} is still set`;

@@ -1,4 +1,4 @@
-import { commonRefusals, type Objection, type Refusal, refusing } from '../run/refusals.ts';
+import { commonRefusals, type PreflightFailure, type Refusal, createRefusers } from '../run/refusals.ts';
 
 /** Reasons to refuse changing an etcd member. */
 export const etcdRefusals = {
@@ -110,6 +110,6 @@ export const etcdRefusals = {
 
 export type EtcdRefusal = keyof typeof etcdRefusals;
 
-export type EtcdObjection = Objection<EtcdRefusal>;
+export type EtcdPreflightFailure = PreflightFailure<EtcdRefusal>;
 
-export const { refuseFor } = refusing(etcdRefusals);
+export const { refuseFor } = createRefusers(etcdRefusals);

@@ -1,4 +1,4 @@
-import type { AlsoSeen, Question, Runbook } from '../run/runbook.ts';
+import type { ExtraObservations, DecisionInput, Runbook } from '../run/runbook.ts';
 import { decideEtcdRecovery } from './decide.ts';
 import type { EtcdPlan } from './plan/pins.ts';
 import { summaryOfEtcdPlan } from './plan/summary.ts';
@@ -22,9 +22,9 @@ export const etcdRecovery = {
   name: 'EtcdRecovery',
   command: 'recover',
   title: 'Recover an etcd member',
-  does: 'repairs or replaces this member. The operator may also restart the other members, one at a time',
+  purpose: 'repairs or replaces this member. The operator may also restart the other members, one at a time',
   refusals: etcdRefusals,
-  healthy: 'EtcdHealthy',
+  healthyRefusal: 'EtcdHealthy',
   decide: decideEtcdRecovery,
   steps: etcdSteps,
   advice: {
@@ -38,15 +38,15 @@ export const etcdRecovery = {
   achieved: ({ cluster, target }: EtcdPlan) => ({
     sentence: `Every etcd member in ${cluster} is a healthy voter again, including ${target}, and all have the same data.`,
   }),
-  question: (asked: Question, { etcd, etcdPolicy }: AlsoSeen) => ({
-    ...asked,
+  healthCheckInput: (question: DecisionInput, { etcd, etcdPolicy }: ExtraObservations) => ({
+    ...question,
     observation: etcd,
     policy: etcdPolicy,
   }),
-  explains: ({ findings, etcd }) =>
+  explainsRefusal: ({ findings, etcd }) =>
     findings.some(
       ({ code }) => refused.includes(code) || (etcd !== undefined && code === 'EtcdMemberUnhealthy'),
     ),
   // No member is changed while a temporary override has not been reverted.
-  notBeside: ['OverrideLeaseLeft'],
+  blockedBy: ['OverrideLeaseLeft'],
 } satisfies Runbook;

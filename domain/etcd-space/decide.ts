@@ -1,27 +1,27 @@
 import { isMemberId } from '../cluster/etcd/member-id.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
-import { ageObjection, apiObjection } from '../run/guards/look.ts';
-import { scriptsObjection } from '../run/guards/scripts.ts';
-import { objection } from '../run/refusals.ts';
-import type { Question } from '../run/runbook.ts';
+import { checkObservationAge, checkApiReachable } from '../run/guards/look.ts';
+import { checkScriptHashes } from '../run/guards/scripts.ts';
+import { preflightFailure } from '../run/refusals.ts';
+import type { DecisionInput } from '../run/runbook.ts';
 import { type Verdict, wait } from '../run/verdict.ts';
-import { alarmObjection, membersObjection } from './guards/members.ts';
+import { checkAlarms, checkMembers } from './guards/members.ts';
 import {
   afterCompaction,
   isDefragmenting,
-  measureObjection,
-  roomObjection,
+  checkMeasurements,
+  checkDiskSpace,
   spaceFacts,
-  takesSnapshot,
+  hasSnapshotSpace,
 } from './guards/room.ts';
 import type { SpaceMeasured } from './look.ts';
-import type { EtcdSpacePins, EtcdSpacePlan } from './pins.ts';
+import type { EtcdSpaceParameters, EtcdSpacePlan } from './pins.ts';
 import { planEtcdSpace } from './plan.ts';
-import { refuseFor, type SpaceObjection } from './refusals.ts';
+import { refuseFor, type SpacePreflightFailure } from './refusals.ts';
 import { spaceScripts } from './scripts.ts';
 
-export interface SpaceDecision extends Question {
+export interface SpaceDecision extends DecisionInput {
   closer?: SpaceMeasured;
 }
 
@@ -45,17 +45,17 @@ export function decideEtcdSpace(
 ): Verdict<EtcdSpacePlan> {
   const { observation, closer, now } = decision;
   const { masters, cluster } = observation;
-  const unfit =
-    ageObjection(observation, now) ??
-    apiObjection(observation) ??
-    sized(alarmObjection(observation), closer) ??
-    membersObjection(observation) ??
-    measureObjection(
+  const failure =
+    checkObservationAge(observation, now) ??
+    checkApiReachable(observation) ??
+    withSizeEvidence(checkAlarms(observation), closer) ??
+    checkMembers(observation) ??
+    checkMeasurements(
       closer,
       masters.map(({ name }) => name),
     );
-  if (unfit || !closer) return refuseFor(unfit ?? notPinned(observation));
-  const full = roomObjection(closer);
+  if (failure || !closer) return refuseFor(failure ?? missingMemberIds(observation));
+  const full = checkDiskSpace(closer);
   if (full) return refuseFor(full);
   const evidence = spaceFacts(closer);
   const busy = closer.members.filter(isDefragmenting).map(({ node }) => node);
@@ -65,14 +65,14 @@ export function decideEtcdSpace(
       `etcd on ${busy.join(', ')} is already being defragmented`,
       evidence,
     );
-  const pins = pinsFor(decision, closer);
+  const pins = parametersFor(decision, closer);
   if ('reason' in pins) return refuseFor(pins);
   const plan = planEtcdSpace({ cluster, pins });
   return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
 }
 
 /** When reporting that etcd accepts writes, also report how full it is. */
-function sized(found: SpaceObjection | undefined, closer?: SpaceMeasured): SpaceObjection | undefined {
+function withSizeEvidence(found: SpacePreflightFailure | undefined, closer?: SpaceMeasured): SpacePreflightFailure | undefined {
   if (found?.reason !== 'EtcdHasRoom' || !closer) return found;
   return { ...found, evidence: [...found.evidence, ...spaceFacts(closer)] };
 }
@@ -81,12 +81,12 @@ function sized(found: SpaceObjection | undefined, closer?: SpaceMeasured): Space
  * The snapshot is taken through the first master with enough space, regardless of the leader: no writes are happening,
  * and a plan that changed with the leader would need new approvals.
  */
-function pinsFor(
+function parametersFor(
   { observation, runId, scripts }: SpaceDecision,
   closer: SpaceMeasured,
-): EtcdSpacePins | SpaceObjection {
+): EtcdSpaceParameters | SpacePreflightFailure {
   const needed = Object.values(spaceScripts);
-  const unnamed = scriptsObjection(needed, { runId, scripts });
+  const unnamed = checkScriptHashes(needed, { runId, scripts });
   if (unnamed) return unnamed;
   const members = observation.masters.map(({ name, member }) => ({
     node: name,
@@ -94,17 +94,17 @@ function pinsFor(
   }));
   const [first] = observation.masters;
   const clusterId = (first?.member && valueOf(first.member.self)?.clusterId) ?? '';
-  const roomy = afterCompaction(closer)
-    .filter(takesSnapshot)
+  const withSpace = afterCompaction(closer)
+    .filter(hasSnapshotSpace)
     .map(({ node }) => node);
-  const executor = members.find(({ node }) => roomy.includes(node));
+  const executor = members.find(({ node }) => withSpace.includes(node));
   if (!executor || ![clusterId, ...members.map(({ memberId }) => memberId)].every(isMemberId))
-    return notPinned(observation);
+    return missingMemberIds(observation);
   const named = Object.fromEntries(needed.map((name) => [name, scripts[name] ?? '']));
   return { runId, scripts: named, clusterId, members, executor };
 }
 
-function notPinned({ cluster }: Observation): SpaceObjection {
+function missingMemberIds({ cluster }: Observation): SpacePreflightFailure {
   const evidence = [{ fact: 'a member did not report its ID', source: 'the observation' }];
-  return objection('EvidenceIncomplete', `the plan cannot be bound to the members of ${cluster}`, evidence);
+  return preflightFailure('EvidenceIncomplete', `the plan cannot be bound to the members of ${cluster}`, evidence);
 }

@@ -1,8 +1,8 @@
-import type { Plan, RunPins } from '../run/plan.ts';
+import type { Plan, RunParameters } from '../run/plan.ts';
 
-export type EtcdSpacePlan = Plan<'EtcdSpace', EtcdSpacePins>;
+export type EtcdSpacePlan = Plan<'EtcdSpace', EtcdSpaceParameters>;
 
-export interface EtcdSpacePins extends RunPins {
+export interface EtcdSpaceParameters extends RunParameters {
   clusterId: string;
   /** Every member, in inventory order. IDs are as in `EtcdMember`. */
   members: { node: string; memberId: string }[];

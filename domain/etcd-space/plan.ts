@@ -1,11 +1,11 @@
 import { snapshotDirectory } from '../cluster/etcd/names.ts';
 import { planSteps } from '../run/step.ts';
 import type { EtcdSpacePlan } from './pins.ts';
-import type { SpaceCase } from './stage.ts';
+import type { SpacePlanInput } from './stage.ts';
 import { spaceSteps } from './steps/index.ts';
 
-export function planEtcdSpace(found: SpaceCase): EtcdSpacePlan {
-  const { cluster, pins } = found;
+export function planEtcdSpace(input: SpacePlanInput): EtcdSpacePlan {
+  const { cluster, pins } = input;
   const { executor, runId, members } = pins;
   return {
     runbook: 'EtcdSpace',
@@ -13,7 +13,7 @@ export function planEtcdSpace(found: SpaceCase): EtcdSpacePlan {
     target: cluster,
     because:
       'The etcd database has reached its quota, so etcd rejects every write. This never resolves on its own, because shrinking the database requires a write first.',
-    steps: planSteps(spaceSteps, found, cluster),
+    steps: planSteps(spaceSteps, input, cluster),
     proof: [
       'no member reports an alarm',
       'every member’s database is below its quota',

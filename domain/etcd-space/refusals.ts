@@ -1,5 +1,5 @@
 import { etcdRefusals } from '../etcd-recovery/refusals.ts';
-import { commonRefusals, type Objection, type Refusal, refusing } from '../run/refusals.ts';
+import { commonRefusals, type PreflightFailure, type Refusal, createRefusers } from '../run/refusals.ts';
 
 /** Reasons to refuse freeing space in etcd. */
 export const spaceRefusals = {
@@ -26,6 +26,6 @@ export const spaceRefusals = {
   },
 } satisfies Record<string, Refusal>;
 
-export type SpaceObjection = Objection<keyof typeof spaceRefusals>;
+export type SpacePreflightFailure = PreflightFailure<keyof typeof spaceRefusals>;
 
-export const { refuseFor } = refusing(spaceRefusals);
+export const { refuseFor } = createRefusers(spaceRefusals);

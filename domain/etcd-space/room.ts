@@ -5,24 +5,24 @@ import type { KindSize, MemberSpace } from './look.ts';
 
 const mebibyte = 1024 ** 2;
 /** etcd preallocates WAL files of this size. */
-const logFile = 64 * mebibyte;
+const walFileBytes = 64 * mebibyte;
 
 /**
  * Defragmentation copies all live data into a second file with pages only 90% full, while the WAL keeps growing.
  * Running out of space made etcd 3.5.16 members crash on their next write.
  */
-export function roomForCopy({ inUseBytes }: Pick<MemberSpace, 'inUseBytes'>): number {
-  return Math.ceil(1.2 * inUseBytes) + 2 * logFile;
+export function spaceForDefragmentation({ inUseBytes }: Pick<MemberSpace, 'inUseBytes'>): number {
+  return Math.ceil(1.2 * inUseBytes) + 2 * walFileBytes;
 }
 
 /** A learner receives the leader's whole file, and starts a WAL. */
-export function roomForMember(fileBytes: number): number {
-  return fileBytes + 2 * logFile;
+export function spaceForMember(fileBytes: number): number {
+  return fileBytes + 2 * walFileBytes;
 }
 
 /** A snapshot is a copy of the whole file, and is still on disk when that member is defragmented. */
-export function roomForSnapshot({ fileBytes }: Pick<MemberSpace, 'fileBytes'>): number {
-  return Math.ceil(1.1 * fileBytes) + logFile;
+export function spaceForSnapshot({ fileBytes }: Pick<MemberSpace, 'fileBytes'>): number {
+  return Math.ceil(1.1 * fileBytes) + walFileBytes;
 }
 
 /** Above this fraction, a defragmented file would soon be full again, and EtcdRecovery refuses to start. */

@@ -1,13 +1,13 @@
-import type { Stage } from '../run/stage.ts';
+import type { StepContext } from '../run/stage.ts';
 import type { Step } from '../run/step.ts';
-import type { EtcdSpaceActs } from './acts.ts';
-import type { EtcdSpacePins, EtcdSpacePlan } from './pins.ts';
+import type { EtcdSpaceActivities } from './acts.ts';
+import type { EtcdSpaceParameters, EtcdSpacePlan } from './pins.ts';
 
-export type SpaceStage = Stage<EtcdSpacePlan, EtcdSpaceActs>;
+export type SpaceContext = StepContext<EtcdSpacePlan, EtcdSpaceActivities>;
 
-export type SpaceStep = Step<SpaceCase, SpaceStage>;
+export type SpaceStep = Step<SpacePlanInput, SpaceContext>;
 
-export interface SpaceCase {
+export interface SpacePlanInput {
   cluster: string;
-  pins: EtcdSpacePins;
+  pins: EtcdSpaceParameters;
 }

@@ -1,15 +1,15 @@
 import type { CsrPredicate } from '../cluster/kubelet/names.ts';
-import type { ActResult, NodeRef, RunRef } from '../run/acts.ts';
-import type { PinnedFile } from './plan/pins.ts';
-import type { Means } from './rungs/rung.ts';
+import type { ActivityResult, NodeRef, RunRef } from '../run/acts.ts';
+import type { FileWithHash } from './plan/pins.ts';
+import type { NextCredential } from './rungs/rung.ts';
 
 /** KubeletAuthRecovery's activities. Each changes one thing and checks the current state first, so it is idempotent. */
-export interface KubeletActs {
+export interface KubeletActivities {
   /**
    * Copies the kubelet's credentials to `/var/lib/kubelet-recovery/<runId>/`, with a manifest of hashes. Never
    * overwrites.
    */
-  backUpKubelet(input: RunRef): Promise<ActResult & { directory: string; manifestSha256: string }>;
+  backUpKubelet(input: RunRef): Promise<ActivityResult & { directory: string; manifestSha256: string }>;
   /**
    * Creates a one-hour node-bootstrapper token and writes a bootstrap kubeconfig with it to the node. The server and CA
    * come from the node's own kubeconfig and are verified first. The token is sent only to the node.
@@ -17,7 +17,7 @@ export interface KubeletActs {
   installBootstrapCredential(
     /** `expectedBootstrapSha256`: hash of the file that may be replaced, or `missing`. */
     input: RunRef & { expectedBootstrapSha256: string; server: string; caSha256: string; source?: string },
-  ): Promise<ActResult & { sha256: string; expiresAt: string }>;
+  ): Promise<ActivityResult & { sha256: string; expiresAt: string }>;
   /** Returns the UIDs of the node's existing client CSRs, to distinguish them from the one after the restart. */
   recordCsrs(input: NodeRef): Promise<{ uids: string[]; at: string }>;
   /**
@@ -27,13 +27,13 @@ export interface KubeletActs {
    * credential was checked when it was installed.
    */
   restartKubelet(
-    input: RunRef & { attempt: number; unusable?: string; means?: Means },
-  ): Promise<ActResult & { startedAt: string }>;
+    input: RunRef & { attempt: number; unusable?: string; means?: NextCredential },
+  ): Promise<ActivityResult & { startedAt: string }>;
   /**
    * Waits for exactly one new CSR that matches the approved criteria, approves it, and waits for the certificate. If
    * the node already has a valid certificate, changes nothing and returns an empty name and UID.
    */
-  approveKubeletCsr(input: ApproveCsrInput): Promise<ActResult & { name: string; uid: string }>;
+  approveKubeletCsr(input: ApproveCsrInput): Promise<ActivityResult & { name: string; uid: string }>;
   /**
    * Writes a long-lived bootstrap kubeconfig with the token from secret node-bootstrapper-token, and verifies it. It
    * replaces only a file written by this run or one that matches `expectedBootstrapSha256`. `source` is the kubeconfig
@@ -41,14 +41,14 @@ export interface KubeletActs {
    */
   installDurableBootstrap(
     input: RunRef & { server: string; caSha256: string; source?: string; expectedBootstrapSha256?: string },
-  ): Promise<ActResult & { sha256: string }>;
+  ): Promise<ActivityResult & { sha256: string }>;
   /** Restores the bootstrap kubeconfig from the backup and records that on the node. Only before the restart. */
-  restoreKubeletBackup(input: RunRef): Promise<ActResult>;
+  restoreKubeletBackup(input: RunRef): Promise<ActivityResult>;
   /**
    * Records the run's outcome on the node and removes its unfinished files, keeping the backup. Throws
    * `PreconditionFailed` while the run's temporary credential is still installed.
    */
-  concludeRun(input: RunRef & { how: Conclusion }): Promise<ActResult>;
+  concludeRun(input: RunRef & { how: Conclusion }): Promise<ActivityResult>;
   /**
    * R0: finds the CSR that the running kubelet is waiting for. Returns the UIDs of the other CSRs (`before`) and the
    * kubelet's start on the node's clock (`startedAt`, ISO 8601). Throws `CsrNotYetThere` if there is no CSR since that
@@ -61,30 +61,30 @@ export interface KubeletActs {
    * Points the kubelet's client certificate symlink at this file, if its hash is unchanged and the API server accepts
    * it for this node.
    */
-  relinkCertificate(input: RunRef & { kept: PinnedFile }): Promise<ActResult>;
+  relinkCertificate(input: RunRef & { kept: FileWithHash }): Promise<ActivityResult>;
   /** Generates a private key that never leaves the node. Returns the hash of the public key in PEM form. */
-  makeKubeletKey(input: RunRef): Promise<ActResult & { publicKeySha256: string }>;
+  makeKubeletKey(input: RunRef): Promise<ActivityResult & { publicKeySha256: string }>;
   /** Submits a CSR for that key, named after this run. An existing CSR with that name must be identical. */
-  fileKubeletRequest(input: OwnRequestInput): Promise<ActResult & { name: string; uid: string }>;
+  fileKubeletRequest(input: ManualCsrInput): Promise<ActivityResult & { name: string; uid: string }>;
   /** Approves exactly this CSR if its public key matches the node's key, and waits for the certificate. */
-  approveOwnRequest(input: OwnRequestInput & { uid: string }): Promise<ActResult>;
+  approveOwnRequest(input: ManualCsrInput & { uid: string }): Promise<ActivityResult>;
   /** Installs the issued certificate with the key on the node, once the API server accepts it for this node. */
-  installKubeletCertificate(input: OwnRequestInput & { uid: string }): Promise<ActResult>;
+  installKubeletCertificate(input: ManualCsrInput & { uid: string }): Promise<ActivityResult>;
   /**
    * Removes cluster-admin from the kubelet's kubeconfig and client certificates, but not from the bootstrap kubeconfig.
    * `means` is the credential the kubelet will use instead, checked immediately before; throws `PreconditionFailed` if
    * the API server rejects it.
    */
-  withdrawAdmin(input: RunRef & { means: Means }): Promise<ActResult>;
+  withdrawAdmin(input: RunRef & { means: NextCredential }): Promise<ActivityResult>;
   /** Break-glass: gives the kubelet a copy of an admin kubeconfig that is on this master. */
   lendAdmin(
     input: RunRef & {
-      admin: PinnedFile;
+      admin: FileWithHash;
       place: 'bootstrap' | 'kubeconfig';
       /** Hash of the bootstrap kubeconfig that may be replaced, or `missing`. */
       expectedBootstrapSha256: string;
     },
-  ): Promise<ActResult>;
+  ): Promise<ActivityResult>;
 }
 
 /** A run's outcome, as recorded on the node. */
@@ -100,7 +100,7 @@ export interface ApproveCsrInput extends NodeRef {
   usages: string[];
 }
 
-export interface OwnRequestInput extends RunRef {
+export interface ManualCsrInput extends RunRef {
   publicKeySha256: string;
   csr: CsrPredicate;
 }

@@ -1,11 +1,11 @@
 import { classify } from '../cluster/kubelet/classification/classify.ts';
 import type { MasterObservation, Observation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
-import { manifestObjection, othersObjection, signerObjection } from '../run/guards/masters.ts';
-import type { Rung } from './rungs/rung.ts';
+import { checkManifests, checkOtherMasters, checkSigner } from '../run/guards/masters.ts';
+import type { KubeletStrategy } from './rungs/rung.ts';
 
 /** With these strategies, the kubelet gets its certificate only after the restart. */
-function needsSigner(rung: Rung): boolean {
+function needsSigner(rung: KubeletStrategy): boolean {
   return rung === 'R2a' || rung === 'R2b' || rung === 'R4a';
 }
 
@@ -14,27 +14,27 @@ function needsSigner(rung: Rung): boolean {
  * have been blocked for hours and another master may have failed in the meantime. On the node under repair, only the
  * manifests are checked.
  */
-export function objectionToRestart(
+export function checkBeforeRestart(
   observation: Observation,
   node: string,
-  rung: Rung = 'R2b',
+  rung: KubeletStrategy = 'R2b',
 ): string | undefined {
-  const target = seenMaster(observation, node);
+  const target = findInspectedMaster(observation, node);
   if (typeof target === 'string') return target;
   const classes = observation.masters.map((master) => classify(master, observation));
-  const objection =
-    othersObjection({ observation, target, classes }) ??
-    (needsSigner(rung) ? signerObjection({ observation }) : undefined) ??
-    manifestObjection({ target });
-  return objection && [objection.because, ...objection.evidence.map(({ fact }) => fact)].join('; ');
+  const failure =
+    checkOtherMasters({ observation, target, classes }) ??
+    (needsSigner(rung) ? checkSigner({ observation }) : undefined) ??
+    checkManifests({ target });
+  return failure && [failure.because, ...failure.evidence.map(({ fact }) => fact)].join('; ');
 }
 
 /**
  * Why `node` must not be given cluster-admin now, or undefined. Checked immediately before, because the plan may be
  * hours old: the kubelet may have recovered, or the signer may be back so that a safer strategy applies.
  */
-export function objectionToLend(observation: Observation, node: string, rung: Rung): string | undefined {
-  const target = seenMaster(observation, node);
+export function checkBeforeBreakGlass(observation: Observation, node: string, rung: KubeletStrategy): string | undefined {
+  const target = findInspectedMaster(observation, node);
   if (typeof target === 'string') return target;
   const { standing, sentence } = classify(target, observation);
   if (standing !== 'lost') return `cluster-admin is no longer needed: ${sentence}`;
@@ -42,11 +42,11 @@ export function objectionToLend(observation: Observation, node: string, rung: Ru
   if (rung === 'R4b' && !signer) return 'could not determine whether the certificate signer is running';
   if (rung === 'R4b' && signer?.alive)
     return 'the certificate signer is running again, so the kubelet does not need to run as cluster-admin';
-  return objectionToRestart(observation, node, rung);
+  return checkBeforeRestart(observation, node, rung);
 }
 
 /** The master, or the reason it cannot be assessed. */
-function seenMaster({ masters }: Observation, node: string): MasterObservation | string {
+function findInspectedMaster({ masters }: Observation, node: string): MasterObservation | string {
   const target = masters.find(({ name }) => name === node);
   if (!target) return `${node} is not one of the inspected masters`;
   return target.kubelet.known ? target : `${node} could not be inspected: ${target.kubelet.why}`;

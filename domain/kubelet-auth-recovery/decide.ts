@@ -8,33 +8,33 @@ import type { Observation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
 import { isAnotherStarting } from '../cluster/starting.ts';
 import { type Endpoint, endpointFor } from '../run/guards/endpoint.ts';
-import { ageObjection, apiObjection, versionObjection } from '../run/guards/look.ts';
+import { checkObservationAge, checkApiReachable, checkKubernetesVersion } from '../run/guards/look.ts';
 import {
-  manifestObjection,
-  othersObjection,
-  remediatorsObjection,
-  requestsObjection,
-  roomObjection,
-  secretObjection,
+  checkManifests,
+  checkOtherMasters,
+  checkRemediators,
+  checkCsrsReadable,
+  checkBackupSpace,
+  checkBootstrapSecret,
   type Situation,
 } from '../run/guards/masters.ts';
-import { scriptsObjection } from '../run/guards/scripts.ts';
+import { checkScriptHashes } from '../run/guards/scripts.ts';
 import type { Plan } from '../run/plan.ts';
-import { firstObjection } from '../run/refusals.ts';
-import type { Question } from '../run/runbook.ts';
+import { firstPreflightFailure } from '../run/refusals.ts';
+import type { DecisionInput } from '../run/runbook.ts';
 import { scriptsOf } from '../run/step.ts';
 import { type Refuse, type Verdict, wait } from '../run/verdict.ts';
 import { sentenceCase } from '../text.ts';
-import { pinsFor } from './plan/pinning.ts';
+import { buildParameters } from './plan/pinning.ts';
 import { planRecovery } from './plan/plan.ts';
-import { type KubeletObjection, refuse, refuseFor } from './refusals.ts';
-import { type Choice, chooseRung, mostUsefulReason } from './rungs/choose-rung.ts';
-import { type RungInput, rungs } from './rungs/rung.ts';
+import { type KubeletPreflightFailure, refuse, refuseFor } from './refusals.ts';
+import { type StrategyChoice, chooseStrategy, mostUsefulReason } from './rungs/choose-rung.ts';
+import { type StrategyInput, kubeletStrategies } from './rungs/rung.ts';
 import { kubeletSteps } from './steps/index.ts';
-import { chooseTargets, type Chosen, masterRefusal, reachRefusal, standingRefusal } from './target.ts';
+import { chooseTargets, type ChosenTarget, masterRefusal, reachabilityRefusal, statusRefusal } from './target.ts';
 
 /** The policy's approval mode is not checked here; the workflow enforces it (`ApprovalsNotConfigured`). */
-export type KubeletDecision = Question;
+export type KubeletDecision = DecisionInput;
 
 /**
  * Decides whether and how to recover a master's kubelet. The first failed check determines the refusal:
@@ -63,7 +63,7 @@ export function decideKubeletAuthRecovery(
 ): Verdict {
   const { observation, request } = decision;
   const early =
-    ageObjection(observation, decision.now) ?? firstObjection(observation, [apiObjection, versionObjection]);
+    checkObservationAge(observation, decision.now) ?? firstPreflightFailure(observation, [checkApiReachable, checkKubernetesVersion]);
   if (early) return refuseFor(early);
 
   const classes = observation.masters.map((master) => classify(master, observation));
@@ -74,45 +74,45 @@ export function decideKubeletAuthRecovery(
 }
 
 function judgeTarget(
-  { target, seen }: Chosen,
+  { target, seen }: ChosenTarget,
   classes: Classification[],
   decision: KubeletDecision,
   digestOf: (plan: Plan) => string,
 ): Verdict {
   const { observation, request } = decision;
   const situation: Situation = { observation, target, classes };
-  const refusal = masterRefusal(target) ?? reachRefusal(target, seen) ?? standingRefusal(seen, classes);
+  const refusal = masterRefusal(target) ?? reachabilityRefusal(target, seen) ?? statusRefusal(seen, classes);
   if (refusal) return refusal;
-  const objection = firstObjection(situation, [othersObjection, requestsObjection, remediatorsObjection]);
-  if (objection) return waitForStart(situation, objection) ?? refuseFor(objection);
+  const failure = firstPreflightFailure(situation, [checkOtherMasters, checkCsrsReadable, checkRemediators]);
+  if (failure) return waitForStart(situation, failure) ?? refuseFor(failure);
 
   const kubelet = valueOf(target.kubelet)!;
-  const rungInput: RungInput = { ...situation, seen, kubelet, request };
+  const strategyInput: StrategyInput = { ...situation, seen, kubelet, request };
   const issuing = waitForIssuing(seen, decision);
   if (issuing) return issuing;
-  const choice = chooseRung(rungInput);
-  if ('none' in choice) return noRung(seen, choice.none);
-  const late = firstObjection(situation, [manifestObjection, roomObjection]);
+  const choice = chooseStrategy(strategyInput);
+  if ('none' in choice) return noStrategyRefusal(seen, choice.none);
+  const late = firstPreflightFailure(situation, [checkManifests, checkBackupSpace]);
   if (late) return refuseFor(late);
-  return adminRefusal(rungInput) ?? proceed(rungInput, choice, decision, digestOf);
+  return adminRefusal(strategyInput) ?? proceed(strategyInput, choice, decision, digestOf);
 }
 
 /** An API server that just started is not a fault on the other master; it is ready within a minute. */
 function waitForStart(
   { observation, target }: Situation,
-  { reason, because, evidence }: KubeletObjection,
+  { reason, because, evidence }: KubeletPreflightFailure,
 ): Verdict | undefined {
-  const isPassing = reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, target.name);
-  return isPassing ? wait('ApiServerStarting', because, evidence) : undefined;
+  const isTransient = reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, target.name);
+  return isTransient ? wait('ApiServerStarting', because, evidence) : undefined;
 }
 
-function noRung(seen: Classification, none: [Choice['rung'], KubeletObjection][]): Refuse {
+function noStrategyRefusal(seen: Classification, none: [StrategyChoice['rung'], KubeletPreflightFailure][]): Refuse {
   const { evidence } = seen;
   const why = none.map(([rung, { because }]) => ({
     fact: notApplicable(rung, because),
     source: strategySource,
   }));
-  const useful = mostUsefulReason(none.map(([, objection]) => objection));
+  const useful = mostUsefulReason(none.map(([, failure]) => failure));
   if (useful) return refuse(useful.reason, useful.because, [...useful.evidence, ...evidence, ...why]);
   return refuse('ClassNotSupported', `${withFaultClass(seen)}, and no recovery strategy applies`, [
     ...evidence,
@@ -121,7 +121,7 @@ function noRung(seen: Classification, none: [Choice['rung'], KubeletObjection][]
 }
 
 /** A running signer issues an approved CSR within seconds; a CSR older than this will never be issued. */
-const issuingTakesMs = 2 * 60_000;
+const maxIssuingMs = 2 * 60_000;
 
 function waitForIssuing(
   { class: kind, sentence, evidence }: Classification,
@@ -135,12 +135,12 @@ function isBeingIssued(observation: Observation, now: string): boolean {
   const nowThere = Date.parse(now) + apiAheadMs(observation);
   return (valueOf(observation.csrs) ?? []).some(
     ({ state, issued, createdAt }) =>
-      state === 'Approved' && !issued && nowThere - Date.parse(createdAt) < issuingTakesMs,
+      state === 'Approved' && !issued && nowThere - Date.parse(createdAt) < maxIssuingMs,
   );
 }
 
 /** Admin credentials are removed only from the kubelet's own paths. One elsewhere would fail the final check. */
-function adminRefusal({ kubelet: { adminCredentials }, seen }: RungInput): Refuse | undefined {
+function adminRefusal({ kubelet: { adminCredentials }, seen }: StrategyInput): Refuse | undefined {
   const elsewhere = adminCredentials.filter((path) => !isRemovable(path));
   if (elsewhere.length === 0) return undefined;
   return refuse(
@@ -151,59 +151,59 @@ function adminRefusal({ kubelet: { adminCredentials }, seen }: RungInput): Refus
 }
 
 function proceed(
-  found: RungInput,
-  choice: Choice,
+  input: StrategyInput,
+  choice: StrategyChoice,
   decision: KubeletDecision,
   digestOf: (plan: Plan) => string,
 ): Verdict {
-  const { observation, target, seen, kubelet } = found;
+  const { observation, target, seen, kubelet } = input;
   const { runId, scripts } = decision;
-  const endpoint = endpointFor(found);
+  const endpoint = endpointFor(input);
   if ('reason' in endpoint) return refuseFor(endpoint);
-  const owed = owedRefusal(found, choice, endpoint);
-  if (owed) return owed;
-  const unnamed = scriptsObjection(scriptsOf(kubeletSteps), { scripts, runId });
-  if (unnamed) return refuseFor(unnamed);
-  const pins = pinsFor(found, choice.rung, endpoint, { runId, scripts });
+  const secretRefusal = bootstrapSecretRefusal(input, choice, endpoint);
+  if (secretRefusal) return secretRefusal;
+  const scriptsFailure = checkScriptHashes(scriptsOf(kubeletSteps), { scripts, runId });
+  if (scriptsFailure) return refuseFor(scriptsFailure);
+  const pins = buildParameters(input, choice.rung, endpoint, { runId, scripts });
   if (!pins)
     return refuse('EvidenceIncomplete', 'the plan cannot be bound to the files on the node', seen.evidence);
-  const because = becauseOf(found, choice);
+  const because = planRationale(input, choice);
   const plan = planRecovery({ cluster: observation.cluster, node: target.name, because, kubelet, pins });
   return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence: evidenceOf(seen, choice) };
 }
 
 /** A kubelet's credentials must not be removed or elevated unless it can end up with a long-lived bootstrap file. */
-function owedRefusal(found: RungInput, { rung }: Choice, { server, source }: Endpoint): Refuse | undefined {
-  if (isDurable(found.kubelet, server)) return undefined;
+function bootstrapSecretRefusal(input: StrategyInput, { rung }: StrategyChoice, { server, source }: Endpoint): Refuse | undefined {
+  if (isDurable(input.kubelet, server)) return undefined;
   // A bootstrap kubeconfig with cluster-admin must be replaced before the run can finish.
-  const lendsAdmin = found.kubelet.adminCredentials.includes(bootstrapPath);
-  const mayOwe = (rung === 'R1' || rung === 'R3') && source === kubeconfigPath && !lendsAdmin;
-  const objection = secretObjection(found);
+  const bootstrapHasAdmin = input.kubelet.adminCredentials.includes(bootstrapPath);
+  const mayDefer = (rung === 'R1' || rung === 'R3') && source === kubeconfigPath && !bootstrapHasAdmin;
+  const failure = checkBootstrapSecret(input);
   // If the secret was only unreadable, the run rechecks instead of leaving the node without the file.
-  return objection && !(mayOwe && objection.reason !== 'EvidenceIncomplete')
-    ? refuseFor(objection)
+  return failure && !(mayDefer && failure.reason !== 'EvidenceIncomplete')
+    ? refuseFor(failure)
     : undefined;
 }
 
-function becauseOf({ seen, target, classes }: RungInput, { rung }: Choice): string {
+function planRationale({ seen, target, classes }: StrategyInput, { rung }: StrategyChoice): string {
   const others = classes.filter(({ node, standing }) => standing === 'lost' && node !== target.name);
   const several =
     others.length === 0
       ? ''
       : ` ${sentenceCase(others.map(({ node }) => node).join(' and '))} cannot authenticate either. This run recovers only ${target.name}; each master needs its own run.`;
-  const { name, description } = rungs[rung];
+  const { name, description } = kubeletStrategies[rung];
   return `${sentenceCase(withFaultClass(seen))}. Strategy "${name}": ${description}.${several}`;
 }
 
-function evidenceOf({ evidence }: Classification, { passedOver }: Choice) {
+function evidenceOf({ evidence }: Classification, { passedOver }: StrategyChoice) {
   const facts = passedOver.map(([rung, { because }]) => notApplicable(rung, because));
   return [...evidence, ...facts.map((fact) => ({ fact, source: strategySource }))];
 }
 
 const strategySource = 'strategy selection';
 
-function notApplicable(rung: Choice['rung'], because: string): string {
-  return `"${rungs[rung].name}" does not apply: ${because}`;
+function notApplicable(rung: StrategyChoice['rung'], because: string): string {
+  return `"${kubeletStrategies[rung].name}" does not apply: ${because}`;
 }
 
 /** The plan summary strips this suffix by pattern; keep the two in sync. */

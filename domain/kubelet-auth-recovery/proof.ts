@@ -2,40 +2,40 @@ import type { ClientCertificate, Kubeconfig, KubeletEvidence } from '../cluster/
 import { bootstrapOwner, isLongLived } from '../cluster/kubelet/bootstrap.ts';
 import { isOwnSubject } from '../cluster/kubelet/identity.ts';
 import { bootstrapRequester, clientCertificatePath, nodeCommonName } from '../cluster/kubelet/names.ts';
-import { type Claim, prove, type Proved } from '../run/proof/claims.ts';
-import { carryingClaims, type ProofSeen, type Restarted, runningClaims } from '../run/proof/kubelet.ts';
+import { type Postcondition, evaluatePostconditions, type VerificationResult } from '../run/proof/claims.ts';
+import { controlPlanePostconditions, type VerificationObservation, type RestartInfo, runningPostconditions } from '../run/proof/kubelet.ts';
 
-export interface ProofExpected extends Restarted {
+export interface RecoveryExpectation extends RestartInfo {
   node: string;
   /** The API server that the plan is bound to. */
   server: string;
 }
 
-export interface GraduationExpected extends ProofExpected {
+export interface FinalizationExpectation extends RecoveryExpectation {
   /** A long-lived bootstrap kubeconfig cannot be created now, so it is not checked. */
   bootstrapOwed?: boolean;
 }
 
 /** The node has its own identity and a canonical kubeconfig, and is serving. */
-export function proveRecovered(seen: ProofSeen, expected: ProofExpected): Proved {
-  return prove(recoveredClaims(seen, expected));
+export function verifyRecovered(observed: VerificationObservation, expected: RecoveryExpectation): VerificationResult {
+  return evaluatePostconditions(recoveredPostconditions(observed, expected));
 }
 
 /** The node is serving with temporary cluster-admin, until certificates can be signed. */
-export function proveServing(seen: ProofSeen, expected: ProofExpected): Proved {
-  return prove(servingClaims(seen, expected));
+export function verifyNodeServing(observed: VerificationObservation, expected: RecoveryExpectation): VerificationResult {
+  return evaluatePostconditions(servingPostconditions(observed, expected));
 }
 
 /** The node is recovered, can bootstrap unaided next time, and has no leftovers from cpr. */
-export function proveGraduated(seen: ProofSeen, expected: GraduationExpected): Proved {
-  const bootstrap = expected.bootstrapOwed ? [] : bootstrapClaims(seen.kubelet, expected);
-  return prove([...recoveredClaims(seen, expected), ...bootstrap, ...leftClaims(seen.kubelet)]);
+export function verifyFinalized(observed: VerificationObservation, expected: FinalizationExpectation): VerificationResult {
+  const bootstrap = expected.bootstrapOwed ? [] : bootstrapPostconditions(observed.kubelet, expected);
+  return evaluatePostconditions([...recoveredPostconditions(observed, expected), ...bootstrap, ...noLeftoversPostconditions(observed.kubelet)]);
 }
 
-function recoveredClaims(seen: ProofSeen, expected: ProofExpected): Claim[] {
-  const { kubelet } = seen;
+function recoveredPostconditions(observed: VerificationObservation, expected: RecoveryExpectation): Postcondition[] {
+  const { kubelet } = observed;
   const { node: name, server } = expected;
-  const [runs, ...others] = servingClaims(seen, expected) as [Claim, ...Claim[]];
+  const [runs, ...others] = servingPostconditions(observed, expected) as [Postcondition, ...Postcondition[]];
   return [
     runs,
     {
@@ -54,24 +54,24 @@ function recoveredClaims(seen: ProofSeen, expected: ProofExpected): Claim[] {
   ];
 }
 
-function servingClaims(seen: ProofSeen, expected: ProofExpected): Claim[] {
-  return [...runningClaims(seen, expected), ...carryingClaims(seen, expected)];
+function servingPostconditions(observed: VerificationObservation, expected: RecoveryExpectation): Postcondition[] {
+  return [...runningPostconditions(observed, expected), ...controlPlanePostconditions(observed, expected)];
 }
 
-function bootstrapClaims(
+function bootstrapPostconditions(
   kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>,
-  { server }: ProofExpected,
-): Claim[] {
+  { server }: RecoveryExpectation,
+): Postcondition[] {
   return [
     {
       claim: `the bootstrap kubeconfig points to ${server} and is accepted`,
       fault: bootstrapFault(kubelet.bootstrap, server),
     },
-    { claim: 'the bootstrap credential does not expire', fault: lastingFault(kubelet) },
+    { claim: 'the bootstrap credential does not expire', fault: expiryFault(kubelet) },
   ];
 }
 
-function leftClaims({ adminCredentials, temporaryCredentials }: KubeletEvidence): Claim[] {
+function noLeftoversPostconditions({ adminCredentials, temporaryCredentials }: KubeletEvidence): Postcondition[] {
   return [
     {
       claim: 'no system:masters certificate is in the kubelet’s directories or in cpr’s backups',
@@ -84,14 +84,14 @@ function leftClaims({ adminCredentials, temporaryCredentials }: KubeletEvidence)
   ];
 }
 
-function lastingFault(kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>): string | undefined {
+function expiryFault(kubelet: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>): string | undefined {
   const { file, tokenExpiresAt } = kubelet.bootstrap;
   // The other postcondition reports a missing file.
   if (file.state === 'present' && bootstrapOwner(kubelet.bootstrap) === undefined)
     return 'it has no node-bootstrapper token or certificate';
   if (isLongLived(kubelet)) return undefined;
-  const ends = file.state === 'present' ? file.embeddedNotAfter : undefined;
-  return `it expires at ${tokenExpiresAt ?? ends ?? 'an unknown time'}`;
+  const expiresAt = file.state === 'present' ? file.embeddedNotAfter : undefined;
+  return `it expires at ${tokenExpiresAt ?? expiresAt ?? 'an unknown time'}`;
 }
 
 /** Why the node cannot use and rotate this certificate; undefined if it can. */
@@ -126,10 +126,10 @@ function kubeconfigFault(kubeconfig: Kubeconfig, server: string): string | undef
   const { credential, certificatePath, keyPath } = kubeconfig;
   if (kubeconfig.server !== server) return `it points to ${kubeconfig.server}`;
   if (credential !== 'client-certificate-file') return `its credential is ${credential}`;
-  const strange = [certificatePath, keyPath].find((path) => path !== clientCertificatePath);
+  const unexpected = [certificatePath, keyPath].find((path) => path !== clientCertificatePath);
   return certificatePath === clientCertificatePath && keyPath === clientCertificatePath
     ? undefined
-    : `it references ${strange ?? 'no file'}`;
+    : `it references ${unexpected ?? 'no file'}`;
 }
 
 function bootstrapFault(bootstrap: KubeletEvidence['bootstrap'], server: string): string | undefined {

@@ -1,4 +1,4 @@
-import { commonRefusals, type Objection, type Refusal, refusing } from '../run/refusals.ts';
+import { commonRefusals, type PreflightFailure, type Refusal, createRefusers } from '../run/refusals.ts';
 
 export const kubeletRefusals = {
   ...commonRefusals,
@@ -26,6 +26,6 @@ export const kubeletRefusals = {
 
 export type KubeletRefusal = keyof typeof kubeletRefusals;
 
-export type KubeletObjection = Objection<KubeletRefusal>;
+export type KubeletPreflightFailure = PreflightFailure<KubeletRefusal>;
 
-export const { refuse, refuseFor } = refusing(kubeletRefusals);
+export const { refuse, refuseFor } = createRefusers(kubeletRefusals);

@@ -1,4 +1,4 @@
-import type { Achieved, Runbook } from '../run/runbook.ts';
+import type { PlanResult, Runbook } from '../run/runbook.ts';
 import { followUpWorkflowId } from './debt.ts';
 import { decideKubeletAuthRecovery } from './decide.ts';
 import type { KubeletPlan } from './plan/pins.ts';
@@ -14,24 +14,24 @@ export const kubeletAuthRecovery = {
   name: 'KubeletAuthRecovery',
   command: 'recover',
   title: 'Recover kubelet authentication',
-  does: 'gives the kubelet a valid certificate and restarts it if needed. Running containers are not affected',
+  purpose: 'gives the kubelet a valid certificate and restarts it if needed. Running containers are not affected',
   refusals: kubeletRefusals,
-  healthy: 'NodeHealthy',
+  healthyRefusal: 'NodeHealthy',
   decide: decideKubeletAuthRecovery,
   steps: kubeletSteps,
   summary: summaryOfKubeletPlan,
   achieved,
   // A kubelet that cannot authenticate restarts automatically every five minutes.
-  afterUndo:
+  afterRollback:
     'The original bootstrap kubeconfig is restored. If the kubelet restarted on its own while the new credential was installed, it may have submitted a CSR. Check the node with "cpr diagnose" and pending CSRs with "kubectl get csr".',
-  whyNoAbort: (target: string) =>
+  abortRefusal: (target: string) =>
     `The kubelet on ${target} has already been restarted. Restoring the rejected credential would only bring the outage back.`,
-  changedPins,
+  changedParameters,
   // CSRs cannot be created while etcd rejects writes.
-  notBeside: ['EtcdOutOfSpace'],
+  blockedBy: ['EtcdOutOfSpace'],
 } satisfies Runbook;
 
-function achieved({ cluster, target, pins }: KubeletPlan): Achieved {
+function achieved({ cluster, target, pins }: KubeletPlan): PlanResult {
   if (pins.rung === 'R4b') return servingOnly(cluster, target);
   const sentence = `The kubelet on ${target} is authenticated and can rotate its certificate.`;
   if (!pins.bootstrapOwed) return { sentence };
@@ -42,20 +42,20 @@ function achieved({ cluster, target, pins }: KubeletPlan): Achieved {
   };
 }
 
-function servingOnly(cluster: string, node: string): Achieved {
-  const keeper = `workflow ${followUpWorkflowId(cluster, node)}`;
+function servingOnly(cluster: string, node: string): PlanResult {
+  const followUpWorkflow = `workflow ${followUpWorkflowId(cluster, node)}`;
   return {
     serving: true,
     sentence: `The kubelet on ${node} is working again, but with temporary cluster-admin (system:masters). Its credentials must still be finalized.`,
     owed: {
       what: `finalize the credentials of ${node}: its kubelet runs as cluster-admin, bypassing authorization, until it has its own certificate`,
-      keptBy: keeper,
+      keptBy: followUpWorkflow,
     },
-    handOver: `Restore the kube-controller-manager, which signs certificates. Then ${keeper} starts a run to finalize the credentials, which requires approval. Until then, "cpr diagnose ${cluster}" reports AdminCredentialOnNode.`,
+    handOver: `Restore the kube-controller-manager, which signs certificates. Then ${followUpWorkflow} starts a run to finalize the credentials, which requires approval. Until then, "cpr diagnose ${cluster}" reports AdminCredentialOnNode.`,
   };
 }
 
-function changedPins({ pins: before }: KubeletPlan, { pins: after }: KubeletPlan): string[] {
+function changedParameters({ pins: before }: KubeletPlan, { pins: after }: KubeletPlan): string[] {
   return [
     ...(before.server === after.server ? [] : [`the API server address changed to ${after.server}`]),
     ...(before.caSha256 === after.caSha256 ? [] : ['the CA changed']),

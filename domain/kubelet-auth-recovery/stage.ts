@@ -1,28 +1,28 @@
-import type { ActResult } from '../run/acts.ts';
-import type { RemediatorActs } from '../run/remediators/acts.ts';
-import type { Stage } from '../run/stage.ts';
+import type { ActivityResult } from '../run/acts.ts';
+import type { RemediatorActivities } from '../run/remediators/acts.ts';
+import type { StepContext } from '../run/stage.ts';
 import type { Step } from '../run/step.ts';
-import type { Conclusion, KubeletActs } from './acts.ts';
-import type { KubeletCase } from './plan/case.ts';
+import type { Conclusion, KubeletActivities } from './acts.ts';
+import type { KubeletPlanInput } from './plan/case.ts';
 import type { KubeletPlan } from './plan/pins.ts';
 
-export type KubeletStep = Step<KubeletCase, KubeletStage>;
+export type KubeletStep = Step<KubeletPlanInput, KubeletContext>;
 
 /** The operations available to KubeletAuthRecovery steps. */
-export interface KubeletStage extends Stage<KubeletPlan, KubeletActs & RemediatorActs> {
+export interface KubeletContext extends StepContext<KubeletPlan, KubeletActivities & RemediatorActivities> {
   memory: KubeletMemory;
   /**
    * Rechecks the other masters before a kubelet is restarted or given cluster-admin (`lending`), because the approval
    * may be hours old. Blocks the step if they are unhealthy.
    */
-  proveOthersWell(lending?: 'lending'): Promise<void>;
+  verifyOtherMasters(lending?: 'lending'): Promise<void>;
   /** Waits until the postconditions are met and have held for the soak time. */
-  prove(what: 'recovered' | 'graduated' | 'serving'): Promise<ActResult>;
-  provePlatform(): Promise<ActResult>;
+  verify(what: 'recovered' | 'graduated' | 'serving'): Promise<ActivityResult>;
+  verifyPlatform(): Promise<ActivityResult>;
   /** Records this run's outcome on the node. */
   conclude(how: Conclusion): Promise<unknown>;
   /** Starts the workflow that watches the node without holding the cluster lock. */
-  openFollowUp(): Promise<ActResult & { workflowId: string }>;
+  openFollowUp(): Promise<ActivityResult & { workflowId: string }>;
 }
 
 /** State that steps pass to later steps. */
@@ -42,7 +42,7 @@ export function newMemory(): KubeletMemory {
 }
 
 /** Every plan with such a step has the parameter. Throws rather than guessing. */
-export function pinned<T>(value: T | undefined): T {
+export function requiredParameter<T>(value: T | undefined): T {
   if (value === undefined) throw new TypeError('the plan is missing a required parameter');
   return value;
 }

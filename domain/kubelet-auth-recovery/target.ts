@@ -6,7 +6,7 @@ import type { RecoveryRequest } from '../run/run.ts';
 import type { Refuse } from '../run/verdict.ts';
 import { refuse } from './refusals.ts';
 
-export interface Chosen {
+export interface ChosenTarget {
   target: MasterObservation;
   seen: Classification;
 }
@@ -19,7 +19,7 @@ export function chooseTargets(
   { cluster, masters }: Observation,
   request: RecoveryRequest,
   classes: Classification[],
-): Chosen[] | Refuse {
+): ChosenTarget[] | Refuse {
   const names = request.node === undefined ? affectedMasters(masters, classes) : [request.node];
   if (names.length === 0) {
     return refuse(
@@ -45,9 +45,9 @@ function affectedMasters(masters: MasterObservation[], classes: Classification[]
   const lost = classes.filter(({ standing }) => standing === 'lost').map(({ node }) => node);
   if (lost.length > 0) return lost;
   const unhealthy = classes.filter(({ standing }) => standing !== 'healthy');
-  const silent = masters.filter(({ node }) => valueOf(node)?.ready !== 'True').map(({ name }) => name);
+  const notReady = masters.filter(({ node }) => valueOf(node)?.ready !== 'True').map(({ name }) => name);
   const worst =
-    unhealthy.find(({ node }) => silent.includes(node)) ??
+    unhealthy.find(({ node }) => notReady.includes(node)) ??
     unhealthy.find(({ standing }) => standing === 'latent') ??
     unhealthy[0];
   return worst ? [worst.node] : [];
@@ -64,7 +64,7 @@ export function masterRefusal({ name, node }: MasterObservation): Refuse | undef
   ]);
 }
 
-export function reachRefusal(
+export function reachabilityRefusal(
   target: MasterObservation,
   { sentence, evidence }: Classification,
 ): Refuse | undefined {
@@ -74,7 +74,7 @@ export function reachRefusal(
   return refuse(reason, `${sentence}: ${kubelet.why}`, evidence);
 }
 
-export function standingRefusal(seen: Classification, classes: Classification[]): Refuse | undefined {
+export function statusRefusal(seen: Classification, classes: Classification[]): Refuse | undefined {
   const { standing, sentence, evidence } = seen;
   switch (standing) {
     case 'healthy': {

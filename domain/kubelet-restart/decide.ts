@@ -1,35 +1,35 @@
 import { classify } from '../cluster/kubelet/classification/classify.ts';
 import { type Evidence, evidenceFrom } from '../cluster/reading.ts';
 import { isAnotherStarting } from '../cluster/starting.ts';
-import { ageObjection, apiObjection } from '../run/guards/look.ts';
-import { othersObjection, remediatorsObjection, type Situation } from '../run/guards/masters.ts';
-import { scriptsObjection } from '../run/guards/scripts.ts';
+import { checkObservationAge, checkApiReachable } from '../run/guards/look.ts';
+import { checkOtherMasters, checkRemediators, type Situation } from '../run/guards/masters.ts';
+import { checkScriptHashes } from '../run/guards/scripts.ts';
 import type { Plan } from '../run/plan.ts';
 import { priorFaultsOf } from '../run/proof/kubelet.ts';
-import { firstObjection } from '../run/refusals.ts';
-import type { Question } from '../run/runbook.ts';
+import { firstPreflightFailure } from '../run/refusals.ts';
+import type { DecisionInput } from '../run/runbook.ts';
 import { scriptsOf } from '../run/step.ts';
 import { type Refuse, type Verdict, wait } from '../run/verdict.ts';
 import { sentenceCase } from '../text.ts';
 import { chooseNodes } from './choose-node.ts';
 import { nodeFacts } from './facts.ts';
 import {
-  certificateObjection,
-  diskObjection,
-  kernelObjection,
-  type Stalled,
-  unitObjection,
-  wayObjection,
+  checkCertificate,
+  checkDisk,
+  checkKillable,
+  type StalledNode,
+  checkUnit,
+  checkApiConnectivity,
 } from './guards.ts';
-import type { ExaminedNode, KubeletsExamined } from './look.ts';
+import type { InspectedNode, KubeletsInspection } from './look.ts';
 import { planRestart } from './plan.ts';
-import { podsObjection } from './pods.ts';
-import { type KubeletRestartObjection, refuse, refuseFor } from './refusals.ts';
-import { sentenceOf, stallOf } from './stall.ts';
+import { checkStaticPods } from './pods.ts';
+import { type KubeletRestartPreflightFailure, refuse, refuseFor } from './refusals.ts';
+import { describeStall, stallOf } from './stall.ts';
 import { kubeletRestartSteps } from './steps/index.ts';
 
-export interface KubeletRestartDecision extends Question {
-  closer?: KubeletsExamined;
+export interface KubeletRestartDecision extends DecisionInput {
+  closer?: KubeletsInspection;
 }
 
 /**
@@ -55,7 +55,7 @@ export function decideKubeletRestart(
   digestOf: (plan: Plan) => string,
 ): Verdict {
   const { observation, closer, request, now } = question;
-  const early = ageObjection(observation, now) ?? apiObjection(observation);
+  const early = checkObservationAge(observation, now) ?? checkApiReachable(observation);
   if (early) return refuseFor(early);
   if (!closer) return refuse('EvidenceIncomplete', 'the kubelets were not inspected', []);
   const chosen = chooseNodes(closer, request);
@@ -65,12 +65,12 @@ export function decideKubeletRestart(
 }
 
 function judgeNode(
-  node: ExaminedNode,
+  node: InspectedNode,
   question: KubeletRestartDecision,
   digestOf: (plan: Plan) => string,
 ): Verdict {
   const { kubelet, name, isMaster } = node;
-  if (!kubelet.known) return unseenRefusal(node);
+  if (!kubelet.known) return notInspectedRefusal(node);
   const seen = kubelet.value;
   const stall = stallOf(node, seen);
   if (!stall)
@@ -79,16 +79,16 @@ function judgeNode(
       `the kubelet and container runtime on ${name} are responding`,
       evidenceOf(node),
     );
-  const found: Stalled = { node, seen, stall };
-  const objection =
-    firstObjection(found, onTheNode) ?? (isMaster ? masterObjection(found, question) : undefined);
+  const found: StalledNode = { node, seen, stall };
+  const failure =
+    firstPreflightFailure(found, nodeChecks) ?? (isMaster ? checkMaster(found, question) : undefined);
   const { observation, runId, scripts } = question;
-  if (objection?.reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, name))
-    return wait('ApiServerStarting', objection.because, objection.evidence);
-  if (objection) return refuseFor(objection);
-  const unnamed = scriptsObjection(scriptsOf(kubeletRestartSteps), { scripts, runId });
-  if (unnamed) return refuseFor(unnamed);
-  const because = `${sentenceCase(sentenceOf(name, stall))}.`;
+  if (failure?.reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, name))
+    return wait('ApiServerStarting', failure.because, failure.evidence);
+  if (failure) return refuseFor(failure);
+  const scriptsFailure = checkScriptHashes(scriptsOf(kubeletRestartSteps), { scripts, runId });
+  if (scriptsFailure) return refuseFor(scriptsFailure);
+  const because = `${sentenceCase(describeStall(name, stall))}.`;
   const pins = {
     runId,
     scripts,
@@ -101,9 +101,9 @@ function judgeNode(
   return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
 }
 
-const onTheNode = [unitObjection, certificateObjection, wayObjection, diskObjection, kernelObjection];
+const nodeChecks = [checkUnit, checkCertificate, checkApiConnectivity, checkDisk, checkKillable];
 
-function unseenRefusal(node: ExaminedNode): Refuse {
+function notInspectedRefusal(node: InspectedNode): Refuse {
   const { kubelet, name } = node;
   const { why = '', cause = 'NodeUnreachable' } = kubelet.known ? {} : kubelet;
   // Any other cause means that SSH works: a failed script did run.
@@ -111,10 +111,10 @@ function unseenRefusal(node: ExaminedNode): Refuse {
   return refuse(reason, `${name} could not be inspected: ${why}`, evidenceOf(node));
 }
 
-function masterObjection(
-  found: Stalled,
+function checkMaster(
+  found: StalledNode,
   { observation }: KubeletRestartDecision,
-): KubeletRestartObjection | undefined {
+): KubeletRestartPreflightFailure | undefined {
   const { name } = found.node;
   const target = observation.masters.find((master) => master.name === name);
   if (!target) {
@@ -123,9 +123,9 @@ function masterObjection(
   }
   const classes = observation.masters.map((master) => classify(master, observation));
   const situation: Situation = { observation, target, classes };
-  return firstObjection(situation, [othersObjection, remediatorsObjection]) ?? podsObjection(found, target);
+  return firstPreflightFailure(situation, [checkOtherMasters, checkRemediators]) ?? checkStaticPods(found, target);
 }
 
-function evidenceOf(node: ExaminedNode): Evidence[] {
+function evidenceOf(node: InspectedNode): Evidence[] {
   return evidenceFrom(node.kubelet.source, nodeFacts(node));
 }

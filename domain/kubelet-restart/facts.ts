@@ -1,8 +1,8 @@
 import { sizeOf } from '../text.ts';
-import type { ExaminedNode, KubeletExamined } from './look.ts';
+import type { InspectedNode, InspectedKubelet } from './look.ts';
 
 /** Observed facts about one node. They vary between observations, so they are evidence and not part of the plan. */
-export function nodeFacts({ name, ready, cordoned, kubelet }: ExaminedNode): string[] {
+export function nodeFacts({ name, ready, cordoned, kubelet }: InspectedNode): string[] {
   const node = `Node ${name}: Ready=${ready}${cordoned ? ', cordoned' : ''}`;
   return kubelet.known
     ? [node, ...kubeletFacts(name, kubelet.value)]
@@ -11,7 +11,7 @@ export function nodeFacts({ name, ready, cordoned, kubelet }: ExaminedNode): str
 
 function kubeletFacts(
   node: string,
-  { unit, healthz, runtime, process, api, disk }: KubeletExamined,
+  { unit, healthz, runtime, process, api, disk }: InspectedKubelet,
 ): string[] {
   const { activeState, subState, result, startedAt = 'an unknown time' } = unit;
   const running = process ? `process in state ${process.state}, ${process.threads} threads` : 'no process';

@@ -5,23 +5,23 @@ import type { Reading } from '../cluster/reading.ts';
  * A detailed observation of kubelets that may be stopped or hung, collected on the nodes. Covers the named node, or
  * all masters plus the worker nodes that are not Ready.
  */
-export interface KubeletsExamined {
-  nodes: ExaminedNode[];
+export interface KubeletsInspection {
+  nodes: InspectedNode[];
   /** Worker nodes that are not Ready and were skipped because there are too many for one observation. */
   notExamined: number;
 }
 
-export interface ExaminedNode {
+export interface InspectedNode {
   name: string;
   isMaster: boolean;
   /** `spec.unschedulable` */
   cordoned: boolean;
   ready: 'True' | 'False' | 'Unknown';
   /** Unknown if the node has no address, SSH fails, or the host key is unknown. */
-  kubelet: Reading<KubeletExamined>;
+  kubelet: Reading<InspectedKubelet>;
 }
 
-export interface KubeletExamined {
+export interface InspectedKubelet {
   /** By the node's clock, ISO 8601. */
   nodeTime: string;
   /** `loadState`: `masked`, `loaded`, `not-found`. */

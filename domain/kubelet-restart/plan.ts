@@ -1,16 +1,16 @@
 import { backupDirectory } from '../cluster/kubelet/names.ts';
 import { planSteps } from '../run/step.ts';
-import type { KubeletRestartCase, KubeletRestartPlan } from './stage.ts';
+import type { KubeletRestartPlanInput, KubeletRestartPlan } from './stage.ts';
 import { kubeletRestartSteps } from './steps/index.ts';
 
-export function planRestart(found: KubeletRestartCase): KubeletRestartPlan {
-  const { cluster, node, because, pins } = found;
+export function planRestart(input: KubeletRestartPlanInput): KubeletRestartPlan {
+  const { cluster, node, because, pins } = input;
   return {
     runbook: 'KubeletRestart',
     cluster,
     target: node,
     because,
-    steps: planSteps(kubeletRestartSteps, found, node),
+    steps: planSteps(kubeletRestartSteps, input, node),
     proof: [
       'the kubelet responds on its health port, and the container runtime responds',
       'the Lease was renewed after the restart, and the Node is Ready',

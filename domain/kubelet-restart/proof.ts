@@ -1,17 +1,17 @@
-import { prove, type Proved } from '../run/proof/claims.ts';
-import { carryingClaims, type PriorFaults, type ProofSeen, runningClaims } from '../run/proof/kubelet.ts';
+import { evaluatePostconditions, type VerificationResult } from '../run/proof/claims.ts';
+import { controlPlanePostconditions, type PriorFaults, type VerificationObservation, runningPostconditions } from '../run/proof/kubelet.ts';
 
 /** Verifies that the current kubelet process is serving. Anything written before it started does not count. */
-export function proveServes(
-  seen: ProofSeen,
+export function verifyKubeletServing(
+  observed: VerificationObservation,
   { isMaster, ...known }: PriorFaults & { isMaster: boolean; apiAheadMs: number },
-): Proved {
-  const { unit, healthz, runtime, manifests } = seen.kubelet;
+): VerificationResult {
+  const { unit, healthz, runtime, manifests } = observed.kubelet;
   // A kubelet that never started has not renewed its Lease either.
-  const restarted = { since: unit.startedAt ?? seen.kubelet.nodeTime, ...known };
-  const [mirrorPods, ...controlPlane] = carryingClaims(seen, restarted);
-  return prove([
-    ...runningClaims(seen, restarted),
+  const restarted = { since: unit.startedAt ?? observed.kubelet.nodeTime, ...known };
+  const [mirrorPods, ...controlPlane] = controlPlanePostconditions(observed, restarted);
+  return evaluatePostconditions([
+    ...runningPostconditions(observed, restarted),
     {
       claim: 'the kubelet responds on port 10248',
       fault:

@@ -1,4 +1,4 @@
-import { commonRefusals, type Objection, type Refusal, refusing } from '../run/refusals.ts';
+import { commonRefusals, type PreflightFailure, type Refusal, createRefusers } from '../run/refusals.ts';
 
 export const kubeletRestartRefusals = {
   ...commonRefusals,
@@ -45,6 +45,6 @@ export const kubeletRestartRefusals = {
   },
 } satisfies Record<string, Refusal>;
 
-export type KubeletRestartObjection = Objection<keyof typeof kubeletRestartRefusals>;
+export type KubeletRestartPreflightFailure = PreflightFailure<keyof typeof kubeletRestartRefusals>;
 
-export const { refuse, refuseFor } = refusing(kubeletRestartRefusals);
+export const { refuse, refuseFor } = createRefusers(kubeletRestartRefusals);

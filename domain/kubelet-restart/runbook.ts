@@ -10,17 +10,17 @@ export const kubeletRestart = {
   name: 'KubeletRestart',
   command: 'recover',
   title: 'Restart a kubelet',
-  does: 'restarts the kubelet or container runtime on one node. Running containers are not affected',
+  purpose: 'restarts the kubelet or container runtime on one node. Running containers are not affected',
   refusals: kubeletRestartRefusals,
-  healthy: 'NodeHealthy',
-  closerLook: 'examineKubelets',
+  healthyRefusal: 'NodeHealthy',
+  detailActivity: 'examineKubelets',
   decide: decideKubeletRestart,
   steps: kubeletRestartSteps,
   summary: summaryOfRestart,
   achieved: ({ target }: KubeletRestartPlan) => ({
     sentence: `The kubelet on ${target} is responding again, and its Node is Ready.`,
   }),
-  alsoWorkers: true,
+  includesWorkers: true,
   // While etcd is out of space, no kubelet can post its status, so a restart would not help.
-  notBeside: ['EtcdOutOfSpace'],
+  blockedBy: ['EtcdOutOfSpace'],
 } satisfies Runbook;

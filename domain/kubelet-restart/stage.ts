@@ -1,30 +1,30 @@
-import type { KubeletActs } from '../kubelet-auth-recovery/acts.ts';
-import type { Plan, RunPins } from '../run/plan.ts';
+import type { KubeletActivities } from '../kubelet-auth-recovery/acts.ts';
+import type { Plan, RunParameters } from '../run/plan.ts';
 import type { PriorFaults } from '../run/proof/kubelet.ts';
-import type { Stage } from '../run/stage.ts';
+import type { StepContext } from '../run/stage.ts';
 import type { Step } from '../run/step.ts';
-import type { KubeletRestartActs } from './acts.ts';
+import type { KubeletRestartActivities } from './acts.ts';
 import type { Stall } from './stall.ts';
 
 /** The input to planning. It stays the same as long as the fault does. */
-export interface KubeletRestartCase {
+export interface KubeletRestartPlanInput {
   cluster: string;
   node: string;
   because: string;
-  pins: KubeletRestartPins;
+  pins: KubeletRestartParameters;
 }
 
-export interface KubeletRestartPins extends RunPins, PriorFaults {
+export interface KubeletRestartParameters extends RunParameters, PriorFaults {
   isMaster: boolean;
   stall: Stall;
 }
 
-export type KubeletRestartPlan = Plan<'KubeletRestart', KubeletRestartPins>;
+export type KubeletRestartPlan = Plan<'KubeletRestart', KubeletRestartParameters>;
 
 /** Includes one KubeletAuthRecovery activity, which records the run's outcome on the node. */
-export type KubeletRestartStage = Stage<
+export type KubeletRestartContext = StepContext<
   KubeletRestartPlan,
-  KubeletRestartActs & Pick<KubeletActs, 'concludeRun'>
+  KubeletRestartActivities & Pick<KubeletActivities, 'concludeRun'>
 >;
 
-export type KubeletRestartStep = Step<KubeletRestartCase, KubeletRestartStage>;
+export type KubeletRestartStep = Step<KubeletRestartPlanInput, KubeletRestartContext>;

@@ -1,4 +1,4 @@
-import type { ExaminedNode, KubeletExamined } from './look.ts';
+import type { InspectedNode, InspectedKubelet } from './look.ts';
 
 /** The components to restart on a node. */
 export interface Stall {
@@ -9,7 +9,7 @@ export interface Stall {
 }
 
 /** Undefined if both the kubelet and the container runtime respond. */
-export function stallOf({ ready }: Pick<ExaminedNode, 'ready'>, seen: KubeletExamined): Stall | undefined {
+export function stallOf({ ready }: Pick<InspectedNode, 'ready'>, seen: InspectedKubelet): Stall | undefined {
   const kubelet = kubeletFault(seen, ready);
   const { unit, state } = seen.runtime;
   if (kubelet === undefined && state === 'answers') return undefined;
@@ -19,7 +19,7 @@ export function stallOf({ ready }: Pick<ExaminedNode, 'ready'>, seen: KubeletExa
   };
 }
 
-function kubeletFault({ unit, healthz }: KubeletExamined, ready: ExaminedNode['ready']): Stall['kubelet'] {
+function kubeletFault({ unit, healthz }: InspectedKubelet, ready: InspectedNode['ready']): Stall['kubelet'] {
   if (['inactive', 'failed', 'deactivating'].includes(unit.activeState)) return 'stopped';
   if (healthz === 'silent') return 'hangs';
   if (unit.activeState !== 'active') return 'starting';
@@ -28,20 +28,20 @@ function kubeletFault({ unit, healthz }: KubeletExamined, ready: ExaminedNode['r
 }
 
 /** Has no final period, and stays the same as long as the fault does. */
-export function sentenceOf(node: string, { kubelet, runtime }: Stall): string {
-  const said = [
-    ...(kubelet === undefined ? [] : [`the kubelet on ${node} ${kubeletWords[kubelet]}`]),
+export function describeStall(node: string, { kubelet, runtime }: Stall): string {
+  const parts = [
+    ...(kubelet === undefined ? [] : [`the kubelet on ${node} ${kubeletDescriptions[kubelet]}`]),
     ...(runtime === undefined
       ? []
-      : [`the container runtime ${runtime.unit} on ${node} ${runtimeWords[runtime.was]}`]),
+      : [`the container runtime ${runtime.unit} on ${node} ${runtimeDescriptions[runtime.was]}`]),
   ];
-  return said.join(', and ');
+  return parts.join(', and ');
 }
 
-const kubeletWords = {
+const kubeletDescriptions = {
   stopped: 'is not running',
   hangs: 'is hung: it is running but does not respond',
   starting: 'is starting or crash-looping',
 };
 
-const runtimeWords = { stopped: 'is not running', hangs: 'is hung, so no pod can start or stop there' };
+const runtimeDescriptions = { stopped: 'is not running', hangs: 'is hung, so no pod can start or stop there' };

@@ -5,7 +5,7 @@
  * An earlier tool kept the old value in memory and wrote back the whole object. When it crashed in between, clusters
  * ran for weeks without a quorum guard; when it did not, it removed overrides that others had set in the meantime.
  */
-export interface LeaseTarget {
+export interface OverrideTarget {
   /** Path of the object in the API. */
   object: string;
   /** The field that contains the key, possibly alongside other keys. */
@@ -17,7 +17,7 @@ export interface LeaseTarget {
 }
 
 /** The only settings that an override can write. Callers choose one by name. */
-export const openTargets = {
+export const activeTargets = {
   /** Lets the etcd operator roll out a revision with fewer than three healthy members. Blocks upgrades while set. */
   'etcd-unsafe-override': {
     object: '/apis/operator.openshift.io/v1/etcds/cluster',
@@ -26,7 +26,7 @@ export const openTargets = {
     value: true,
     meaning: "the etcd operator's quorum guard is disabled, and upgrades are blocked",
   },
-} as const satisfies Record<string, LeaseTarget>;
+} as const satisfies Record<string, OverrideTarget>;
 
 /** No new overrides are created for these. One from an earlier release is still shown, watched and reverted. */
 const retiredTargets = {
@@ -37,16 +37,16 @@ const retiredTargets = {
     value: 'held',
     meaning: 'it is harmless and only tests that temporary overrides work',
   },
-} as const satisfies Record<string, LeaseTarget>;
+} as const satisfies Record<string, OverrideTarget>;
 
-export const leaseTargets = { ...openTargets, ...retiredTargets };
+export const overrideTargets = { ...activeTargets, ...retiredTargets };
 
-export type OpenTargetName = keyof typeof openTargets;
+export type ActiveTargetName = keyof typeof activeTargets;
 
-export type LeaseTargetName = keyof typeof leaseTargets;
+export type OverrideTargetName = keyof typeof overrideTargets;
 
-export interface Lease {
-  target: LeaseTargetName;
+export interface Override {
+  target: OverrideTargetName;
   /** The ID of the watchdog's first run, which is unique to this override. */
   id: string;
   /** The override ends no later than this run. */
@@ -56,7 +56,7 @@ export interface Lease {
 }
 
 /** No longer than a user would watch the run: the guard must not still be disabled at the next failure. */
-export const longestLeaseMs = 60 * 60_000;
+export const maxOverrideMs = 60 * 60_000;
 
 /** One override per cluster at a time: Temporal does not start a second workflow with the same ID. */
 export function watchdogId(cluster: string): string {
@@ -67,12 +67,12 @@ export function watchdogId(cluster: string): string {
  * Memo key set by a watchdog that has started reverting. Temporal returns it with the workflow status, so one request
  * shows whether an override is still watched.
  */
-export const leaseEndingMemo = 'leaseEnds';
+export const overrideEndingMemo = 'leaseEnds';
 
-export function isLeaseTarget(name: unknown): name is LeaseTargetName {
-  return typeof name === 'string' && Object.hasOwn(leaseTargets, name);
+export function isOverrideTarget(name: unknown): name is OverrideTargetName {
+  return typeof name === 'string' && Object.hasOwn(overrideTargets, name);
 }
 
-export function isRetiredTarget(name: LeaseTargetName): boolean {
+export function isRetiredTarget(name: OverrideTargetName): boolean {
   return Object.hasOwn(retiredTargets, name);
 }

@@ -1,31 +1,31 @@
-import type { LentSetting } from '../cluster/observation.ts';
-import type { Lease, LeaseTargetName } from './lease.ts';
+import type { OverridableSetting } from '../cluster/observation.ts';
+import type { Override, OverrideTargetName } from './lease.ts';
 
 /** An override that is still set, with no run or watchdog left to revert it. */
-export interface LeftLease {
-  lease: Lease;
+export interface LeftoverOverride {
+  lease: Override;
   /** What reverting does to the key and its parent field. */
   back: string;
 }
 
-interface Seen {
-  target: LeaseTargetName;
+interface ObservedSetting {
+  target: OverrideTargetName;
   facts: string[];
   source: string;
 }
 
-export interface LeftLeases {
+export interface LeftoverOverrides {
   /** Unchanged since the override was set, so they can be reverted. */
-  held: (LeftLease & { source: string })[];
+  held: (LeftoverOverride & { source: string })[];
   /** Annotated as overridden but modified afterwards, so they need manual review. */
-  changed: Seen[];
+  changed: ObservedSetting[];
   /** Settings that could not be read. */
-  unread: Seen[];
+  unread: ObservedSetting[];
 }
 
 /** `watched`: a watchdog is running and will revert everything. */
-export function leftLeases(settings: readonly LentSetting[], watched: boolean): LeftLeases {
-  const left: LeftLeases = { held: [], changed: [], unread: [] };
+export function findLeftoverOverrides(settings: readonly OverridableSetting[], watched: boolean): LeftoverOverrides {
+  const left: LeftoverOverrides = { held: [], changed: [], unread: [] };
   if (watched) return left;
   for (const { target, lease: reading } of settings) {
     const { source } = reading;
@@ -41,6 +41,6 @@ export function leftLeases(settings: readonly LentSetting[], watched: boolean): 
   return left;
 }
 
-export function factOfLease({ target, owner, deadline }: Lease): string {
+export function describeOverride({ target, owner, deadline }: Override): string {
   return `${target}: overridden by ${owner.workflow} (run ${owner.run}) until ${deadline}`;
 }

@@ -1,35 +1,35 @@
 import { fieldsOf } from '../people/input.ts';
 import { excerpt } from '../text.ts';
-import { isLeaseTarget, type Lease, leaseTargets } from './lease.ts';
+import { isOverrideTarget, type Override, overrideTargets } from './lease.ts';
 
 /** The field's state before the override; a revert restores exactly this. */
-export type Before = 'absent' | { value: Record<string, unknown> | null };
+export type PreviousState = 'absent' | { value: Record<string, unknown> | null };
 
 /** Stored in an annotation on the object itself, so that the override can always be reverted. */
-export interface LeaseNote extends Lease {
-  before: Before;
+export interface OverrideRecord extends Override {
+  before: PreviousState;
 }
 
-export function noteText({ target, id, owner, deadline, before }: LeaseNote): string {
+export function serializeRecord({ target, id, owner, deadline, before }: OverrideRecord): string {
   const { workflow, run } = owner;
   return JSON.stringify({ target, id, owner: { workflow, run }, deadline, before });
 }
 
 /** Parses the override recorded in an object's annotation. */
-export function noteOf(object: unknown): LeaseNote | 'none' | 'unreadable' {
-  const text = rawNote(object);
+export function readOverrideRecord(object: unknown): OverrideRecord | 'none' | 'unreadable' {
+  const text = rawAnnotation(object);
   if (text === undefined) return 'none';
-  const fields = fieldsOf(parsed(text));
+  const fields = fieldsOf(tryParseJson(text));
   const owner = fieldsOf(fields?.['owner']);
-  const before = beforeIn(fields?.['before']);
+  const before = parsePreviousState(fields?.['before']);
   const { target, id, deadline } = fields ?? {};
   const { workflow, run } = owner ?? {};
-  if (!isLeaseTarget(target) || before === undefined || !isText(id) || !isText(deadline)) return 'unreadable';
+  if (!isOverrideTarget(target) || before === undefined || !isText(id) || !isText(deadline)) return 'unreadable';
   if (!isText(workflow) || !isText(run)) return 'unreadable';
   return { target, id, owner: { workflow, run }, deadline, before };
 }
 
-function beforeIn(written: unknown): Before | undefined {
+function parsePreviousState(written: unknown): PreviousState | undefined {
   if (written === 'absent') return 'absent';
   const value = fieldsOf(written)?.['value'];
   return value === null ? { value } : fieldsOf(value) && { value: fieldsOf(value)! };
@@ -39,7 +39,7 @@ function isText(value: unknown): value is string {
   return typeof value === 'string' && value !== '';
 }
 
-function parsed(text: unknown): unknown {
+function tryParseJson(text: unknown): unknown {
   try {
     return JSON.parse(String(text));
   } catch {
@@ -47,29 +47,29 @@ function parsed(text: unknown): unknown {
   }
 }
 
-export const leaseAnnotation = 'control-plane-recovery/lease';
-export const notePath = pointer(['metadata', 'annotations', leaseAnnotation]);
+export const overrideAnnotation = 'control-plane-recovery/lease';
+export const annotationPath = pointer(['metadata', 'annotations', overrideAnnotation]);
 
 /** The patch operation that adds the annotation without writing any others. */
-export function noteWith(object: unknown, text: string): { op: 'add'; path: string; value: unknown } {
+export function addAnnotation(object: unknown, text: string): { op: 'add'; path: string; value: unknown } {
   return fieldsOf(valueAt(object, ['metadata', 'annotations'])) === undefined
-    ? { op: 'add', path: '/metadata/annotations', value: { [leaseAnnotation]: text } }
-    : { op: 'add', path: notePath, value: text };
+    ? { op: 'add', path: '/metadata/annotations', value: { [overrideAnnotation]: text } }
+    : { op: 'add', path: annotationPath, value: text };
 }
 
-export function rawNote(object: unknown): unknown {
-  return valueAt(object, ['metadata', 'annotations', leaseAnnotation]);
+export function rawAnnotation(object: unknown): unknown {
+  return valueAt(object, ['metadata', 'annotations', overrideAnnotation]);
 }
 
-export function hasOurValue(parent: unknown, { target }: Pick<Lease, 'target'>): boolean {
-  const { key, value } = leaseTargets[target];
+export function hasOverrideValue(parent: unknown, { target }: Pick<Override, 'target'>): boolean {
+  const { key, value } = overrideTargets[target];
   const holder = fieldsOf(parent);
   return holder !== undefined && Object.hasOwn(holder, key) && holder[key] === value;
 }
 
 /** Shows only the override key's value: other values must not end up in a workflow history. */
-export function whatStands(parent: unknown, { target }: Pick<Lease, 'target'>): string {
-  const { parent: path, key } = leaseTargets[target];
+export function describeCurrentValue(parent: unknown, { target }: Pick<Override, 'target'>): string {
+  const { parent: path, key } = overrideTargets[target];
   const holder = fieldsOf(parent);
   if (!holder) return `${pointer(path)} is ${parent === undefined ? 'absent' : excerpt(parent ?? 'null')}`;
   if (!Object.hasOwn(holder, key)) return `${key} is absent in ${pointer(path)}`;
@@ -77,13 +77,13 @@ export function whatStands(parent: unknown, { target }: Pick<Lease, 'target'>): 
   return `${key} is ${typeof value === 'boolean' ? value : excerpt(value)} in ${pointer(path)}`;
 }
 
-export function whoseNote(object: unknown): string {
-  const note = noteOf(object);
-  if (note === 'none') return `annotation ${leaseAnnotation} is absent`;
-  if (note === 'unreadable')
-    return `annotation ${leaseAnnotation} is not a valid cpr record: ${excerpt(rawNote(object))}`;
-  const { owner, deadline, id } = note;
-  return `annotation ${leaseAnnotation} belongs to ${excerpt(owner.workflow, 120)} (run ${excerpt(owner.run, 60)}), override ${excerpt(id, 60)}, until ${excerpt(deadline)}`;
+export function describeAnnotation(object: unknown): string {
+  const record = readOverrideRecord(object);
+  if (record === 'none') return `annotation ${overrideAnnotation} is absent`;
+  if (record === 'unreadable')
+    return `annotation ${overrideAnnotation} is not a valid cpr record: ${excerpt(rawAnnotation(object))}`;
+  const { owner, deadline, id } = record;
+  return `annotation ${overrideAnnotation} belongs to ${excerpt(owner.workflow, 120)} (run ${excerpt(owner.run, 60)}), override ${excerpt(id, 60)}, until ${excerpt(deadline)}`;
 }
 
 export function versionOf(object: unknown): string | undefined {

@@ -1,25 +1,25 @@
 import { fieldsOf } from '../people/input.ts';
 import { excerpt } from '../text.ts';
-import { type Lease, type LeaseTarget, type LeaseTargetName, leaseTargets } from './lease.ts';
+import { type Override, type OverrideTarget, type OverrideTargetName, overrideTargets } from './lease.ts';
 import {
-  type Before,
-  hasOurValue,
-  noteOf,
-  notePath,
-  noteText,
-  noteWith,
+  type PreviousState,
+  hasOverrideValue,
+  readOverrideRecord,
+  annotationPath,
+  serializeRecord,
+  addAnnotation,
   pointer,
-  rawNote,
+  rawAnnotation,
   valueAt,
   versionOf,
-  whatStands,
-  whoseNote,
+  describeCurrentValue,
+  describeAnnotation,
 } from './note.ts';
 
 /** RFC 6902. The API server applies a patch atomically, so a failed `test` prevents the change. */
 export type JsonPatch = { op: 'test' | 'add' | 'remove' | 'replace'; path: string; value?: unknown }[];
 
-export type SetJudgement =
+export type SetDecision =
   | { may: 'set'; patch: JsonPatch }
   /** This override has already set the key. */
   | { may: 'held' }
@@ -27,19 +27,19 @@ export type SetJudgement =
   | { may: 'foreign'; evidence: string[] };
 
 /** Whether the override's key can be set on this object, and with which patch. */
-export function judgeSet(object: unknown, lease: Lease): SetJudgement {
+export function decideSet(object: unknown, lease: Override): SetDecision {
   const parent = valueAt(object, targetOf(lease).parent);
-  if (isNoted(object, lease) && hasOurValue(parent, lease)) return { may: 'held' };
-  const evidence = objections(object, parent, lease);
+  if (isRecorded(object, lease) && hasOverrideValue(parent, lease)) return { may: 'held' };
+  const evidence = findConflicts(object, parent, lease);
   return evidence.length > 0 ? { may: 'foreign', evidence } : { may: 'set', patch: setPatch(object, lease) };
 }
 
 /** Finds another override's annotation, an externally set key, or an unexpected object shape. */
-function objections(object: unknown, parent: unknown, lease: Lease): string[] {
+function findConflicts(object: unknown, parent: unknown, lease: Override): string[] {
   const { parent: path, key } = targetOf(lease);
   const holder = fieldsOf(parent);
-  if (noteOf(object) !== 'none') return [whoseNote(object), whatStands(parent, lease)];
-  if (holder && Object.hasOwn(holder, key)) return [whatStands(parent, lease), whoseNote(object)];
+  if (readOverrideRecord(object) !== 'none') return [describeAnnotation(object), describeCurrentValue(parent, lease)];
+  if (holder && Object.hasOwn(holder, key)) return [describeCurrentValue(parent, lease), describeAnnotation(object)];
   if (parent !== undefined && parent !== null && !holder)
     return [`${pointer(path)} is not an object: ${excerpt(parent)}`];
   const around = path.slice(0, -1);
@@ -47,11 +47,11 @@ function objections(object: unknown, parent: unknown, lease: Lease): string[] {
   return versionOf(object) === undefined ? ['the object has no resourceVersion'] : [];
 }
 
-function setPatch(object: unknown, lease: Lease): JsonPatch {
+function setPatch(object: unknown, lease: Override): JsonPatch {
   const { parent: path, key, value } = targetOf(lease);
   const parent = valueAt(object, path);
   const holder = fieldsOf(parent);
-  const before: Before = parent === undefined ? 'absent' : { value: holder ?? null };
+  const before: PreviousState = parent === undefined ? 'absent' : { value: holder ?? null };
   const add: JsonPatch = holder
     ? [
         { op: 'test', path: pointer(path), value: holder },
@@ -64,56 +64,56 @@ function setPatch(object: unknown, lease: Lease): JsonPatch {
     // second time. A resourceVersion never repeats.
     { op: 'test', path: '/metadata/resourceVersion', value: versionOf(object) },
     ...add,
-    noteWith(object, noteText({ ...lease, before })),
+    addAnnotation(object, serializeRecord({ ...lease, before })),
   ];
 }
 
-function isNoted(object: unknown, { id, target }: Lease): boolean {
-  const note = noteOf(object);
-  return typeof note === 'object' && note.id === id && note.target === target;
+function isRecorded(object: unknown, { id, target }: Override): boolean {
+  const record = readOverrideRecord(object);
+  return typeof record === 'object' && record.id === id && record.target === target;
 }
 
-export type RestoreJudgement =
+export type RevertDecision =
   | { is: 'ours'; patch: JsonPatch; sentence: string }
   | { is: 'gone'; sentence: string }
   /** `keyRemains`: the key is still set. `patch` removes this override's stale annotation. */
   | { is: 'foreign'; keyRemains: boolean; evidence: string[]; patch?: JsonPatch };
 
 /** Determines how to revert the override without changing values that others wrote. */
-export function judgeRestore(object: unknown, lease: Lease): RestoreJudgement {
+export function decideRevert(object: unknown, lease: Override): RevertDecision {
   const { parent: path, key } = targetOf(lease);
   const parent = valueAt(object, path);
   const keyRemains = fieldsOf(parent) !== undefined && Object.hasOwn(fieldsOf(parent)!, key);
-  const note = noteOf(object);
-  if (note === 'none' && !keyRemains)
+  const record = readOverrideRecord(object);
+  if (record === 'none' && !keyRemains)
     return { is: 'gone', sentence: `${key} is not set, and no override is recorded` };
-  const evidence = [whatStands(parent, lease), whoseNote(object)];
-  if (typeof note !== 'object' || !isNoted(object, lease)) return { is: 'foreign', keyRemains, evidence };
-  const text = { op: 'test' as const, path: notePath, value: rawNote(object) };
+  const evidence = [describeCurrentValue(parent, lease), describeAnnotation(object)];
+  if (typeof record !== 'object' || !isRecorded(object, lease)) return { is: 'foreign', keyRemains, evidence };
+  const text = { op: 'test' as const, path: annotationPath, value: rawAnnotation(object) };
   if (!keyRemains) {
     const version = { op: 'test' as const, path: '/metadata/resourceVersion', value: versionOf(object) };
-    const patch: JsonPatch = [version, text, { op: 'remove', path: notePath }];
-    return { is: 'foreign', keyRemains, evidence: [...evidence, ...left(parent, note.before)], patch };
+    const patch: JsonPatch = [version, text, { op: 'remove', path: annotationPath }];
+    return { is: 'foreign', keyRemains, evidence: [...evidence, ...describeEmptyField(parent, record.before)], patch };
   }
-  if (!hasOurValue(parent, lease)) return { is: 'foreign', keyRemains, evidence };
-  const { patch, sentence } = takeBack(fieldsOf(parent)!, note.before, lease);
-  return { is: 'ours', patch: [text, ...patch, { op: 'remove', path: notePath }], sentence };
+  if (!hasOverrideValue(parent, lease)) return { is: 'foreign', keyRemains, evidence };
+  const { patch, sentence } = revertPatch(fieldsOf(parent)!, record.before, lease);
+  return { is: 'ours', patch: [text, ...patch, { op: 'remove', path: annotationPath }], sentence };
 }
 
 /** Never writes other keys. */
-function takeBack(
+function revertPatch(
   parent: Record<string, unknown>,
-  before: Before,
-  lease: Lease,
+  before: PreviousState,
+  lease: Override,
 ): { patch: JsonPatch; sentence: string } {
   const { parent: path, key, value } = targetOf(lease);
   const field = pointer(path);
-  const ours = pointer([...path, key]);
+  const keyPath = pointer([...path, key]);
   const others = Object.keys(parent).filter((name) => name !== key);
   if (others.length > 0) {
     const patch: JsonPatch = [
-      { op: 'test', path: ours, value },
-      { op: 'remove', path: ours },
+      { op: 'test', path: keyPath, value },
+      { op: 'remove', path: keyPath },
     ];
     return { patch, sentence: `${key} is removed; ${others.join(', ')} left unchanged` };
   }
@@ -130,35 +130,35 @@ function takeBack(
 }
 
 /** The key was removed externally. The empty field blocks upgrades, but cpr no longer owns it, so it is reported. */
-function left(parent: unknown, before: Before): string[] {
+function describeEmptyField(parent: unknown, before: PreviousState): string[] {
   const isEmpty = fieldsOf(parent) !== undefined && Object.keys(fieldsOf(parent)!).length === 0;
   return isEmpty && before === 'absent'
     ? ['an empty field remains that did not exist before the override']
     : [];
 }
 
-export type LeaseReading =
+export type OverrideReading =
   | { state: 'free' }
   /** Set and recorded by the same override, whose owner may still be running. `back` describes the revert. */
-  | { state: 'held'; lease: Lease; back: string }
+  | { state: 'held'; lease: Override; back: string }
   /** `noted`: the object has an override annotation. */
   | { state: 'foreign'; evidence: string[]; noted?: true };
 
-export function readLeaseIn(object: unknown, target: LeaseTargetName): LeaseReading {
-  const note = noteOf(object);
-  const { parent: path, key } = leaseTargets[target];
+export function readOverrideIn(object: unknown, target: OverrideTargetName): OverrideReading {
+  const record = readOverrideRecord(object);
+  const { parent: path, key } = overrideTargets[target];
   const parent = valueAt(object, path);
   const isSet = fieldsOf(parent) !== undefined && Object.hasOwn(fieldsOf(parent)!, key);
-  if (note === 'none' && !isSet) return { state: 'free' };
-  if (typeof note === 'object' && note.target === target) {
-    const { before: _, ...lease } = note;
-    const judged = judgeRestore(object, lease);
-    if (judged.is === 'ours') return { state: 'held', lease, back: judged.sentence };
+  if (record === 'none' && !isSet) return { state: 'free' };
+  if (typeof record === 'object' && record.target === target) {
+    const { before: _, ...lease } = record;
+    const decision = decideRevert(object, lease);
+    if (decision.is === 'ours') return { state: 'held', lease, back: decision.sentence };
   }
-  const evidence = [whatStands(parent, { target }), whoseNote(object)];
-  return { state: 'foreign', evidence, ...(note === 'none' ? {} : { noted: true }) };
+  const evidence = [describeCurrentValue(parent, { target }), describeAnnotation(object)];
+  return { state: 'foreign', evidence, ...(record === 'none' ? {} : { noted: true }) };
 }
 
-function targetOf({ target }: Lease): LeaseTarget {
-  return leaseTargets[target];
+function targetOf({ target }: Override): OverrideTarget {
+  return overrideTargets[target];
 }

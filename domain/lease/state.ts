@@ -2,12 +2,12 @@ import { code, list, safe } from '../pages/markdown.ts';
 import { fieldsOf, timeOf } from '../people/input.ts';
 import { excerpt } from '../text.ts';
 import {
-  isLeaseTarget,
+  isOverrideTarget,
   isRetiredTarget,
-  type Lease,
-  leaseTargets,
-  longestLeaseMs,
-  openTargets,
+  type Override,
+  overrideTargets,
+  maxOverrideMs,
+  activeTargets,
   watchdogId,
 } from './lease.ts';
 
@@ -22,48 +22,48 @@ export interface LeaseEnd {
 }
 
 /** Input of the workflow `OverrideLease`. */
-export interface LeaseRequest extends Omit<Lease, 'id'> {
+export interface OverrideRequest extends Omit<Override, 'id'> {
   cluster: string;
   /** Why the override is ending. Set by a watchdog that continues as new. */
-  because?: LeaseEnding;
+  because?: OverrideEndReason;
   /** Delay before rechecking after finding nothing to revert. The default and maximum is 30 seconds. */
   lookAgainMs?: number;
 }
 
-export const leaseEndings = ['released', 'deadline', 'owner-over', 'cancelled'] as const;
+export const overrideEndReasons = ['released', 'deadline', 'owner-over', 'cancelled'] as const;
 
-export type LeaseEnding = (typeof leaseEndings)[number];
+export type OverrideEndReason = (typeof overrideEndReasons)[number];
 
 /** The result of the `state` query and of the workflow. */
-export interface LeaseState extends Lease {
+export interface OverrideState extends Override {
   cluster: string;
   phase: 'watching' | 'putting-back' | 'looking-again' | 'over';
-  because?: LeaseEnding;
+  because?: OverrideEndReason;
   /** Why the last revert attempt failed. */
   lastError?: string;
   end?: LeaseEnd;
 }
 
 /** `now`: milliseconds since the epoch. */
-export function judgeLeaseRequest(
+export function parseOverrideRequest(
   input: unknown,
   workflowId: string,
   now: number,
-): LeaseRequest | { wrong: string } {
+): OverrideRequest | { wrong: string } {
   const fields = fieldsOf(input) ?? {};
   const { cluster, target, deadline, because, lookAgainMs } = fields;
   const owner = ownerIn(fields['owner']);
   if (!isName(cluster)) return { wrong: '"cluster" must be a name' };
   if (workflowId !== watchdogId(cluster))
     return { wrong: `expected workflow ID ${watchdogId(cluster)}, got ${workflowId}` };
-  if (!isLeaseTarget(target))
-    return { wrong: `"target" must be one of ${Object.keys(openTargets).join(', ')}` };
+  if (!isOverrideTarget(target))
+    return { wrong: `"target" must be one of ${Object.keys(activeTargets).join(', ')}` };
   if (!owner) return { wrong: '"owner" must name a workflow and its run' };
   const ends = timeOf(deadline);
   if (ends === undefined) return { wrong: `"deadline" must be an ISO 8601 time, got ${excerpt(deadline)}` };
-  if (ends > now + longestLeaseMs)
-    return { wrong: `"deadline" must be within ${longestLeaseMs / 60_000} minutes` };
-  const ending = leaseEndings.find((known) => known === because);
+  if (ends > now + maxOverrideMs)
+    return { wrong: `"deadline" must be within ${maxOverrideMs / 60_000} minutes` };
+  const ending = overrideEndReasons.find((known) => known === because);
   return {
     cluster,
     target,
@@ -75,12 +75,12 @@ export function judgeLeaseRequest(
 }
 
 /** Why this request cannot create an override. A request that only continues as new to revert has `because` set. */
-export function objectionToNewLease({ target, because }: LeaseRequest): string | undefined {
+export function checkNewOverride({ target, because }: OverrideRequest): string | undefined {
   if (because !== undefined || !isRetiredTarget(target)) return undefined;
   return `"${target}" is retired: no new override can be created for it`;
 }
 
-function ownerIn(input: unknown): Lease['owner'] | undefined {
+function ownerIn(input: unknown): Override['owner'] | undefined {
   const { workflow, run } = fieldsOf(input) ?? {};
   return isName(workflow) && isName(run) ? { workflow, run } : undefined;
 }
@@ -89,7 +89,7 @@ function isName(value: unknown): value is string {
   return typeof value === 'string' && value.trim() !== '' && value.length <= 1000;
 }
 
-const endings: Record<LeaseEnding, string> = {
+const endReasonDescriptions: Record<OverrideEndReason, string> = {
   released: 'the owning run no longer needs it',
   deadline: 'its deadline passed',
   'owner-over': 'the owning run finished',
@@ -97,11 +97,11 @@ const endings: Record<LeaseEnding, string> = {
 };
 
 /** Rendered in the Web UI under "Current details". */
-export function renderLease(state: LeaseState): string {
-  const { key, object } = leaseTargets[state.target];
+export function renderOverride(state: OverrideState): string {
+  const { key, object } = overrideTargets[state.target];
   const { end, because, lastError } = state;
-  const why = because === undefined ? '' : ` because ${endings[because]}`;
-  const phase: Record<LeaseState['phase'], string> = {
+  const why = because === undefined ? '' : ` because ${endReasonDescriptions[because]}`;
+  const phase: Record<OverrideState['phase'], string> = {
     watching: 'set or about to be set for a run; reverted at the deadline or as soon as that run finishes',
     'putting-back': `**reverting**${why}`,
     'looking-again': `ending${why}; nothing to revert, but rechecking in case a delayed attempt still sets it`,
@@ -112,7 +112,7 @@ export function renderLease(state: LeaseState): string {
     `Owner: ${code(state.owner.workflow, 200)}, run ${code(state.owner.run, 80)}`,
     `Deadline: ${code(state.deadline)}`,
   ];
-  const trouble =
+  const errors =
     end === undefined && lastError !== undefined
       ? [`The revert has not succeeded yet and is retried indefinitely: ${safe(lastError, 600)}`]
       : [];
@@ -125,7 +125,7 @@ export function renderLease(state: LeaseState): string {
   return [
     `## Temporary override on ${safe(state.cluster, 80)}: ${phase[state.phase]}`,
     list(facts),
-    ...trouble,
+    ...errors,
     ...result,
     ...hint,
   ]

@@ -1,7 +1,7 @@
-import type { ActResult, RunRef } from '../run/acts.ts';
+import type { ActivityResult, RunRef } from '../run/acts.ts';
 
 /** NodeCertificates' activities. On a retry, each continues with the nodes that are still waiting. */
-export interface NodeCertificateActs {
+export interface NodeCertificateActivities {
   /**
    * Approves the client CSRs and then the serving CSRs of these nodes, `atOnce` nodes in parallel. Only matching CSRs
    * are approved (`createCsrMatcher`), one per certificate (`chooseClientCsr`, `chooseServingCsr`). If the kubelet's
@@ -10,18 +10,18 @@ export interface NodeCertificateActs {
    */
   approveNodes(
     input: Omit<RunRef, 'node'> & { nodes: string[]; atOnce: number; attempt: number },
-  ): Promise<ActResult & { left: LeftNode[] }>;
+  ): Promise<ActivityResult & { left: UnrecoveredNode[] }>;
   /** Waits until these nodes are Ready with serving certificates for `soakMs`. Throws `NotYetHealthy` on timeout. */
   proveNodesServe(input: {
     cluster: string;
     nodes: string[];
     soakMs: number;
     timeoutMs: number;
-  }): Promise<ActResult & { proofs: string[] }>;
+  }): Promise<ActivityResult & { proofs: string[] }>;
 }
 
 /** A node that needs manual attention: it was unreachable, or two of its CSRs arrived at the same time. */
-export interface LeftNode {
+export interface UnrecoveredNode {
   node: string;
   /** Without a final period. */
   because: string;

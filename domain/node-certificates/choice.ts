@@ -1,9 +1,9 @@
 import type { ClientCsr } from '../cluster/observation.ts';
-import { isOwn } from './predicate.ts';
+import { isSubmittedByNode } from './predicate.ts';
 
 /** Chooses which of a node's CSRs to approve. All of them already match the predicate. */
 
-export type Choice<Request extends ClientCsr = ClientCsr> =
+export type CsrChoice<Request extends ClientCsr = ClientCsr> =
   | { choice: 'none' }
   /** If the CSR is already approved, its certificate is being issued. */
   | { choice: 'one'; request: Request }
@@ -15,22 +15,22 @@ export type Choice<Request extends ClientCsr = ClientCsr> =
  * CSRs newer than the kubelet's start count (`isNewer`): by timestamp or, after a restart, because they did not exist
  * before. If there are several, none is approved, unless the node itself submitted some: then the newest of those is.
  */
-export function chooseClientRequest<Request extends ClientCsr>(
+export function chooseClientCsr<Request extends ClientCsr>(
   requests: readonly Request[],
-  isYounger: (request: Request) => boolean,
-): Choice<Request> {
-  const young = requests.filter((request) => isLive(request) && isYounger(request));
-  const own = newestOf(young.filter(isOwn));
+  isNewer: (request: Request) => boolean,
+): CsrChoice<Request> {
+  const recent = requests.filter((request) => isLive(request) && isNewer(request));
+  const own = newestOf(recent.filter(isSubmittedByNode));
   if (own) return { choice: 'one', request: own };
-  const [first] = young;
+  const [first] = recent;
   if (!first) return { choice: 'none' };
-  return young.length === 1 ? { choice: 'one', request: first } : { choice: 'several', requests: young };
+  return recent.length === 1 ? { choice: 'one', request: first } : { choice: 'several', requests: recent };
 }
 
 /** Only the node itself can submit serving CSRs. */
-export function chooseServingRequest<Request extends ClientCsr>(
+export function chooseServingCsr<Request extends ClientCsr>(
   requests: readonly Request[],
-): Choice<Request> {
+): CsrChoice<Request> {
   const request = newestOf(requests);
   return request ? { choice: 'one', request } : { choice: 'none' };
 }

@@ -1,22 +1,22 @@
 import { classify } from '../cluster/kubelet/classification/classify.ts';
 import { type Evidence, factOf, valueOf } from '../cluster/reading.ts';
-import { ageObjection, apiObjection } from '../run/guards/look.ts';
-import { signerObjection } from '../run/guards/masters.ts';
-import { scriptsObjection } from '../run/guards/scripts.ts';
+import { checkObservationAge, checkApiReachable } from '../run/guards/look.ts';
+import { checkSigner } from '../run/guards/masters.ts';
+import { checkScriptHashes } from '../run/guards/scripts.ts';
 import type { Plan } from '../run/plan.ts';
-import { objection, type Objection } from '../run/refusals.ts';
-import type { Question } from '../run/runbook.ts';
+import { preflightFailure, type PreflightFailure } from '../run/refusals.ts';
+import type { DecisionInput } from '../run/runbook.ts';
 import { scriptsOf } from '../run/step.ts';
 import { type Refuse, type Verdict, wait } from '../run/verdict.ts';
 import { listOf } from '../text.ts';
-import type { AwaitedCertificates, AwaitingNode } from './look.ts';
+import type { PendingCertificates, NodeCsrStatus } from './look.ts';
 import { planCertificates } from './plan.ts';
-import { quorumObjection } from './quorum.ts';
+import { checkEtcdMajority } from './quorum.ts';
 import { type CertificateRefusal, refuse, refuseFor } from './refusals.ts';
 import { certificateSteps } from './steps/index.ts';
 
-export interface CertificateQuestion extends Question {
-  closer: AwaitedCertificates;
+export interface CertificateQuestion extends DecisionInput {
+  closer: PendingCertificates;
 }
 
 /**
@@ -35,7 +35,7 @@ export function decideNodeCertificates(
   digestOf: (plan: Plan) => string,
 ): Verdict {
   const { observation, closer, request, runId, scripts, now } = question;
-  const early = ageObjection(observation, now) ?? apiObjection(observation);
+  const early = checkObservationAge(observation, now) ?? checkApiReachable(observation);
   if (early) return refuseFor(early);
   if (!closer.nodes.known)
     return refuse('EvidenceIncomplete', 'could not determine which nodes are waiting for certificates', [
@@ -47,28 +47,28 @@ export function decideNodeCertificates(
   if (request.node !== undefined && nodes.length === 0)
     return refuse('UnknownNode', `${cluster} has no Node ${request.node}`, []);
   const evidence = evidenceOf(closer, nodes);
-  const late = notWaitingVerdict(question, nodes, evidence) ?? guard(question, all);
+  const late = notWaitingVerdict(question, nodes, evidence) ?? runPreflightChecks(question, all);
   if (late) return late;
-  const unnamed = scriptsObjection(scriptsOf(certificateSteps), { scripts, runId });
-  if (unnamed) return refuseFor(unnamed);
+  const scriptsFailure = checkScriptHashes(scriptsOf(certificateSteps), { scripts, runId });
+  if (scriptsFailure) return refuseFor(scriptsFailure);
   const namesOf = (isMaster: boolean) =>
     nodes.filter((node) => node.isMaster === isMaster).map(({ name }) => name);
   const plan = planCertificates({
     cluster,
     ...(request.node === undefined ? {} : { node: request.node }),
-    pins: { runId, scripts, masters: namesOf(true), ...workerPins(namesOf(false), closer) },
+    pins: { runId, scripts, masters: namesOf(true), ...workerParameters(namesOf(false), closer) },
   });
   return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
 }
 
-function workerPins(workers: string[], closer: AwaitedCertificates) {
+function workerParameters(workers: string[], closer: PendingCertificates) {
   const withoutHostKey = workers.filter((name) => closer.withoutHostKey?.includes(name));
   return { workers, ...(withoutHostKey.length > 0 && { withoutHostKey }) };
 }
 
 function notWaitingVerdict(
   question: CertificateQuestion,
-  nodes: AwaitingNode[],
+  nodes: NodeCsrStatus[],
   evidence: Evidence[],
 ): Verdict | undefined {
   const { observation, request } = question;
@@ -82,7 +82,7 @@ function notWaitingVerdict(
   // Without a controller manager the status never changes.
   if (lagging.length > 0)
     return (
-      guard(question, nodes) ??
+      runPreflightChecks(question, nodes) ??
       wait(
         'NodeStatusStale',
         `the kubelet on ${listOf(lagging)} has no valid certificate, but its CSR is trusted only once the Node's status is Unknown, which takes about a minute`,
@@ -93,20 +93,20 @@ function notWaitingVerdict(
   return refuse('NothingAwaited', because, evidence);
 }
 
-function isWaiting({ pending }: AwaitingNode): boolean {
+function isWaiting({ pending }: NodeCsrStatus): boolean {
   return pending.client + pending.serving > 0;
 }
 
-function guard({ observation, closer }: CertificateQuestion, all: AwaitingNode[]): Refuse | undefined {
+function runPreflightChecks({ observation, closer }: CertificateQuestion, all: NodeCsrStatus[]): Refuse | undefined {
   const masters = all.filter(({ isMaster }) => isMaster).map(({ name }) => name);
-  const found =
-    signerObjection({ observation }) ??
-    powersObjection(closer) ??
-    quorumObjection(observation.masters, masters);
-  return found && refuseFor(found);
+  const failure =
+    checkSigner({ observation }) ??
+    checkPermissions(closer) ??
+    checkEtcdMajority(observation.masters, masters);
+  return failure && refuseFor(failure);
 }
 
-function powersObjection({ powers }: AwaitedCertificates): Objection<CertificateRefusal> | undefined {
+function checkPermissions({ powers }: PendingCertificates): PreflightFailure<CertificateRefusal> | undefined {
   const value = valueOf(powers);
   if (value?.approveClient && value.approveServing) return undefined;
   const missing = [
@@ -115,41 +115,41 @@ function powersObjection({ powers }: AwaitedCertificates): Objection<Certificate
   ];
   const fact = factOf(powers, "cpr's permissions", () => `cannot approve ${listOf(missing)} CSRs`);
   return value
-    ? objection('PowersMissing', 'the cpr account does not have permission to approve kubelet CSRs', [fact])
-    : objection('EvidenceIncomplete', 'could not determine which CSRs the cpr account may approve', [fact]);
+    ? preflightFailure('PowersMissing', 'the cpr account does not have permission to approve kubelet CSRs', [fact])
+    : preflightFailure('EvidenceIncomplete', 'could not determine which CSRs the cpr account may approve', [fact]);
 }
 
-const shownAtMost = 20;
+const maxShown = 20;
 
 /** Counts and states vary between observations, so they are evidence and not part of the plan. */
 function evidenceOf(
-  { nodes: { source }, strangers }: AwaitedCertificates,
-  nodes: AwaitingNode[],
+  { nodes: { source }, strangers }: PendingCertificates,
+  nodes: NodeCsrStatus[],
 ): Evidence[] {
   const waiting = nodes.filter(isWaiting);
-  const silent = nodes.filter((node) => !isWaiting(node) && node.ready !== 'True');
-  const more = waiting.length - shownAtMost;
+  const notReady = nodes.filter((node) => !isWaiting(node) && node.ready !== 'True');
+  const more = waiting.length - maxShown;
   return [
-    ...waiting.slice(0, shownAtMost).map(waitingFact),
+    ...waiting.slice(0, maxShown).map(waitingFact),
     ...(more > 0 ? [`${more} more nodes are waiting`] : []),
-    ...(silent.length > 0
-      ? [`not Ready, with no pending CSR: ${listOf(silent.slice(0, shownAtMost).map(({ name }) => name))}`]
+    ...(notReady.length > 0
+      ? [`not Ready, with no pending CSR: ${listOf(notReady.slice(0, maxShown).map(({ name }) => name))}`]
       : []),
     ...strangers.map(
       ({ because, count, examples }) =>
-        `ignored: ${requests(count)} ${because} (${examples.join(', ')}${count > examples.length ? ', …' : ''})`,
+        `ignored: ${csrCount(count)} ${because} (${examples.join(', ')}${count > examples.length ? ', …' : ''})`,
     ),
   ].map((fact) => ({ fact, source }));
 }
 
-function waitingFact({ name, ready, pending: { client, serving } }: AwaitingNode): string {
+function waitingFact({ name, ready, pending: { client, serving } }: NodeCsrStatus): string {
   const kinds = [
-    ...(client > 0 ? [`a client certificate (${requests(client)})`] : []),
-    ...(serving > 0 ? [`a serving certificate (${requests(serving)})`] : []),
+    ...(client > 0 ? [`a client certificate (${csrCount(client)})`] : []),
+    ...(serving > 0 ? [`a serving certificate (${csrCount(serving)})`] : []),
   ];
   return `${name} is waiting for ${listOf(kinds)}; Ready: ${ready}`;
 }
 
-function requests(count: number): string {
+function csrCount(count: number): string {
   return count === 1 ? '1 CSR' : `${count} CSRs`;
 }

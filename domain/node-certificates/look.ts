@@ -4,18 +4,18 @@ import type { Reading } from '../cluster/reading.ts';
  * The nodes that are waiting for certificates, based only on the API (`summarizePendingCsrs`). A cluster that was
  * powered off has thousands of CSRs, so only counts are kept.
  */
-export interface AwaitedCertificates {
+export interface PendingCertificates {
   /** Every Node in the cluster: masters first, then by name. */
-  nodes: Reading<AwaitingNode[]>;
+  nodes: Reading<NodeCsrStatus[]>;
   /** CSRs that no node in the cluster could have submitted. They are never approved. */
-  strangers: StrangeRequests[];
+  strangers: UnmatchedCsrs[];
   /** Worker nodes with no known SSH host key, if any. */
   withoutHostKey?: string[];
   /** The permissions of cpr's own credential. */
   powers: Reading<{ approveClient: boolean; approveServing: boolean }>;
 }
 
-export interface AwaitingNode {
+export interface NodeCsrStatus {
   name: string;
   isMaster: boolean;
   ready: 'True' | 'False' | 'Unknown';
@@ -23,7 +23,7 @@ export interface AwaitingNode {
   pending: { client: number; serving: number };
 }
 
-export interface StrangeRequests {
+export interface UnmatchedCsrs {
   /** Completes "12 CSRs …", for example `for a Node that is not in this cluster`. */
   because: string;
   count: number;

@@ -26,7 +26,7 @@ export interface KnownNode {
 }
 
 /** A CSR with its subject alternative names, which only serving CSRs have. */
-export interface KubeletRequest extends ClientCsr {
+export interface KubeletCsr extends ClientCsr {
   names: AlternativeNames;
 }
 
@@ -39,13 +39,13 @@ export interface AlternativeNames {
   others: number;
 }
 
-export type Judgement =
+export type CsrMatchResult =
   | { fits: true; node: string; kind: 'client' | 'serving' }
   /** Completes "12 CSRs …", for example "for another signer". Identical for all CSRs with the same fault. */
   | { fits: false; because: string };
 
 /** Indexes the Nodes once, since there may be thousands of CSRs. */
-export function judgeFor(nodes: readonly KnownNode[]): (request: KubeletRequest) => Judgement {
+export function createCsrMatcher(nodes: readonly KnownNode[]): (request: KubeletCsr) => CsrMatchResult {
   const known = new Map(nodes.map((node) => [nodeCommonName(node.name), node]));
   const owners = ownersOf(nodes);
   return (request) => {
@@ -58,35 +58,35 @@ export function judgeFor(nodes: readonly KnownNode[]): (request: KubeletRequest)
 }
 
 /** Whether the node itself submitted the CSR. Anyone with the bootstrap credential can submit one for any node. */
-export function isOwn({ requester, commonName, requesterGroups }: ClientCsr): boolean {
+export function isSubmittedByNode({ requester, commonName, requesterGroups }: ClientCsr): boolean {
   return requester === commonName && requesterGroups.includes(nodesOrganization);
 }
 
-function clientFault(request: KubeletRequest, { name, ready }: KnownNode): string | undefined {
+function clientFault(request: KubeletCsr, { name, ready }: KnownNode): string | undefined {
   if (request.signerName !== clientSigner) return 'for another signer';
-  const own = isOwn(request);
-  if (!own && request.requester !== bootstrapRequester) return foreign(request);
+  const own = isSubmittedByNode(request);
+  if (!own && request.requester !== bootstrapRequester) return submittedBy(request);
   // A kubelet that is posting node status has a certificate, and uses it for renewals.
   if (!own && ready !== 'Unknown')
     return 'submitted with the bootstrap credential, which the kubelet does not need';
   const predicate = { ...csrPredicate(name), requester: request.requester };
-  const isFitting = mismatchesOf(request, predicate).length === 0 && countOf(request.names) === 0;
-  return isFitting ? undefined : 'with attributes that no kubelet requests';
+  const isMatch = mismatchesOf(request, predicate).length === 0 && countOf(request.names) === 0;
+  return isMatch ? undefined : 'with attributes that no kubelet requests';
 }
 
 const servingUsages = ['digital signature', 'server auth', 'key encipherment'];
 
-function servingFault(request: KubeletRequest, { name }: KnownNode, owners: Owners): string | undefined {
-  if (!isOwn(request)) return foreign(request);
+function servingFault(request: KubeletCsr, { name }: KnownNode, owners: Owners): string | undefined {
+  if (!isSubmittedByNode(request)) return submittedBy(request);
   const { organizations, usages, names } = request;
-  const isFitting =
+  const isMatch =
     organizations.length === 1 &&
     organizations[0] === nodesOrganization &&
     usages.every((usage) => servingUsages.includes(usage)) &&
     ['digital signature', 'server auth'].every((usage) => usages.includes(usage)) &&
     names.others === 0 &&
     countOf(names) > 0;
-  if (!isFitting) return 'with attributes that no kubelet requests';
+  if (!isMatch) return 'with attributes that no kubelet requests';
   const claimed = keysOf(names).map((key) => owners.get(key) ?? []);
   if (!claimed.every((nodes) => nodes.includes(name)))
     return 'with names or addresses that do not belong to the node';
@@ -95,7 +95,7 @@ function servingFault(request: KubeletRequest, { name }: KnownNode, owners: Owne
     : 'with a name or address that several Nodes claim';
 }
 
-function foreign({ requester }: ClientCsr): string {
+function submittedBy({ requester }: ClientCsr): string {
   return `submitted by ${excerpt(requester, 80)}`;
 }
 

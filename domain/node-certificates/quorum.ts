@@ -1,23 +1,23 @@
 import { healthFact } from '../cluster/health-fact.ts';
 import type { MasterObservation } from '../cluster/observation.ts';
 import { valueOf } from '../cluster/reading.ts';
-import { type CommonRefusal, objection, type Objection } from '../run/refusals.ts';
+import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../run/refusals.ts';
 
 /**
  * A master is changed only while a majority of etcd members is known to be healthy. `names` lists every master in the
  * API: one that is missing from the inventory also has a member, which was not checked.
  */
-export function quorumObjection(
+export function checkEtcdMajority(
   masters: readonly Pick<MasterObservation, 'name' | 'etcd' | 'member'>[],
   names: readonly string[],
-): Objection<CommonRefusal> | undefined {
+): PreflightFailure<CommonRefusal> | undefined {
   const all = new Set([...masters.map(({ name }) => name), ...names]);
   const needed = Math.floor(all.size / 2) + 1;
   const healthy = masters.filter(({ etcd }) => etcd.known && etcd.value.healthy).length;
   if (all.size > 0 && healthy >= needed) return undefined;
   if (masters.some(({ member }) => areAllVotersHealthy(member, masters))) return undefined;
   const isKnown = masters.length === all.size && masters.every(({ etcd }) => etcd.known);
-  return objection(
+  return preflightFailure(
     isKnown ? 'OtherMasterUnhealthy' : 'OtherMasterUnknown',
     `${healthy} of ${all.size} etcd members are known to be healthy; ${needed} must be healthy before a kubelet is changed`,
     masters.map(({ name, etcd }) => healthFact(`the etcd member on ${name}`, etcd)),

@@ -1,4 +1,4 @@
-import { commonRefusals, type Refusal, refusing } from '../run/refusals.ts';
+import { commonRefusals, type Refusal, createRefusers } from '../run/refusals.ts';
 
 export const certificateRefusals = {
   ...commonRefusals,
@@ -18,4 +18,4 @@ export const certificateRefusals = {
 
 export type CertificateRefusal = keyof typeof certificateRefusals;
 
-export const { refuse, refuseFor } = refusing(certificateRefusals);
+export const { refuse, refuseFor } = createRefusers(certificateRefusals);

@@ -1,4 +1,4 @@
-import type { Achieved, Runbook } from '../run/runbook.ts';
+import type { PlanResult, Runbook } from '../run/runbook.ts';
 import { decideNodeCertificates } from './decide.ts';
 import type { NodeCertificatePlan } from './pins.ts';
 import { hostKeyWarning } from './plan.ts';
@@ -14,14 +14,14 @@ export const nodeCertificates = {
   name: 'NodeCertificates',
   command: 'recover',
   title: 'Approve kubelet CSRs',
-  does: 'approves only the CSRs that kubelets are waiting for. Running containers are not affected',
+  purpose: 'approves only the CSRs that kubelets are waiting for. Running containers are not affected',
   refusals: certificateRefusals,
-  healthy: 'NothingAwaited',
-  closerLook: 'readAwaitedCertificates',
+  healthyRefusal: 'NothingAwaited',
+  detailActivity: 'readAwaitedCertificates',
   decide: decideNodeCertificates,
   steps: certificateSteps,
   newMemory,
-  alsoWorkers: true,
+  includesWorkers: true,
   summary: ({ cluster, target, because, pins }: NodeCertificatePlan) => ({
     title:
       target === cluster
@@ -42,10 +42,10 @@ export const nodeCertificates = {
   }),
   achieved,
   // A full etcd rejects approvals, which is why the CSRs pile up.
-  notBeside: ['EtcdOutOfSpace'],
+  blockedBy: ['EtcdOutOfSpace'],
 } satisfies Runbook;
 
-function achieved({ cluster, target }: NodeCertificatePlan, kept: readonly string[]): Achieved {
+function achieved({ cluster, target }: NodeCertificatePlan, kept: readonly string[]): PlanResult {
   const [left] = kept;
   if (left === undefined)
     return {

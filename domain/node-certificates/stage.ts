@@ -1,25 +1,25 @@
-import type { Stage } from '../run/stage.ts';
+import type { StepContext } from '../run/stage.ts';
 import type { Step } from '../run/step.ts';
-import type { NodeCertificateActs } from './acts.ts';
-import type { AwaitedCertificates } from './look.ts';
-import type { NodeCertificatePins, NodeCertificatePlan } from './pins.ts';
+import type { NodeCertificateActivities } from './acts.ts';
+import type { PendingCertificates } from './look.ts';
+import type { NodeCertificateParameters, NodeCertificatePlan } from './pins.ts';
 
-export type NodeCertificateStep = Step<NodeCertificateCase, NodeCertificateStage>;
+export type NodeCertificateStep = Step<NodeCertificatePlanInput, NodeCertificateContext>;
 
-export interface NodeCertificateCase {
+export interface NodeCertificatePlanInput {
   cluster: string;
   /** The node that the user specified. */
   node?: string;
-  pins: NodeCertificatePins;
+  pins: NodeCertificateParameters;
 }
 
 /** The operations available to NodeCertificates steps. */
-export interface NodeCertificateStage extends Stage<NodeCertificatePlan, NodeCertificateActs & Looks> {
+export interface NodeCertificateContext extends StepContext<NodeCertificatePlan, NodeCertificateActivities & ReadActivities> {
   memory: NodeCertificateMemory;
 }
 
-interface Looks {
-  readAwaitedCertificates(input: { cluster: string }): Promise<AwaitedCertificates>;
+interface ReadActivities {
+  readAwaitedCertificates(input: { cluster: string }): Promise<PendingCertificates>;
 }
 
 /** State that steps pass to later steps. */
@@ -27,11 +27,11 @@ export interface NodeCertificateMemory {
   /** Counts the `approveNodes` calls: each restarts a kubelet at most once. */
   attempt: number;
   /** Nodes that received their certificates. */
-  helped: Set<string>;
+  approved: Set<string>;
   /** Nodes that need manual attention, with the reason. */
-  left: Map<string, string>;
+  unrecovered: Map<string, string>;
 }
 
 export function newMemory(): NodeCertificateMemory {
-  return { attempt: 0, helped: new Set(), left: new Map() };
+  return { attempt: 0, approved: new Set(), unrecovered: new Map() };
 }

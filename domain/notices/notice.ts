@@ -6,13 +6,13 @@ export const notifierKinds = ['slack', 'teams', 'pagerduty', 'json'] as const;
 export type NotifierKind = (typeof notifierKinds)[number];
 
 /** Events that trigger a notification. `paused`: the run has been paused for a long time. */
-export type Happening = 'approval-needed' | 'decision-needed' | 'paused' | 'ended';
+export type NotificationEvent = 'approval-needed' | 'decision-needed' | 'paused' | 'ended';
 
 /** A service-independent notification about a run. Contains no secrets, approval payloads or recipient addresses. */
-export interface Notice {
+export interface RunNotification {
   /** The ID of the sending workflow. It is the same on every retry, so receivers can deduplicate. */
   id: string;
-  event: Happening | 'test';
+  event: NotificationEvent | 'test';
   /** Repeats an earlier notification that still applies. */
   reminder?: true;
   /** ISO 8601. */
@@ -27,10 +27,10 @@ export interface Notice {
   command?: string;
   /** The run is waiting for a person, or it ended with the fault unresolved and no one chose that outcome. */
   needsSomebody: boolean;
-  run?: NoticeRun;
+  run?: NotifiedRun;
 }
 
-interface NoticeRun {
+interface NotifiedRun {
   runbook: string;
   workflowId: string;
   runId: string;
@@ -41,14 +41,14 @@ interface NoticeRun {
 }
 
 /** A notification plus the URL of the run's page, if the Web UI address is known. */
-export type Message = Notice & { page?: string };
+export type Message = RunNotification & { page?: string };
 
 /** The ID of the workflow that sends a notification. The timestamp keeps it unique, even after a Reset. */
 export function notificationId(cluster: string, run: string, event: string, at: string): string {
-  return `${notificationsOf(cluster)}${run}/${event}/${at}`;
+  return `${notificationIdPrefix(cluster)}${run}/${event}/${at}`;
 }
 
 /** The ID prefix shared by all notifications for a cluster. */
-export function notificationsOf(cluster: string): string {
+export function notificationIdPrefix(cluster: string): string {
   return `notification/${cluster}/`;
 }

@@ -3,15 +3,15 @@ import { doneOf, endOf } from '../pages/run-summary.ts';
 import { summaryOf } from '../pages/summaries.ts';
 import { shellWord } from '../pages/waiting.ts';
 import { commandOf } from '../pages/what-now.ts';
-import { votesMissing } from '../people/gate.ts';
+import { missingApprovals } from '../people/gate.ts';
 import { nodeRunId, type Outcome, type OutcomeStatus, type RunState } from '../run/run.ts';
 import { runbookNamed } from '../runbooks.ts';
-import { type Happening, type Notice, notificationId } from './notice.ts';
+import { type NotificationEvent, type RunNotification, notificationId } from './notice.ts';
 
-type Words = Pick<Notice, 'sentence' | 'details' | 'until' | 'command' | 'needsSomebody'>;
+type NotificationText = Pick<RunNotification, 'sentence' | 'details' | 'until' | 'command' | 'needsSomebody'>;
 
-interface Occasion {
-  event: Happening;
+interface EventDetails {
+  event: NotificationEvent;
   reminder: boolean;
   at: string;
   /** The current execution, used for the link. */
@@ -19,7 +19,7 @@ interface Occasion {
 }
 
 /** Never throws: a failure to build a message must not stop a recovery. */
-export function noticeOf(state: RunState, { event, reminder, at, runId }: Occasion): Notice {
+export function notificationFor(state: RunState, { event, reminder, at, runId }: EventDetails): RunNotification {
   const { cluster, runbook, workflow, firstRun, outcome } = state;
   return {
     id: notificationId(cluster, nodeRunId(firstRun), event, at),
@@ -27,7 +27,7 @@ export function noticeOf(state: RunState, { event, reminder, at, runId }: Occasi
     ...(reminder && { reminder }),
     at,
     cluster,
-    ...wordsOrLess(state, event, reminder),
+    ...textOrFallback(state, event, reminder),
     run: {
       runbook,
       workflowId: workflow,
@@ -39,7 +39,7 @@ export function noticeOf(state: RunState, { event, reminder, at, runId }: Occasi
 }
 
 /** The notification that `cpr notify --test` sends. */
-export function testNotice(cluster: string, by: string, at: string, id: string): Notice {
+export function testNotification(cluster: string, by: string, at: string, id: string): RunNotification {
   return {
     id: notificationId(cluster, 'test', id, at),
     event: 'test',
@@ -51,31 +51,31 @@ export function testNotice(cluster: string, by: string, at: string, id: string):
   };
 }
 
-function wordsOrLess(state: RunState, event: Happening, reminder: boolean): Words {
+function textOrFallback(state: RunState, event: NotificationEvent, reminder: boolean): NotificationText {
   try {
-    return cut(words[event](state, reminder));
+    return truncate(textBuilders[event](state, reminder));
   } catch {
     const sentence = `The recovery of ${state.cluster} has an update (${event}).`;
-    return { sentence, details: [], command: statusOf(state), needsSomebody: event !== 'ended' };
+    return { sentence, details: [], command: statusCommand(state), needsSomebody: event !== 'ended' };
   }
 }
 
-const words: Record<Happening, (state: RunState, reminder: boolean) => Words> = {
+const textBuilders: Record<NotificationEvent, (state: RunState, reminder: boolean) => NotificationText> = {
   'approval-needed': approvalNeeded,
   'decision-needed': decisionNeeded,
   paused,
   ended,
 };
 
-function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boolean): Words {
-  const missing = gate ? votesMissing(gate) : 1;
-  const { problem, plan: will, impact } = plan ? summaryOf(plan) : { problem: '', plan: '', impact: '' };
+function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boolean): NotificationText {
+  const missing = gate ? missingApprovals(gate) : 1;
+  const { problem, plan: planned, impact } = plan ? summaryOf(plan) : { problem: '', plan: '', impact: '' };
   const wait = `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for ${missing === 1 ? 'an approval' : `${missing} approvals`}`;
   return {
-    sentence: `${wait}: ${inside(problem)}`,
+    sentence: `${wait}: ${afterColon(problem)}`,
     details: [
       drifts?.at(-1)?.gate === undefined ? '' : 'Approvals of an earlier plan do not apply to this plan.',
-      will && `Plan: ${will}`,
+      planned && `Plan: ${planned}`,
       impact,
     ],
     ...(gate && { until: gate.deadline }),
@@ -84,19 +84,19 @@ function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boo
   };
 }
 
-function decisionNeeded(state: RunState, reminder: boolean): Words {
+function decisionNeeded(state: RunState, reminder: boolean): NotificationText {
   const { cluster, plan, blocked } = state;
   const { stepId = '', error = '', errorType = '', advice = '' } = blocked ?? {};
   const step = (plan && summaryOf(plan).steps[stepId]) ?? stepId;
   return {
     sentence: `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for a decision: the recovery failed at step “${step}”.`,
     details: [`${error} (${errorType})`, advice.replaceAll('`', '')],
-    command: statusOf(state),
+    command: statusCommand(state),
     needsSomebody: true,
   };
 }
 
-function paused({ cluster, paused: brake }: RunState): Words {
+function paused({ cluster, paused: brake }: RunState): NotificationText {
   const { by = 'unknown user', reason = '', assumed } = brake ?? {};
   const name = shellWord(cluster);
   return {
@@ -116,41 +116,41 @@ const endings: Partial<Record<OutcomeStatus, (cluster: string) => string>> = {
   expired: (cluster) => `The plan for ${cluster} was not approved in time`,
 };
 
-function ended(state: RunState): Words {
+function ended(state: RunState): NotificationText {
   const { cluster, outcome, plan } = state;
   if (!outcome) return { sentence: `The recovery of ${cluster} ended.`, details: [], needsSomebody: false };
   const { status, owed, handOver } = outcome;
   // A refusal because there is nothing to repair must not read like a failure.
-  const isNotNeeded = status === 'refused' && !isUnsolved(state, outcome);
-  const begins = isNotNeeded
+  const isNotNeeded = status === 'refused' && !isUnresolved(state, outcome);
+  const opening = isNotNeeded
     ? `${cluster} does not need ${state.runbook}`
     : (endings[status]?.(cluster) ?? cluster);
   const rest = status === 'expired' && plan ? summaryOf(plan).problem : endOf(state);
   const done = status === 'healed' ? doneOf(state) : undefined;
   return {
-    sentence: `${begins}: ${inside(rest)}`,
+    sentence: `${opening}: ${afterColon(rest)}`,
     details: [done ? `Done: ${done}` : '', owed?.what ?? '', handOver ?? ''],
     command: status === 'expired' ? commandOf(state) : `cpr report ${shellWord(cluster)}`,
-    needsSomebody: isUnsolved(state, outcome),
+    needsSomebody: isUnresolved(state, outcome),
   };
 }
 
 /** The fault remains, and no person chose to end the run that way. */
-function isUnsolved({ runbook }: RunState, { status, reason }: Outcome): boolean {
-  return status === 'expired' || (status === 'refused' && reason !== runbookNamed(runbook)?.healthy);
+function isUnresolved({ runbook }: RunState, { status, reason }: Outcome): boolean {
+  return status === 'expired' || (status === 'refused' && reason !== runbookNamed(runbook)?.healthyRefusal);
 }
 
-function statusOf({ cluster }: RunState): string {
+function statusCommand({ cluster }: RunState): string {
   return `cpr status ${shellWord(cluster)}`;
 }
 
 /** Lowercases the first word for use after a colon: "The plan" becomes "the plan". Names are unchanged. */
-function inside(sentence: string): string {
+function afterColon(sentence: string): string {
   return sentence.replace(/^(The|An?|Every) /, (article) => article.toLowerCase());
 }
 
 /** Reduces text from a cluster or a user to single lines that fit every service's limits. */
-function cut({ sentence, details, ...rest }: Words): Words {
+function truncate({ sentence, details, ...rest }: NotificationText): NotificationText {
   return {
     ...rest,
     sentence: plain(sentence, 500),
@@ -159,6 +159,6 @@ function cut({ sentence, details, ...rest }: Words): Words {
 }
 
 /** "16:00 UTC on 2026-11-22" */
-export function momentOf(time: string): string {
+export function formatUtc(time: string): string {
   return `${time.slice(11, 16)} UTC on ${time.slice(0, 10)}`;
 }

@@ -1,30 +1,30 @@
-import type { BrakeState } from '../people/brake.ts';
+import type { PauseState } from '../people/brake.ts';
 import { releasePayload } from '../people/judge-brake.ts';
 import { block, clock, paragraphs, safe } from './markdown.ts';
-import { proofText, refusedMessages } from './parts.ts';
+import { signerText, refusedMessages } from './parts.ts';
 import { shellWord } from './waiting.ts';
 
 /** Renders a pause for "Current details" in the Web UI: who paused recoveries, why, and how to resume them. */
-export function renderBrake(state: BrakeState): string {
+export function renderPausePage(state: PauseState): string {
   const { brake, cluster, phase, released } = state;
-  const by = `${safe(brake.by, 80)} (${proofText(brake.proof)})`;
+  const by = `${safe(brake.by, 80)} (${signerText(brake.proof)})`;
   return paragraphs(
     `## Recoveries of ${safe(cluster, 80)}: ${phases[phase]}`,
     `Paused by ${by} at ${clock(brake.since)} UTC: ${safe(brake.reason, 800)}`,
     released
       ? `Resumed by ${safe(released.by, 80)} at ${clock(released.at)} UTC: ${safe(released.reason, 800)}`
-      : howToRelease(state),
+      : howToResume(state),
     refusedMessages(state),
   );
 }
 
-const phases: Record<BrakeState['phase'], string> = {
+const phases: Record<PauseState['phase'], string> = {
   verifying: 'verifying the pause; runs wait in the meantime',
   on: '**paused**',
   released: 'resumed',
 };
 
-function howToRelease({ cluster, mode }: BrakeState): string {
+function howToResume({ cluster, mode }: PauseState): string {
   const here = [
     'To resume from this page, choose **Send a Signal** (or **Send an Update**) with the name `release` and this input:',
     block(releasePayload, 'json'),

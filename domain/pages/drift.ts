@@ -9,7 +9,7 @@ export function whatChanged(before: Plan, after: Plan): string[] {
     changes.push(`the node changed from ${before.target} to ${after.target}`);
   const steps = new Set([...before.steps, ...after.steps].map((step) => step.id));
   for (const id of steps) changes.push(...stepChanges(id, before, after));
-  changes.push(...pinChanges(before, after));
+  changes.push(...parameterChanges(before, after));
   if (changes.length === 0) changes.push('the wording of the plan changed, but not its steps');
   return changes;
 }
@@ -26,9 +26,9 @@ function stepChanges(id: string, before: Plan, after: Plan): string[] {
   return isSame(old, newStep) ? [] : [`step ${id} has a different description`];
 }
 
-function pinChanges(before: Plan, after: Plan): string[] {
+function parameterChanges(before: Plan, after: Plan): string[] {
   if (before.runbook !== after.runbook) return [];
-  return runbookNamed(after.runbook)?.changedPins?.(before as never, after as never) ?? [];
+  return runbookNamed(after.runbook)?.changedParameters?.(before as never, after as never) ?? [];
 }
 
 function isSame(left: unknown, right: unknown): boolean {
@@ -36,29 +36,29 @@ function isSame(left: unknown, right: unknown): boolean {
 }
 
 /** The state is queried every second, so it must stay small. */
-const linesKept = 80;
+const maxLines = 80;
 
 /** Context lines shown around each changed line. */
-const around = 1;
+const contextLines = 1;
 
-interface Shown {
+interface DisplayedPlan {
   plan: Plan;
   digest: string;
 }
 
 /** A line diff of the two rendered plans (`- ` old, `+ ` new). Long unchanged sections are collapsed. */
-export function driftLines(before: Shown, after: Shown): string[] {
-  const lines = shortened(compared(linesOf(before), linesOf(after)));
-  if (lines.length <= linesKept) return lines;
-  return [...lines.slice(0, linesKept), `  … ${lines.length - linesKept} more lines`];
+export function driftLines(before: DisplayedPlan, after: DisplayedPlan): string[] {
+  const lines = collapseUnchanged(diffLines(linesOf(before), linesOf(after)));
+  if (lines.length <= maxLines) return lines;
+  return [...lines.slice(0, maxLines), `  … ${lines.length - maxLines} more lines`];
 }
 
-function linesOf({ plan, digest }: Shown): string[] {
+function linesOf({ plan, digest }: DisplayedPlan): string[] {
   return renderPlan(plan, digest).trimEnd().split('\n');
 }
 
 /** Diffs by longest common subsequence. */
-function compared(before: string[], after: string[]): string[] {
+function diffLines(before: string[], after: string[]): string[] {
   const common = commonLengths(before, after);
   const lines: string[] = [];
   let [old, newStep] = [0, 0];
@@ -97,9 +97,9 @@ function at(table: number[][], row: number, column: number): number {
   return table[row]?.[column] ?? 0;
 }
 
-function shortened(lines: string[]): string[] {
+function collapseUnchanged(lines: string[]): string[] {
   const isNear = (index: number) =>
-    lines.slice(Math.max(0, index - around), index + around + 1).some((line) => !line.startsWith('  '));
+    lines.slice(Math.max(0, index - contextLines), index + contextLines + 1).some((line) => !line.startsWith('  '));
   const kept: string[] = [];
   let left = 0;
   for (const [index, line] of [...lines.entries(), [lines.length, undefined] as const]) {

@@ -1,20 +1,20 @@
 import type { Evidence } from '../cluster/reading.ts';
-import type { CastVote } from '../people/gate.ts';
-import type { Proof } from '../people/signed-fields.ts';
+import type { RecordedResponse } from '../people/gate.ts';
+import type { VerifiedSigner } from '../people/signed-fields.ts';
 import type { ApprovalMode } from '../run/policy.ts';
-import type { Brake, Drift, RunState } from '../run/run.ts';
+import type { RecoveryPause, Drift, RunState } from '../run/run.ts';
 import { clock, code, paragraphs, safe, table } from './markdown.ts';
 
-export function proofText(proof: Proof | undefined): string {
+export function signerText(proof: VerifiedSigner | undefined): string {
   return proof ? `key ${code(proof.key, 80)}` : 'unverified name';
 }
 
 /** `most`: maximum lengths of the fact and the source, for pages with a size limit. */
-export function evidenceTable(evidence: Evidence[], most: { fact?: number; source?: number } = {}): string {
+export function evidenceTable(evidence: Evidence[], maxLengths: { fact?: number; source?: number } = {}): string {
   if (evidence.length === 0) return '';
   return table(
     ['fact', 'source'],
-    evidence.map(({ fact, source }) => [safe(fact, most.fact), safe(source, most.source)]),
+    evidence.map(({ fact, source }) => [safe(fact, maxLengths.fact), safe(source, maxLengths.source)]),
   );
 }
 
@@ -25,13 +25,13 @@ export const modeSentence: Record<ApprovalMode, string> = {
     "This cluster uses signed approvals: each response required an OpenSSH signature over this exact plan, from a key that the cluster's allowed-signers file assigns to that name.",
 };
 
-export function votesTable(votes: CastVote[]): string {
-  return table(['request', 'decision', 'by', 'signature', 'reason'], votes.map(voteRow));
+export function responsesTable(votes: RecordedResponse[]): string {
+  return table(['request', 'decision', 'by', 'signature', 'reason'], votes.map(responseRow));
 }
 
-function voteRow({ gate, decision, by, reason, proof, withdrawnAt }: CastVote): string[] {
-  const said = withdrawnAt === undefined ? decision : `${decision} (withdrawn ${clock(withdrawnAt)})`;
-  return [code(gate), said, safe(by, 80), proofText(proof), safe(reason, 600)];
+function responseRow({ gate, decision, by, reason, proof, withdrawnAt }: RecordedResponse): string[] {
+  const decisionText = withdrawnAt === undefined ? decision : `${decision} (withdrawn ${clock(withdrawnAt)})`;
+  return [code(gate), decisionText, safe(by, 80), signerText(proof), safe(reason, 600)];
 }
 
 export function driftBlock({ lines: all }: Drift, lines = all.length): string {
@@ -41,8 +41,8 @@ export function driftBlock({ lines: all }: Drift, lines = all.length): string {
   return `\`\`\`diff\n${shown.join('\n').replaceAll('`', "'")}\n\`\`\``;
 }
 
-export function pausedText({ by, since, reason, proof, assumed }: Brake): string {
-  const who = assumed ? safe(by, 80) : `${safe(by, 80)} (${proofText(proof)})`;
+export function pausedText({ by, since, reason, proof, assumed }: RecoveryPause): string {
+  const who = assumed ? safe(by, 80) : `${safe(by, 80)} (${signerText(proof)})`;
   return `Paused by ${who} since ${clock(since)} UTC: ${safe(reason, 800)}`;
 }
 

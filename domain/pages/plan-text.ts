@@ -3,7 +3,7 @@ import { code, list, plain, safe, table } from './markdown.ts';
 
 /** Renders everything that an approval covers, for a terminal, at most 100 columns wide. */
 export function renderPlan(plan: Plan, digest: string): string {
-  const head = [`${plan.runbook} ${placeOf(plan)}`, ...wrapped(`Reason: ${plan.because}`), ''];
+  const head = [`${plan.runbook} ${targetText(plan)}`, ...wrapped(`Reason: ${plan.because}`), ''];
   const steps = plan.steps.flatMap((step, index) => [...stepLines(step, index + 1), '']);
   return [
     ...head,
@@ -17,7 +17,7 @@ export function renderPlan(plan: Plan, digest: string): string {
   ].join('\n');
 }
 
-function placeOf({ target, cluster }: Plan): string {
+function targetText({ target, cluster }: Plan): string {
   const whole = plain(cluster);
   return target === cluster ? `of ${whole}` : `on ${plain(target)} of ${whole}`;
 }

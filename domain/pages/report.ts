@@ -1,8 +1,8 @@
-import type { Gate } from '../people/gate.ts';
-import { beforeReset } from '../run/run-effects.ts';
+import type { ApprovalRequest } from '../people/gate.ts';
+import { changesBeforeReset } from '../run/run-effects.ts';
 import type { RunState, TimelineEntry } from '../run/run.ts';
 import { code, duration, list, paragraphs, safe, span, table } from './markdown.ts';
-import { driftBlock, evidenceTable, modeSentence, pausedText, votesTable } from './parts.ts';
+import { driftBlock, evidenceTable, modeSentence, pausedText, responsesTable } from './parts.ts';
 import { planNotes, planTable } from './plan-text.ts';
 import { briefOf, endingOf, titleOf } from './run-summary.ts';
 
@@ -17,23 +17,23 @@ export function renderReport(state: RunState): string {
     facts(state),
     found(state),
     planned(state),
-    overtaken(state),
+    replacedPlans(state),
     approvals(state),
     done(state),
     refusals(state),
-    remains(state),
+    residualRisks(state),
     timeline(state.timeline),
   );
   return `${text}\n`;
 }
 
 function summary(state: RunState): string {
-  const text = paragraphs(endingOf(state), briefOf(state), ...toKnow(state));
-  return paragraphs(`# ${titleOf(state)}`, text.split('\n').map(folded).join('\n'));
+  const text = paragraphs(endingOf(state), briefOf(state), ...warnings(state));
+  return paragraphs(`# ${titleOf(state)}`, text.split('\n').map(wrapLine).join('\n'));
 }
 
 /** Wraps text for a terminal, without starting a line with a Markdown list or heading marker. */
-function folded(text: string): string {
+function wrapLine(text: string): string {
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(' ')) {
@@ -49,9 +49,9 @@ function folded(text: string): string {
 }
 
 /** Warnings for readers who read only the summary. */
-function toKnow({ outcome, paused, actedBefore }: RunState): (string | false | undefined)[] {
+function warnings({ outcome, paused, actedBefore }: RunState): (string | false | undefined)[] {
   return [
-    actedBefore && `**This run was reset, or requested approval again after it had started.** ${beforeReset}`,
+    actedBefore && `**This run was reset, or requested approval again after it had started.** ${changesBeforeReset}`,
     paused && !outcome && `**Recoveries are paused.** ${pausedText(paused)}`,
   ];
 }
@@ -93,16 +93,16 @@ function approvals(state: RunState): string {
   return paragraphs(
     '## Approvals',
     mode,
-    state.gate && gateLine(state.gate),
-    votes.length > 0 && votesTable(votes),
+    state.gate && approvalRequestLine(state.gate),
+    votes.length > 0 && responsesTable(votes),
   );
 }
 
-function gateLine({ id, opened, deadline, votesNeeded }: Gate): string {
+function approvalRequestLine({ id, opened, deadline, votesNeeded }: ApprovalRequest): string {
   return `Last approval request: ${code(id)}, opened ${safe(opened)}, deadline ${safe(deadline)}, ${votesNeeded} required.`;
 }
 
-function overtaken({ drifts = [] }: RunState): string {
+function replacedPlans({ drifts = [] }: RunState): string {
   if (drifts.length === 0) return '';
   const each = drifts.flatMap((drift) => [
     `Approval request ${code(drift.gate)} was invalidated at ${safe(drift.at)}: ${safe(drift.why, 1_000)}`,
@@ -112,9 +112,9 @@ function overtaken({ drifts = [] }: RunState): string {
 }
 
 function done(state: RunState): string {
-  const begun = state.steps.filter((step) => step.startedAt !== undefined);
-  if (begun.length === 0) return '';
-  const rows = begun.map((step) => [
+  const started = state.steps.filter((step) => step.startedAt !== undefined);
+  if (started.length === 0) return '';
+  const rows = started.map((step) => [
     code(step.id),
     step.state,
     safe(step.startedAt ?? ''),
@@ -122,25 +122,25 @@ function done(state: RunState): string {
     safe(step.note ?? step.sentence, 800),
   ]);
   const { status, evidence = [] } = state.outcome ?? {};
-  const isProved = status === 'healed' || status === 'owed';
+  const isVerified = status === 'healed' || status === 'owed';
   return paragraphs(
     '## Actions taken',
     table(['step', 'state', 'started', 'duration', 'details'], rows),
     phaseTimes(state),
-    isProved && paragraphs('## Verification', list(evidence.map(({ fact }) => safe(fact)))),
+    isVerified && paragraphs('## Verification', list(evidence.map(({ fact }) => safe(fact)))),
   );
 }
 
 function phaseTimes(state: RunState): string {
   const first = state.steps.find((step) => step.startedAt !== undefined)?.startedAt;
-  const looks = state.plan?.steps.filter(({ changes }) => changes.length === 0).map(({ id }) => id) ?? [];
-  const acted = tookMs(state.steps);
-  const looking = tookMs(state.steps.filter(({ id }) => looks.includes(id)));
+  const readOnlyIds = state.plan?.steps.filter(({ changes }) => changes.length === 0).map(({ id }) => id) ?? [];
+  const stepsMs = tookMs(state.steps);
+  const readOnlyMs = tookMs(state.steps.filter(({ id }) => readOnlyIds.includes(id)));
   const parts = [
     ['before the first step (observing and waiting for approval)', span(state.startedAt, first)],
-    ['in steps', duration(acted)],
+    ['in steps', duration(stepsMs)],
     ['in total', span(state.startedAt, state.outcome?.endedAt)],
-    ['in read-only steps', looking > 0 ? duration(looking) : ''],
+    ['in read-only steps', readOnlyMs > 0 ? duration(readOnlyMs) : ''],
   ].filter(([, took]) => took !== '');
   return `Time: ${parts.map(([what, took]) => `${what} ${took}`).join('; ')}.`;
 }
@@ -168,7 +168,7 @@ function refusals(state: RunState): string {
   );
 }
 
-function remains(state: RunState): string {
+function residualRisks(state: RunState): string {
   if (!state.plan || !state.steps.some((step) => step.startedAt !== undefined)) return '';
   const isHealed = state.outcome?.status === 'healed';
   const left = state.plan.residualRisk.filter((risk) => !(isHealed && risk.startsWith('Until ')));

@@ -5,7 +5,7 @@ import { clock, code, list, paragraphs, safe, span, table } from './markdown.ts'
 import { evidenceTable, refusedMessages } from './parts.ts';
 import { planNotes, planTable } from './plan-text.ts';
 import { briefOf, phases } from './run-summary.ts';
-import { headingOf, isDangerous, lendsAdmin, summaryOf } from './summaries.ts';
+import { headingOf, isDangerous, grantsTemporaryAdmin, summaryOf } from './summaries.ts';
 import { shellWord, waitingSections } from './waiting.ts';
 
 export { renderPlan } from './plan-text.ts';
@@ -15,11 +15,11 @@ export { renderPlan } from './plan-text.ts';
  * Required actions come first; sections that exceed the size limit are dropped from the end.
  */
 export function renderDetails(state: RunState): string {
-  return fitting([
+  return joinWithinLimit([
     headline(state),
     shortPlan(state),
     ...waitingSections(state),
-    ground(state),
+    evidenceSection(state),
     steps(state),
     plan(state),
     timeline(state),
@@ -62,20 +62,20 @@ function outcomeText({ evidence, reason }: Outcome): string {
 }
 
 /** One line per step, shown above the approval instructions so that approvers see the plan without scrolling. */
-function shortPlan({ phase, plan: asked }: RunState): string {
-  if (phase !== 'waiting-for-approval' || !asked) return '';
-  const { steps: titles } = summaryOf(asked);
-  const lines = asked.steps.slice(0, 16).map((step, index) => {
-    const told = safe(titles[step.id] ?? step.sentence, 200);
-    const grave = lendsAdmin(step) ? 'temporarily grants cluster-admin' : 'cannot be rolled back';
-    return `${index + 1}. ${told}${isDangerous(step) ? ` (**${grave}**)` : ''}`;
+function shortPlan({ phase, plan: proposed }: RunState): string {
+  if (phase !== 'waiting-for-approval' || !proposed) return '';
+  const { steps: titles } = summaryOf(proposed);
+  const lines = proposed.steps.slice(0, 16).map((step, index) => {
+    const title = safe(titles[step.id] ?? step.sentence, 200);
+    const warning = grantsTemporaryAdmin(step) ? 'temporarily grants cluster-admin' : 'cannot be rolled back';
+    return `${index + 1}. ${title}${isDangerous(step) ? ` (**${warning}**)` : ''}`;
   });
-  const left = asked.steps.length - lines.length;
+  const left = proposed.steps.length - lines.length;
   return paragraphs(lines.join('\n'), left > 0 && `and ${left} more (see below).`);
 }
 
 /** The evidence that justifies the plan. */
-function ground({ phase, verdict }: RunState): string {
+function evidenceSection({ phase, verdict }: RunState): string {
   if (phase !== 'waiting-for-approval' || !verdict || verdict.evidence.length === 0) return '';
   const shown = verdict.evidence.slice(0, 16);
   const left = verdict.evidence.length - shown.length;
@@ -92,7 +92,7 @@ function steps(state: RunState): string {
   const rows = state.steps.map((step, index) => [
     String(index + 1),
     code(step.id),
-    stateWord(step),
+    stateCell(step),
     span(step.startedAt, step.endedAt),
     safe(step.note ?? step.sentence, 400),
   ]);
@@ -114,7 +114,7 @@ function abortLine(state: RunState): string {
   return `${stop}, send \`abort\` with ${code(abortPayload)}.`;
 }
 
-function stateWord({ state }: StepState): string {
+function stateCell({ state }: StepState): string {
   return state === 'running' || state === 'blocked' ? `**${state}**` : state;
 }
 
@@ -139,7 +139,7 @@ function timeline(state: RunState): string {
 /** Temporal drops details larger than 15 kB, including its own envelope. */
 const limit = 14_500;
 
-function fitting(sections: string[]): string {
+function joinWithinLimit(sections: string[]): string {
   const kept: string[] = [];
   let size = 0;
   for (const section of sections.filter((one) => one !== '')) {

@@ -1,5 +1,5 @@
-import type { CastVote } from '../people/gate.ts';
-import { mayHaveActed, whatStands } from '../run/run-effects.ts';
+import type { RecordedResponse } from '../people/gate.ts';
+import { mayHaveMadeChanges, describeRemainingChanges } from '../run/run-effects.ts';
 import type { OutcomeStatus, RunState, StepState } from '../run/run.ts';
 import { clock, code, list, safe } from './markdown.ts';
 import { headingOf, summaryOf } from './summaries.ts';
@@ -9,8 +9,8 @@ import { commandOf } from './what-now.ts';
 
 /** The cluster name and the plan's title, or the run's heading if there is no plan. */
 export function titleOf(state: RunState): string {
-  const told = state.plan ? summaryOf(state.plan).title : headingOf(state);
-  return `${safe(state.cluster)}: ${safe(told)}`;
+  const text = state.plan ? summaryOf(state.plan).title : headingOf(state);
+  return `${safe(state.cluster)}: ${safe(text)}`;
 }
 
 const endings: Record<OutcomeStatus, string> = {
@@ -38,16 +38,16 @@ export const phases: Record<RunState['phase'], string> = {
 
 /** "Recovered on 18 December 2026, 02:04 to 02:05 UTC (KubeletAuthRecovery)." */
 export function endingOf({ startedAt, outcome, runbook, phase, paused }: RunState): string {
-  const began = `${dateOf(startedAt)}, ${minuteOf(startedAt)}`;
+  const started = `${dateOf(startedAt)}, ${minuteOf(startedAt)}`;
   if (!outcome) {
     const now = paused ? 'paused' : phases[phase];
-    return `Open since ${began} UTC: the run is ${now} (${runbook}).`;
+    return `Open since ${started} UTC: the run is ${now} (${runbook}).`;
   }
   const { status, reason, endedAt } = outcome;
   const why = status === 'refused' && reason !== undefined ? ` (${code(reason)})` : '';
   const ended = `${dateOf(endedAt)}, ${minuteOf(endedAt)}`;
   const until = dateOf(endedAt) === dateOf(startedAt) ? minuteOf(endedAt) : ended;
-  const when = ended === began ? began : `${began} to ${until}`;
+  const when = ended === started ? started : `${started} to ${until}`;
   return `${endings[status]}${why} on ${when} UTC (${runbook}).`;
 }
 
@@ -59,9 +59,9 @@ export function briefOf(state: RunState): string {
     ['What happened', happenedIn(state)],
     ...(state.outcome ? endedFacts(state) : openFacts(state)),
     ['Approved by', approvedBy(state)],
-    ['Left to do', leftOf(state)],
+    ['Left to do', leftToDo(state)],
   ];
-  return list(facts.flatMap(([name, told]) => (told ? [`**${name}:** ${safe(told, 1_000)}`] : [])));
+  return list(facts.flatMap(([name, text]) => (text ? [`**${name}:** ${safe(text, 1_000)}`] : [])));
 }
 
 function happenedIn({ plan, outcome, verdict }: RunState): string | undefined {
@@ -79,22 +79,22 @@ function openFacts(state: RunState): Fact[] {
 }
 
 function endedFacts(state: RunState): Fact[] {
-  const isTold = state.outcome?.sentence === happenedIn(state);
+  const isRepeated = state.outcome?.sentence === happenedIn(state);
   return [
     ['What was done', doneOf(state)],
-    ['Outcome', isTold ? undefined : endOf(state)],
+    ['Outcome', isRepeated ? undefined : endOf(state)],
   ];
 }
 
 /** Summarizes the steps that make changes. */
 export function doneOf(state: RunState): string | undefined {
   const { plan, steps, outcome } = state;
-  if (!plan || !mayHaveActed(state)) return outcome && 'Nothing.';
+  if (!plan || !mayHaveMadeChanges(state)) return outcome && 'Nothing.';
   const { done: whole, steps: titles } = summaryOf(plan);
   if (steps.every((step) => step.state === 'done')) return whole;
-  const acts = plan.steps.filter(({ changes }) => changes.length > 0).map(({ id }) => id);
+  const mutatingIds = plan.steps.filter(({ changes }) => changes.length > 0).map(({ id }) => id);
   const named = (how: string, ...wanted: StepState['state'][]) => {
-    const some = steps.filter((step) => wanted.includes(step.state) && acts.includes(step.id));
+    const some = steps.filter((step) => wanted.includes(step.state) && mutatingIds.includes(step.id));
     return some.length === 0
       ? []
       : [`${how}${some.map(({ id, sentence }) => titles[id] ?? sentence).join('. ')}.`];
@@ -112,20 +112,20 @@ export function doneOf(state: RunState): string | undefined {
 export function endOf(state: RunState): string {
   const { outcome, actedBefore } = state;
   if (!outcome) return '';
-  return actedBefore ? outcome.sentence : outcome.sentence.replace(whatStands(state), '').trim();
+  return actedBefore ? outcome.sentence : outcome.sentence.replace(describeRemainingChanges(state), '').trim();
 }
 
 function approvedBy({ outcome, gate }: RunState): string | undefined {
   const votes = outcome?.votes ?? gate?.votes ?? [];
   const counted = votes.filter((vote) => vote.decision === 'approve' && vote.withdrawnAt === undefined);
-  return counted.length === 0 ? undefined : `${counted.map(voter).join(', ')} UTC.`;
+  return counted.length === 0 ? undefined : `${counted.map(approverText).join(', ')} UTC.`;
 }
 
-function voter({ by, proof, at }: CastVote): string {
+function approverText({ by, proof, at }: RecordedResponse): string {
   return `${by}${proof ? ', signed,' : ''} at ${clock(at)}`;
 }
 
-function leftOf(state: RunState): string | undefined {
+function leftToDo(state: RunState): string | undefined {
   const { outcome, plan } = state;
   if (!outcome) return undefined;
   const { owed, handOver, status } = outcome;

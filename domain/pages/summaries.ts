@@ -7,7 +7,7 @@ import { runbookNamed } from '../runbooks.ts';
 export function summaryOf(plan: Plan): PlanSummary {
   const runbook = runbookNamed(plan.runbook);
   const { because, proof, target } = plan;
-  const told = runbook?.summary(plan as never) ?? {
+  const summary = runbook?.summary(plan as never) ?? {
     title: `${plan.runbook} on ${target}`,
     problem: because,
     plan: 'Run the steps in the plan.',
@@ -16,7 +16,7 @@ export function summaryOf(plan: Plan): PlanSummary {
     success: `Success criteria: ${proof.join('; ')}.`,
     afterwards: '',
   };
-  return { ...told, steps: titlesOf(plan, runbook?.steps ?? []) };
+  return { ...summary, steps: titlesOf(plan, runbook?.steps ?? []) };
 }
 
 function titlesOf(plan: Plan, steps: readonly Step<never, never>[]): PlanSummary['steps'] {
@@ -34,7 +34,7 @@ export function isDangerous({ risk, undo }: Pick<PlanStep, 'risk' | 'undo'>): bo
 }
 
 /** The only other break-glass action, an etcd restore, has no rollback. */
-export function lendsAdmin({ risk, undo }: Pick<PlanStep, 'risk' | 'undo'>): boolean {
+export function grantsTemporaryAdmin({ risk, undo }: Pick<PlanStep, 'risk' | 'undo'>): boolean {
   return risk === 'break-glass' && undo !== undefined;
 }
 

@@ -1,68 +1,68 @@
-import { type Gate, votesMissing } from '../people/gate.ts';
+import { type ApprovalRequest, missingApprovals } from '../people/gate.ts';
 import { mustSign, payloadFor } from '../people/judge-command.ts';
-import { votePayload } from '../people/judge-vote.ts';
-import { beforeReset } from '../run/run-effects.ts';
+import { approvalPayload } from '../people/judge-vote.ts';
+import { changesBeforeReset } from '../run/run-effects.ts';
 import type { BlockedStep, Drift, RunState } from '../run/run.ts';
 import { block, clock, code, paragraphs, safe } from './markdown.ts';
-import { driftBlock, pausedText, votesTable } from './parts.ts';
+import { driftBlock, pausedText, responsesTable } from './parts.ts';
 
 /** Explains what a run is waiting for and exactly what to send. */
 export function waitingSections(state: RunState): string[] {
   if (state.outcome) return [];
-  return [paused(state), answer(state), drift(state)];
+  return [paused(state), pendingInput(state), drift(state)];
 }
 
-function answer(state: RunState): string {
+function pendingInput(state: RunState): string {
   if (state.blocked) return blocked(state, state.blocked);
   return state.phase === 'waiting-for-approval' && state.gate ? gate(state, state.gate) : '';
 }
 
 function paused({ paused: brake, cluster }: RunState): string {
   if (!brake) return '';
-  const release = brake.assumed
+  const howToResume = brake.assumed
     ? 'The run continues automatically once cpr confirms that recoveries are not paused.'
     : `To resume, see the workflow ${code(`brake/${cluster}`)} or run ${code(`cpr resume ${shellWord(cluster)} --reason '…'`)}.`;
   return paragraphs(
     '### Recoveries are paused',
-    `${pausedText(brake)}. No new change starts until recoveries are resumed. ${release}`,
+    `${pausedText(brake)}. No new change starts until recoveries are resumed. ${howToResume}`,
   );
 }
 
-const formatting =
+const submitHint =
   'If Submit appears to do nothing in the update dialog, click it again: the first click only formats the JSON.';
 
 /** One field per line, because the Web UI truncates long lines and they cannot then be copied. */
-function onLines(json: string): string {
+function jsonBlock(json: string): string {
   return block(JSON.stringify(JSON.parse(json), null, 2).replaceAll('`', String.raw`\u0060`), 'json');
 }
 
-function gate({ cluster, actedBefore }: RunState, open: Gate): string {
+function gate({ cluster, actedBefore }: RunState, open: ApprovalRequest): string {
   const { id, deadline, votesNeeded, votes } = open;
-  const missing = votesMissing(open);
-  const asked = `The plan below needs ${missing} more ${missing === 1 ? 'approval' : 'approvals'} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Otherwise the run ends and nothing ${actedBefore ? `more is changed. ${beforeReset}` : 'is changed.'}`;
-  const ways = open.mode === 'signed' ? signedVote(cluster, open) : openVote(cluster, open);
-  const given = votes.length > 0 && votesTable(votes.slice(-6));
-  return paragraphs('### Waiting for approval', asked, given, ...ways);
+  const missing = missingApprovals(open);
+  const requirement = `The plan below needs ${missing} more ${missing === 1 ? 'approval' : 'approvals'} (${votesNeeded} required, request ${code(id)}) by ${clock(deadline)} UTC on ${deadline.slice(0, 10)}. Otherwise the run ends and nothing ${actedBefore ? `more is changed. ${changesBeforeReset}` : 'is changed.'}`;
+  const ways = open.mode === 'signed' ? signedInstructions(cluster, open) : openInstructions(cluster, open);
+  const given = votes.length > 0 && responsesTable(votes.slice(-6));
+  return paragraphs('### Waiting for approval', requirement, given, ...ways);
 }
 
-function openVote(cluster: string, open: Gate): string[] {
+function openInstructions(cluster: string, open: ApprovalRequest): string[] {
   return [
     'To approve from this page, choose **Send a Signal** (or **Send an Update**) with the name `vote` and this input. Fill in your name and a reason:',
-    onLines(votePayload(open)),
-    `To reject the plan, use \`"decision":"reject"\`. To withdraw an approval, use \`"decision":"withdraw"\`. ${formatting}`,
+    jsonBlock(approvalPayload(open)),
+    `To reject the plan, use \`"decision":"reject"\`. To withdraw an approval, use \`"decision":"withdraw"\`. ${submitHint}`,
     'Or in a terminal:',
     block(`cpr approve ${shellWord(cluster)}`),
   ];
 }
 
-function signedVote(cluster: string, open: Gate): string[] {
+function signedInstructions(cluster: string, open: ApprovalRequest): string[] {
   const name = shellWord(cluster);
   return [
     'Approvals must be signed. Run one of these commands on a machine that has your key. With `--print`, the signed approval is printed instead of sent:',
     block(`cpr approve ${name}\ncpr approve ${name} --print`),
     `Paste the \`--print\` output into **Send an Update** (or **Send a Signal**) with the name \`vote\`. If the machine with your key cannot reach Temporal, save the following JSON to a file there and run \`cpr approve ${name} --print --from <file>\`:`,
-    onLines(votePayload(open)),
-    `\`cpr reject\` and \`cpr withdraw\` work the same way. ${formatting}`,
+    jsonBlock(approvalPayload(open)),
+    `\`cpr reject\` and \`cpr withdraw\` work the same way. ${submitHint}`,
   ];
 }
 
@@ -74,8 +74,8 @@ function blocked(state: RunState, step: BlockedStep): string {
     safe(step.advice, 800),
     step.skipMeans !== undefined && `${code('skip')} means: ${safe(step.skipMeans, 600)}`,
     `Your options are ${choices}. To decide from this page, choose **Send a Signal** (or **Send an Update**) with the name \`resolveStep\` and this input:`,
-    onLines(payloadFor(state, { kind: 'resolveStep', action: 'retry' })),
-    [...signedChoices(state, step), formatting].join(' '),
+    jsonBlock(payloadFor(state, { kind: 'resolveStep', action: 'retry' })),
+    [...signedChoices(state, step), submitHint].join(' '),
     'Or in a terminal:',
     block(
       step.choices

@@ -1,16 +1,16 @@
-import { mayHaveActed, tracesOf } from '../run/run-effects.ts';
+import { mayHaveMadeChanges, stepEffectsOf } from '../run/run-effects.ts';
 import type { RunState } from '../run/run.ts';
 import { runbookNamed } from '../runbooks.ts';
 
 /** The next steps after an unsuccessful run. */
-export function whatNow(state: RunState): string {
+export function nextSteps(state: RunState): string {
   const { cluster, runbook } = state;
-  if (!mayHaveActed(state))
+  if (!mayHaveMadeChanges(state))
     return `This run made no changes. To propose the plan again, run "${commandOf(state)}".`;
-  const { done, failed, undone } = tracesOf(state);
-  const isPutBack = !state.actedBefore && undone.length > 0 && done.length + failed.length === 0;
-  const { afterUndo } = runbookNamed(runbook) ?? {};
-  if (isPutBack && afterUndo !== undefined) return afterUndo;
+  const { done, failed, undone } = stepEffectsOf(state);
+  const isRolledBack = !state.actedBefore && undone.length > 0 && done.length + failed.length === 0;
+  const { afterRollback } = runbookNamed(runbook) ?? {};
+  if (isRolledBack && afterRollback !== undefined) return afterRollback;
   return `${stillToDo(state)}Run "cpr diagnose ${cluster}" to see the cluster's state and any leftovers, and "${commandOf(state)}" to plan the remaining work.`;
 }
 

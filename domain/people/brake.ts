@@ -1,13 +1,13 @@
 import type { ApprovalMode } from '../run/policy.ts';
-import type { Brake, RefusedMessage } from '../run/run.ts';
-import type { Proof, SignedFields } from './signed-fields.ts';
+import type { RecoveryPause, RefusedMessage } from '../run/run.ts';
+import type { VerifiedSigner, SignedFields } from './signed-fields.ts';
 
 /**
  * Pauses recoveries on one cluster: while paused, no run starts another change there. The pause is a separate workflow
  * (`Brake`), so it can exist before a run and outlives runs and workers. Temporal's workflow description records who
  * paused and why, so reading it needs no worker.
  */
-export interface BrakeRequest extends Partial<SignedFields> {
+export interface PauseRequest extends Partial<SignedFields> {
   cluster: string;
   by: string;
   reason: string;
@@ -16,7 +16,7 @@ export interface BrakeRequest extends Partial<SignedFields> {
 }
 
 /** Ends a pause. */
-export interface BrakeRelease extends Partial<SignedFields> {
+export interface ResumeRequest extends Partial<SignedFields> {
   /** The nonce from the pause's state. Required in signed requests. */
   nonce?: string;
   by: string;
@@ -24,7 +24,7 @@ export interface BrakeRelease extends Partial<SignedFields> {
 }
 
 /** The result of the pause workflow and of its `state` query. */
-export interface BrakeState {
+export interface PauseState {
   cluster: string;
   workflow: string;
   firstRun: string;
@@ -33,8 +33,8 @@ export interface BrakeState {
   mode: ApprovalMode;
   /** `verifying`: the pause request is still being verified; runs wait in the meantime. */
   phase: 'verifying' | 'on' | 'released';
-  brake: Brake;
-  released?: { by: string; reason: string; at: string; proof?: Proof };
+  brake: RecoveryPause;
+  released?: { by: string; reason: string; at: string; proof?: VerifiedSigner };
   /** Refused messages, newest last, at most 50. */
   refused: RefusedMessage[];
   refusedCount: number;
@@ -47,16 +47,16 @@ export interface BrakeState {
 export const pauseValidityMs = 10 * 60_000;
 
 /** A cluster's pause state according to Temporal. Changes may start only when it is `off`. */
-export type BrakeReading =
+export type PauseReading =
   | { state: 'off' }
   /** `ended`: the workflow was stopped externally, so the pause still applies and cannot be resumed directly. */
-  | { state: 'on'; brake: Brake; ended?: string }
+  | { state: 'on'; brake: RecoveryPause; ended?: string }
   /** A pause request is being verified. */
   | { state: 'pending'; since: string }
   | { state: 'unknown'; because: string };
 
 /** The fields of Temporal's workflow description that determine the pause state. */
-export interface DescribedBrake {
+export interface PauseDescription {
   runId: string;
   type: string;
   status: { name: string };
@@ -68,10 +68,10 @@ export interface DescribedBrake {
  * Interprets one run of the pause workflow, selected by `findPause`. Accepts any memo. A terminated pause applies,
  * because it was never resumed. A failed run never applied: that is how a refused pause request ends.
  */
-export function brakeFrom(described: DescribedBrake | undefined): BrakeReading {
+export function pauseFrom(described: PauseDescription | undefined): PauseReading {
   if (!described) return { state: 'off' };
   const status = described.status.name;
-  const brake = brakeIn(described.memo);
+  const brake = pauseIn(described.memo);
   if (status === 'COMPLETED' || status === 'FAILED') return { state: 'off' };
   if (status === 'RUNNING' || status === 'PAUSED') {
     return brake ? { state: 'on', brake } : { state: 'pending', since: described.startTime.toISOString() };
@@ -83,28 +83,28 @@ export function brakeFrom(described: DescribedBrake | undefined): BrakeReading {
 }
 
 /** The memo field that records who paused recoveries, why and when. */
-export const brakeMemo = 'brake';
+export const pauseMemoKey = 'brake';
 
 /** A run that ended without taking effect neither pauses nor resumes recoveries. */
-export function hasCounted({ type, status: { name }, memo }: DescribedBrake): boolean {
+export function wasAccepted({ type, status: { name }, memo }: PauseDescription): boolean {
   if (name === 'RUNNING' || name === 'PAUSED') return true;
-  return type === 'Brake' && name !== 'FAILED' && brakeIn(memo) !== undefined;
+  return type === 'Brake' && name !== 'FAILED' && pauseIn(memo) !== undefined;
 }
 
-function brakeIn(memo: Record<string, unknown> | undefined): Brake | undefined {
-  const found = memo?.[brakeMemo];
+function pauseIn(memo: Record<string, unknown> | undefined): RecoveryPause | undefined {
+  const found = memo?.[pauseMemoKey];
   if (typeof found !== 'object' || found === null) return undefined;
   const { by, reason, since, proof } = found as Record<string, unknown>;
-  const brake: Brake = {
+  const brake: RecoveryPause = {
     by: textOr(by, 'unknown'),
     reason: textOr(reason, 'no reason'),
     since: textOr(since, ''),
   };
-  const proved = proofIn(proof);
-  return proved ? { ...brake, proof: proved } : brake;
+  const signer = signerIn(proof);
+  return signer ? { ...brake, proof: signer } : brake;
 }
 
-function proofIn(value: unknown): Proof | undefined {
+function signerIn(value: unknown): VerifiedSigner | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const { principal, key } = value as Record<string, unknown>;
   return typeof principal === 'string' && typeof key === 'string' ? { principal, key } : undefined;
@@ -115,7 +115,7 @@ function textOr(value: unknown, otherwise: string): string {
 }
 
 /** What a waiting run displays: who paused recoveries, or why a pause is assumed. */
-export function pausedBy(reading: Exclude<BrakeReading, { state: 'off' }>, now: string): Brake {
+export function pausedBy(reading: Exclude<PauseReading, { state: 'off' }>, now: string): RecoveryPause {
   switch (reading.state) {
     case 'on':
       return reading.brake;

@@ -1,13 +1,13 @@
 import { type Plan, type Risk, riskOf } from '../run/plan.ts';
 import type { ApprovalMode, Policy } from '../run/policy.ts';
 import { sameName } from './input.ts';
-import type { Proof, SignedFields, Subject } from './signed-fields.ts';
+import type { VerifiedSigner, SignedFields, Subject } from './signed-fields.ts';
 
 /**
  * A person's response to an approval request. The payload is the same for signals and updates, sent from the
  * Web UI, the `temporal` CLI or `cpr`.
  */
-export interface Vote extends Partial<SignedFields> {
+export interface ApprovalResponse extends Partial<SignedFields> {
   gate: string;
   nonce: string;
   /** `withdraw` retracts this person's approval. It is accepted until the first change starts. */
@@ -17,16 +17,16 @@ export interface Vote extends Partial<SignedFields> {
 }
 
 /** An accepted response. */
-export interface CastVote extends Vote {
+export interface RecordedResponse extends ApprovalResponse {
   /** ISO 8601, by the run's clock. */
   at: string;
   /** Undefined in `open` mode, where names are not verified. */
-  proof?: Proof;
+  proof?: VerifiedSigner;
   /** ISO 8601. Withdrawn approvals are kept for the report and to prevent replays. */
   withdrawnAt?: string;
 }
 
-export interface Gate {
+export interface ApprovalRequest {
   /** `plan-1`, `plan-2`: each plan has its own approval request. */
   id: string;
   nonce: string;
@@ -44,14 +44,14 @@ export interface Gate {
   opened: string;
   deadline: string;
   /** All accepted responses, including withdrawals and withdrawn approvals. */
-  votes: CastVote[];
+  votes: RecordedResponse[];
   /** Why the request no longer accepts responses, for example because its plan is running. */
   closed?: string;
 }
 
-export type GateState = 'open' | 'approved' | 'rejected' | 'expired';
+export type ApprovalRequestState = 'open' | 'approved' | 'rejected' | 'expired';
 
-export function votesNeededFor(plan: Plan, policy: Policy): number {
+export function requiredApprovals(plan: Plan, policy: Policy): number {
   const risk = riskOf(plan);
   return Math.max(plan.votesAtLeast ?? 0, policy.votes[risk === 'break-glass' ? 'breakGlass' : risk]);
 }
@@ -60,16 +60,16 @@ export function votesNeededFor(plan: Plan, policy: Policy): number {
  * Describes how the inventory's approval rules changed since the request was opened, or returns undefined. Approvals
  * given under different rules authorize nothing.
  */
-export function rulesChanged(policy: Policy, plan: Plan, gate: Gate): string | undefined {
+export function rulesChanged(policy: Policy, plan: Plan, gate: ApprovalRequest): string | undefined {
   if (policy.approvals !== gate.mode)
     return `the cluster's approval mode changed from ${gate.mode} to ${policy.approvals}`;
-  const needed = votesNeededFor(plan, policy);
+  const needed = requiredApprovals(plan, policy);
   if (needed === gate.votesNeeded) return undefined;
   return `the number of required approvals changed from ${gate.votesNeeded} to ${needed}`;
 }
 
 /** The responses in effect, excluding withdrawals and withdrawn approvals. */
-export function countingVotes(gate: Gate): CastVote[] {
+export function effectiveResponses(gate: ApprovalRequest): RecordedResponse[] {
   return gate.votes.filter((vote) => vote.decision !== 'withdraw' && vote.withdrawnAt === undefined);
 }
 
@@ -78,8 +78,8 @@ export function countingVotes(gate: Gate): CastVote[] {
  * required, one must come from someone other than the requester. Two approvals under one name are refused earlier as
  * `DuplicateVote`.
  */
-export function votesMissing(gate: Gate): number {
-  const approvals = countingVotes(gate).filter((vote) => vote.decision === 'approve');
+export function missingApprovals(gate: ApprovalRequest): number {
+  const approvals = effectiveResponses(gate).filter((vote) => vote.decision === 'approve');
   const missing = Math.max(0, Math.max(1, gate.votesNeeded) - approvals.length);
   const others = approvals.some((vote) => !sameName(vote.by, gate.requester));
   return missing === 0 && gate.votesNeeded > 1 && !others ? 1 : missing;
@@ -89,33 +89,33 @@ export function votesMissing(gate: Gate): number {
  * Bounds the state, which must fit in a query result even if someone approves and withdraws indefinitely. Beyond this
  * limit only approvals are refused: each approval can be withdrawn once, and one rejection closes the request.
  */
-export const votesAtMost = 100;
+export const maxResponses = 100;
 
-export function isFull({ votes }: Gate): boolean {
-  return votes.length >= votesAtMost;
+export function isFull({ votes }: ApprovalRequest): boolean {
+  return votes.length >= maxResponses;
 }
 
-export function fullSentence({ id }: Gate): string {
-  return `Approval request ${id} has ${votesAtMost} responses and accepts no more approvals. Reject the plan or abort the run, find out who is sending them, and start again.`;
+export function fullSentence({ id }: ApprovalRequest): string {
+  return `Approval request ${id} has ${maxResponses} responses and accepts no more approvals. Reject the plan or abort the run, find out who is sending them, and start again.`;
 }
 
 /** The limit across all approval requests of a run. */
-const votesKept = 200;
+const maxRecordedResponses = 200;
 
 /**
  * Records a response for the report. Over the limit, drops the oldest withdrawal or withdrawn approval, or else the
  * oldest response.
  */
-export function remember(votes: CastVote[], cast: CastVote): void {
+export function remember(votes: RecordedResponse[], cast: RecordedResponse): void {
   votes.push(cast);
-  if (votes.length <= votesKept) return;
+  if (votes.length <= maxRecordedResponses) return;
   const idle = votes.findIndex((vote) => vote.decision === 'withdraw' || vote.withdrawnAt !== undefined);
   votes.splice(Math.max(0, idle), 1);
 }
 
 /** One rejection or the deadline closes the request. A timeout never approves. */
-export function gateStateAt(gate: Gate, now: string): GateState {
-  if (countingVotes(gate).some((vote) => vote.decision === 'reject')) return 'rejected';
-  if (votesMissing(gate) === 0) return 'approved';
+export function approvalRequestStateAt(gate: ApprovalRequest, now: string): ApprovalRequestState {
+  if (effectiveResponses(gate).some((vote) => vote.decision === 'reject')) return 'rejected';
+  if (missingApprovals(gate) === 0) return 'approved';
   return Date.parse(now) < Date.parse(gate.deadline) ? 'open' : 'expired';
 }

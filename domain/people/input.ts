@@ -6,7 +6,7 @@ import { excerpt, invisible } from '../text.ts';
  */
 
 /** Either the accepted message, or the reason it was refused and the input that was expected. */
-export type Judgement<T, Refusal extends string> =
+export type Validation<T, Refusal extends string> =
   | { counts: T }
   | { refused: Refusal; sentence: string; expected: string };
 
@@ -26,26 +26,26 @@ export function fieldsOf(input: unknown): Record<string, unknown> | undefined {
 export const unreadable = Object.freeze({ unreadablePayload: true });
 
 /** Describes the first schema violation, if any. Unknown fields are errors because they may be misspellings. */
-export function shapeFault(
+export function schemaError(
   fields: Record<string, unknown>,
   known: readonly string[],
   wanted: readonly string[],
 ) {
-  const strange = Object.keys(fields).filter((name) => !known.includes(name));
-  if (strange.length > 0) return `unknown field ${excerpt(strange[0])}`;
+  const unknownFields = Object.keys(fields).filter((name) => !known.includes(name));
+  if (unknownFields.length > 0) return `unknown field ${excerpt(unknownFields[0])}`;
   const absent = wanted.find((name) => fields[name] === undefined);
   if (absent !== undefined) return `${absent} is missing`;
   const wrong = known.find((name) => fields[name] !== undefined && typeof fields[name] !== 'string');
   if (wrong !== undefined) return `${wrong} must be a string`;
-  const long = known.find((name) => textOf(fields[name]).length > longestOf(name));
-  return long === undefined ? undefined : `${long} is longer than ${longestOf(long)} characters`;
+  const long = known.find((name) => textOf(fields[name]).length > maxLengthOf(name));
+  return long === undefined ? undefined : `${long} is longer than ${maxLengthOf(long)} characters`;
 }
 
 /**
  * 1,000 characters are enough for a typed reason, and fifty such reasons fit in a history. A signature has about 1,600
  * characters for a 4,096-bit RSA key, and 11,000 for a 16,384-bit key with a certificate.
  */
-function longestOf(field: string): number {
+function maxLengthOf(field: string): number {
   return field === 'signature' ? 16_000 : 1_000;
 }
 

@@ -1,10 +1,10 @@
-import { type BrakeRelease, type BrakeRequest, type BrakeState, pauseValidityMs } from './brake.ts';
-import { fieldsOf, type Judgement, pasteable, textOf, timeOf } from './input.ts';
-import type { BrakeRefusal } from './refusals.ts';
+import { type ResumeRequest, type PauseRequest, type PauseState, pauseValidityMs } from './brake.ts';
+import { fieldsOf, type Validation, pasteable, textOf, timeOf } from './input.ts';
+import type { PauseRefusal } from './refusals.ts';
 import type { Subject } from './signed-fields.ts';
 import { type Refused, signedFieldNames, statementRefusal } from './statement-checks.ts';
 
-type Refusal = Refused<BrakeRefusal> | undefined;
+type Refusal = Refused<PauseRefusal> | undefined;
 
 const names = { malformed: 'MalformedCommand', expired: 'CommandExpired' } as const;
 
@@ -17,30 +17,30 @@ export function pausePayload(cluster: string): string {
 export const releasePayload = pasteable({ by: '<your name>', reason: '<why>' });
 
 /** Validates only the format; never throws. An unsigned pause never expires, as it may have waited for a worker. */
-export function judgePause(input: unknown): Judgement<BrakeRequest, BrakeRefusal> {
+export function validatePause(input: unknown): Validation<PauseRequest, PauseRefusal> {
   const fields = fieldsOf(input);
   const cluster = textOf(fields?.cluster);
   const refusal = statementRefusal(fields, { signed: false, own: ['cluster'], ...names });
   if (refusal)
     return { refused: refusal[0], sentence: refusal[1], expected: pausePayload(cluster || 'prod-eu-1') };
-  return { counts: { ...wordsOf(fields!), cluster } };
+  return { counts: { ...knownFields(fields!), cluster } };
 }
 
 /** Validates everything except the signature. Never throws. */
-export function judgeRelease(
+export function validateResume(
   input: unknown,
-  state: BrakeState,
+  state: PauseState,
   now: string,
-): Judgement<BrakeRelease, BrakeRefusal> {
+): Validation<ResumeRequest, PauseRefusal> {
   const fields = fieldsOf(input);
   const refusal = releaseRefusal(fields, state, now);
   if (refusal) return { refused: refusal[0], sentence: refusal[1], expected: releasePayload };
-  return { counts: wordsOf(fields!) };
+  return { counts: knownFields(fields!) };
 }
 
 function releaseRefusal(
   fields: Record<string, unknown> | undefined,
-  { phase, mode, cluster, workflow, firstRun, nonce }: BrakeState,
+  { phase, mode, cluster, workflow, firstRun, nonce }: PauseState,
   now: string,
 ): Refusal {
   if (phase === 'released') return ['BrakeReleased', 'Recoveries have already been resumed.'];
@@ -52,9 +52,9 @@ function releaseRefusal(
 }
 
 /** Why a signed pause that arrived at this time is refused. Does not check the signature. */
-export function signedPauseRefusal(said: BrakeRequest, subject: Subject, arrived: string): Refusal {
+export function signedPauseRefusal(request: PauseRequest, subject: Subject, arrived: string): Refusal {
   const tooLong = (): Refusal => {
-    if (!((timeOf(said.expires) ?? 0) - (timeOf(said.issued) ?? 0) > pauseValidityMs)) return undefined;
+    if (!((timeOf(request.expires) ?? 0) - (timeOf(request.issued) ?? 0) > pauseValidityMs)) return undefined;
     const most = `${pauseValidityMs / 60_000} minutes`;
     return [
       'ValidTooLong',
@@ -62,15 +62,15 @@ export function signedPauseRefusal(said: BrakeRequest, subject: Subject, arrived
     ];
   };
   return statementRefusal(
-    { ...said },
+    { ...request },
     { subject, signed: true, own: [], ...names, ownRefusal: tooLong, now: arrived },
   );
 }
 
 /** Only the known fields, exactly as sent, because the signature covers those values. */
-function wordsOf(fields: Record<string, unknown>): BrakeRelease {
+function knownFields(fields: Record<string, unknown>): ResumeRequest {
   const known = ['by', 'reason', ...signedFieldNames, 'signature'];
   const given = known.filter((name) => typeof fields[name] === 'string');
   // The cast is safe: validation has confirmed that `by` and `reason` exist and that all fields are strings.
-  return Object.fromEntries(given.map((name) => [name, fields[name]])) as unknown as BrakeRelease;
+  return Object.fromEntries(given.map((name) => [name, fields[name]])) as unknown as ResumeRequest;
 }

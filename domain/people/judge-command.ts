@@ -1,4 +1,4 @@
-import { mayHaveActed } from '../run/run-effects.ts';
+import { mayHaveMadeChanges } from '../run/run-effects.ts';
 import {
   type AbortRequest,
   type BlockedStep,
@@ -9,7 +9,7 @@ import {
 } from '../run/run.ts';
 import { runbookNamed } from '../runbooks.ts';
 import { excerpt } from '../text.ts';
-import { fieldsOf, type Judgement, pasteable, textOf } from './input.ts';
+import { fieldsOf, type Validation, pasteable, textOf } from './input.ts';
 import type { CommandRefusal } from './refusals.ts';
 import { blanks, howToSign, type Refused, signatureBlank, statementRefusal } from './statement-checks.ts';
 import { type Intent, statementFor, subjectOf } from './statement.ts';
@@ -51,16 +51,16 @@ export function mustSign({ approvals }: RunState, intent: Command): boolean {
 
 /** Advice for when an abort is no longer possible. */
 function insteadOfAbort({ runbook, cluster, node = cluster }: RunState): string {
-  const why = runbookNamed(runbook)?.whyNoAbort?.(node);
+  const why = runbookNamed(runbook)?.abortRefusal?.(node);
   return `${why ?? 'The changes cannot be rolled back.'} Let the run finish. If a step is blocked, fix the reported error and retry the step.`;
 }
 
 /** Like all validators here, checks everything except the signature and never throws. */
-export function judgeResolve(
+export function validateResolve(
   input: unknown,
   state: RunState,
   now: string,
-): Judgement<ResolveStep, CommandRefusal> {
+): Validation<ResolveStep, CommandRefusal> {
   const { blocked } = state;
   if (!blocked)
     return { refused: 'NothingBlocked', sentence: 'No step is blocked.', expected: 'Nothing to resolve.' };
@@ -103,11 +103,11 @@ function choiceRefusal(action: ResolveAction, { choices, stepId, advice }: Block
   return ['PastPointOfNoReturn', advice];
 }
 
-export function judgeAbort(
+export function validateAbort(
   input: unknown,
   state: RunState,
   now: string,
-): Judgement<AbortRequest, CommandRefusal> {
+): Validation<AbortRequest, CommandRefusal> {
   if (state.outcome || state.phase === 'closed') {
     return { refused: 'NothingToAbort', sentence: 'The run has ended.', expected: 'Nothing to abort.' };
   }
@@ -115,17 +115,17 @@ export function judgeAbort(
     const expected = state.blocked ? resolvePayload(state.blocked) : 'The run can no longer be aborted.';
     return { refused: 'PastPointOfNoReturn', sentence: insteadOfAbort(state), expected };
   }
-  return judgeStop(input, state, 'abort', now);
+  return validateStop(input, state, 'abort', now);
 }
 
 /** Frees the cluster's lock for another run. Only a run that has made no changes can be superseded. */
-export function judgeSupersede(
+export function validateSupersede(
   input: unknown,
   state: RunState,
   now: string,
-): Judgement<AbortRequest, CommandRefusal> {
-  if (state.phase !== 'waiting-for-approval' || mayHaveActed(state)) {
-    const why = mayHaveActed(state)
+): Validation<AbortRequest, CommandRefusal> {
+  if (state.phase !== 'waiting-for-approval' || mayHaveMadeChanges(state)) {
+    const why = mayHaveMadeChanges(state)
       ? 'has made changes, or may have made them before it was reset'
       : `is ${state.phase}`;
     const sentence = `Only a run that is waiting for approval and has made no changes can be superseded; this run ${why}.`;
@@ -135,15 +135,15 @@ export function judgeSupersede(
       expected: 'Abort the run instead, or wait for it to finish.',
     };
   }
-  return judgeStop(input, state, 'supersede', now);
+  return validateStop(input, state, 'supersede', now);
 }
 
-function judgeStop(
+function validateStop(
   input: unknown,
   state: RunState,
   kind: 'abort' | 'supersede',
   now: string,
-): Judgement<AbortRequest, CommandRefusal> {
+): Validation<AbortRequest, CommandRefusal> {
   const fields = fieldsOf(input);
   const refusal = refusalOf(fields, state, { kind }, now);
   if (refusal) return { refused: refusal[0], sentence: refusal[1], expected: expectedFor(state, { kind }) };

@@ -1,8 +1,8 @@
 import { excerpt } from '../text.ts';
-import { countingVotes, fullSentence, type Gate, gateStateAt, isFull, type Vote } from './gate.ts';
-import { fieldsOf, isBlank, type Judgement, pasteable, sameName, textOf } from './input.ts';
-import type { VoteRefusal } from './refusals.ts';
-import type { Proof } from './signed-fields.ts';
+import { effectiveResponses, fullSentence, type ApprovalRequest, approvalRequestStateAt, isFull, type ApprovalResponse } from './gate.ts';
+import { fieldsOf, isBlank, type Validation, pasteable, sameName, textOf } from './input.ts';
+import type { ApprovalRefusal } from './refusals.ts';
+import type { VerifiedSigner } from './signed-fields.ts';
 import {
   blanks,
   howToSign,
@@ -17,18 +17,18 @@ import { statementOf } from './statement.ts';
  * An input template for "Send a Signal" or "Send an Update", with placeholders to fill in. In `signed` mode
  * these include the signature, which `cpr approve --print` creates.
  */
-export function votePayload(gate: Gate, decision: Vote['decision'] = 'approve'): string {
+export function approvalPayload(gate: ApprovalRequest, decision: ApprovalResponse['decision'] = 'approve'): string {
   const own = { gate: gate.id, nonce: gate.nonce, decision };
   if (gate.mode === 'signed')
     return pasteable({ ...statementOf(gate.subject, own, blanks), signature: signatureBlank });
-  const typed = mustType(gate, decision) ? { cluster: clusterBlank } : {};
+  const typed = mustTypeCluster(gate, decision) ? { cluster: clusterBlank } : {};
   return pasteable({ ...own, by: blanks.by, reason: blanks.reason, ...typed });
 }
 
 const clusterBlank = "<type the cluster's name>";
 
 /** Approving an irreversible plan requires typing the cluster name. */
-function mustType({ risk }: Gate, decision: unknown): boolean {
+function mustTypeCluster({ risk }: ApprovalRequest, decision: unknown): boolean {
   return decision === 'approve' && risk !== 'reversible';
 }
 
@@ -36,7 +36,7 @@ function mustType({ risk }: Gate, decision: unknown): boolean {
  * Validates everything except the signature. Never throws. An unknown field makes the response malformed, because a
  * partly understood approval (for example, with a misspelled `expires`) must not count.
  */
-export function judgeVote(input: unknown, gate: Gate | undefined, now: string): Judgement<Vote, VoteRefusal> {
+export function validateResponse(input: unknown, gate: ApprovalRequest | undefined, now: string): Validation<ApprovalResponse, ApprovalRefusal> {
   if (!gate)
     return {
       refused: 'NoGateOpen',
@@ -44,28 +44,28 @@ export function judgeVote(input: unknown, gate: Gate | undefined, now: string): 
       expected: 'This run is not waiting for approval.',
     };
   const refusal = refusalOf(input, gate, now);
-  if (!refusal) return { counts: voteFrom(input as Record<string, unknown>) };
+  if (!refusal) return { counts: responseFrom(input as Record<string, unknown>) };
   return {
     refused: refusal[0],
     sentence: refusal[1],
-    expected: gate.mode === 'signed' ? howToSign(gate.subject) : votePayload(gate),
+    expected: gate.mode === 'signed' ? howToSign(gate.subject) : approvalPayload(gate),
   };
 }
 
 /** Two names that share a key count as one person. */
-export function judgeVoter(vote: Vote, proof: Proof, gate: Gate): Refusal {
+export function validateApprover(vote: ApprovalResponse, proof: VerifiedSigner, gate: ApprovalRequest): Refusal {
   // Rejections and withdrawals can only prevent changes.
   if (vote.decision !== 'approve') return undefined;
-  const same = countingVotes(gate).find((cast) => cast.proof?.key === proof.key);
+  const same = effectiveResponses(gate).find((cast) => cast.proof?.key === proof.key);
   if (!same) return undefined;
   return ['DuplicateVote', `The key ${proof.key} has already approved this plan, as ${excerpt(same.by)}.`];
 }
 
-type Refusal = Refused<VoteRefusal> | undefined;
+type Refusal = Refused<ApprovalRefusal> | undefined;
 
 const own = ['gate', 'nonce', 'decision'];
 
-function refusalOf(input: unknown, gate: Gate, now: string): Refusal {
+function refusalOf(input: unknown, gate: ApprovalRequest, now: string): Refusal {
   const fields = fieldsOf(input);
   return (
     closedRefusal(fields?.decision, gate, now) ??
@@ -83,16 +83,16 @@ function refusalOf(input: unknown, gate: Gate, now: string): Refusal {
 }
 
 /** After approval, only a rejection or withdrawal is accepted, and only until the first change starts. */
-function closedRefusal(decision: unknown, gate: Gate, now: string): Refusal {
+function closedRefusal(decision: unknown, gate: ApprovalRequest, now: string): Refusal {
   if (gate.closed !== undefined)
     return ['GateClosed', `Approval request ${gate.id} is closed: ${gate.closed}.`];
-  const state = gateStateAt(gate, now);
+  const state = approvalRequestStateAt(gate, now);
   if (state === 'open') return undefined;
   if (state === 'approved' && (decision === 'reject' || decision === 'withdraw')) return undefined;
   return ['GateClosed', `Approval request ${gate.id} is closed: ${state}.`];
 }
 
-function ownRefusal({ gate: id, decision }: Record<string, unknown>, gate: Gate): Refusal {
+function ownRefusal({ gate: id, decision }: Record<string, unknown>, gate: ApprovalRequest): Refusal {
   if (textOf(id) !== gate.id)
     return [
       'WrongGate',
@@ -105,25 +105,25 @@ function ownRefusal({ gate: id, decision }: Record<string, unknown>, gate: Gate)
   ];
 }
 
-function lateRefusal(fields: Record<string, unknown>, gate: Gate): Refusal {
-  if (mustType(gate, fields.decision) && isBlank(fields.cluster))
+function lateRefusal(fields: Record<string, unknown>, gate: ApprovalRequest): Refusal {
+  if (mustTypeCluster(gate, fields.decision) && isBlank(fields.cluster))
     return [
       'ClusterNotTyped',
       'This plan has a step that cannot be rolled back. Type the cluster name in "cluster".',
     ];
-  const vote = voteFrom(fields);
+  const vote = responseFrom(fields);
   const before = gate.votes.find((cast) => isSameStatement(cast, vote));
-  if (before && !countingVotes(gate).includes(before)) {
+  if (before && !effectiveResponses(gate).includes(before)) {
     return [
       'ReplayedVote',
       `An identical response was already accepted at ${before.at} and is no longer in effect. Send a new response with a different "issued" or "reason".`,
     ];
   }
-  const voted = countingVotes(gate).some((cast) => cast.decision === 'approve' && sameName(cast.by, vote.by));
-  if (vote.decision === 'approve' && voted)
+  const hasApproved = effectiveResponses(gate).some((cast) => cast.decision === 'approve' && sameName(cast.by, vote.by));
+  if (vote.decision === 'approve' && hasApproved)
     return ['DuplicateVote', `${excerpt(vote.by)} has already approved this plan.`];
   if (vote.decision === 'approve' && isFull(gate)) return ['TooManyVotes', fullSentence(gate)];
-  if (vote.decision !== 'withdraw' || voted) return undefined;
+  if (vote.decision !== 'withdraw' || hasApproved) return undefined;
   return [
     'NothingToWithdraw',
     `Approval request ${gate.id} has no approval by ${excerpt(vote.by)} to withdraw.`,
@@ -131,18 +131,18 @@ function lateRefusal(fields: Record<string, unknown>, gate: Gate): Refusal {
 }
 
 /** Ignores the signature, because one statement can have several valid signatures and encodings. */
-function isSameStatement(cast: Vote, vote: Vote): boolean {
+function isSameStatement(cast: ApprovalResponse, vote: ApprovalResponse): boolean {
   return [...own, 'by', 'reason', ...signedFieldNames].every(
-    (name) => cast[name as keyof Vote] === vote[name as keyof Vote],
+    (name) => cast[name as keyof ApprovalResponse] === vote[name as keyof ApprovalResponse],
   );
 }
 
 /** Copies only the known fields, trimmed, so that nothing else in a hostile payload reaches the state. */
-function voteFrom(fields: Record<string, unknown>): Vote {
-  const vote: Vote = {
+function responseFrom(fields: Record<string, unknown>): ApprovalResponse {
+  const vote: ApprovalResponse = {
     gate: textOf(fields.gate),
     nonce: textOf(fields.nonce),
-    decision: fields.decision as Vote['decision'],
+    decision: fields.decision as ApprovalResponse['decision'],
     by: textOf(fields.by),
     reason: textOf(fields.reason),
   };

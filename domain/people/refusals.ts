@@ -19,7 +19,7 @@ const statementRefusals = [
 
 export type StatementRefusal = (typeof statementRefusals)[number];
 
-export const voteRefusals = [
+export const approvalRefusals = [
   ...statementRefusals,
   'NoGateOpen',
   'GateClosed',
@@ -34,7 +34,7 @@ export const voteRefusals = [
   'TooManyVotes',
 ] as const;
 
-export type VoteRefusal = (typeof voteRefusals)[number];
+export type ApprovalRefusal = (typeof approvalRefusals)[number];
 
 /** For messages to a run other than approval responses. */
 export const commandRefusals = [
@@ -52,7 +52,7 @@ export const commandRefusals = [
 
 export type CommandRefusal = (typeof commandRefusals)[number];
 
-export type BrakeRefusal =
+export type PauseRefusal =
   | StatementRefusal
   | Extract<CommandRefusal, 'MalformedCommand' | 'CommandExpired'>
   | 'BrakeNotOn'

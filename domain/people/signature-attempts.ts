@@ -22,7 +22,7 @@ export function spendAttempt(attempts: Attempts, kind: MessageKind, at: number):
   budget.left = Math.min(atOnce, budget.left + gained);
   budget.at = budget.left === atOnce ? at : budget.at + gained * oneMoreEveryMs;
   if (budget.spent >= totalFor(kind))
-    return `This run has reached its limit of ${totalFor(kind)} signature checks for this kind of message. ${wayOut[kind]}`;
+    return `This run has reached its limit of ${totalFor(kind)} signature checks for this kind of message. ${adviceAtLimit[kind]}`;
   if (budget.left === 0) {
     const next = new Date(budget.at + oneMoreEveryMs).toISOString();
     return `${atOnce} signatures were checked in a short time, which is the rate limit. Send the message again at ${next} or later.`;
@@ -36,11 +36,11 @@ function totalFor(kind: MessageKind): number {
   return kind === 'vote' ? attemptLimits.votes : attemptLimits.ofAnotherKind;
 }
 
-const startAnew = 'find out who is sending the messages, and start again.';
+const startAgain = 'find out who is sending the messages, and start again.';
 
-const wayOut: Record<MessageKind, string> = {
-  vote: `Abort the run ("cpr abort"), ${startAnew}`,
-  supersede: `Abort the run instead ("cpr abort"), ${startAnew}`,
+const adviceAtLimit: Record<MessageKind, string> = {
+  vote: `Abort the run ("cpr abort"), ${startAgain}`,
+  supersede: `Abort the run instead ("cpr abort"), ${startAgain}`,
   resolveStep: 'A retry needs no signature, and "cpr abort" still works before the point of no return.',
   resume:
     'Terminate the pause workflow, which does not resume recoveries. Then pause again ("cpr pause") and resume.',

@@ -37,14 +37,14 @@ export interface SignedFields extends Omit<Subject, 'nonce'> {
 }
 
 /** Who signed a statement, according to the cluster's allowed-signers file. */
-export interface Proof {
+export interface VerifiedSigner {
   principal: string;
   /** Fingerprint of the key: `SHA256:…`. */
   key: string;
 }
 
 export type SignatureVerdict =
-  | { valid: true; proof: Proof }
+  | { valid: true; proof: VerifiedSigner }
   | { valid: false; refused: SignatureRefusal; sentence: string };
 
 /** The tolerated clock skew: how far `issued` may be in the future, and how far `expires` may be in the past. */
@@ -54,7 +54,7 @@ export const clockToleranceMs = 120_000;
 export type Statement = Record<string, string>;
 
 /** A statement's author, reason and validity period (ISO 8601 with a zone, by the signer's clock). */
-export interface Said {
+export interface AuthorFields {
   by: string;
   reason: string;
   issued: string;

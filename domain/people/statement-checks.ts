@@ -1,9 +1,9 @@
 import { excerpt, sentenceCase } from '../text.ts';
-import { isBlank, shapeFault, textOf, timeOf } from './input.ts';
+import { isBlank, schemaError, textOf, timeOf } from './input.ts';
 import type { StatementRefusal } from './refusals.ts';
 import {
   clockToleranceMs,
-  type Said,
+  type AuthorFields,
   type Statement,
   type StatementKind,
   type Subject,
@@ -19,7 +19,7 @@ type Fields = Record<string, unknown>;
 /** The refusal's name and a message for the sender. */
 export type Refused<Name extends string> = [Name, string];
 
-type Found = Refused<StatementRefusal> | undefined;
+type CheckResult = Refused<StatementRefusal> | undefined;
 
 export const signedFieldNames = [
   'kind',
@@ -58,7 +58,7 @@ export function statementRefusal<Name extends string>(
   const { subject, signed, ownRefusal } = rules;
   return (
     formRefusal(fields, rules) ??
-    (subject && foreignRefusal(fields, subject, signed)) ??
+    (subject && bindingRefusal(fields, subject, signed)) ??
     ownRefusal?.() ??
     (subject && nonceRefusal(fields, subject)) ??
     authorRefusal(fields) ??
@@ -79,11 +79,11 @@ function formRefusal<Name extends string>(
       `Approvals for ${subject.cluster} must be signed, but this message has no signature.`,
     ];
   const known = [...own, ...optional, 'by', 'reason', ...signedFieldNames, 'signature'];
-  const fault = shapeFault(fields, known, signed ? [...own, ...signedFieldNames] : own);
+  const fault = schemaError(fields, known, signed ? [...own, ...signedFieldNames] : own);
   return fault === undefined ? undefined : [malformed, `${sentenceCase(fault)}.`];
 }
 
-function authorRefusal({ by, reason }: Fields): Found {
+function authorRefusal({ by, reason }: Fields): CheckResult {
   if (isBlank(by)) return ['NoName', 'Enter your name in "by".'];
   return isBlank(reason) ? ['NoReason', 'Enter a reason in "reason". Others will read it.'] : undefined;
 }
@@ -105,7 +105,7 @@ export function howToSign({ kind, cluster }: Subject): string {
 }
 
 /** Checks all bindings except the nonce and timestamps. Signed statements need every field, to prevent reuse. */
-function foreignRefusal(fields: Fields, subject: Subject, signed: boolean): Found {
+function bindingRefusal(fields: Fields, subject: Subject, signed: boolean): CheckResult {
   const differs = (name: keyof Subject) =>
     (signed || !isBlank(fields[name])) && textOf(fields[name]) !== subject[name];
   if (differs('kind')) return ['WrongKind', `"kind" must be ${subject.kind}, not ${excerpt(fields.kind)}.`];
@@ -124,7 +124,7 @@ function foreignRefusal(fields: Fields, subject: Subject, signed: boolean): Foun
   ];
 }
 
-function nonceRefusal(fields: Fields, { kind, nonce }: Subject): Found {
+function nonceRefusal(fields: Fields, { kind, nonce }: Subject): CheckResult {
   if (fields.nonce === undefined || textOf(fields.nonce) === nonce) return undefined;
   return ['WrongNonce', `The nonce does not match this ${kinds[kind].about}.`];
 }
@@ -151,7 +151,7 @@ function timeRefusal<Name extends string>(
 }
 
 /** Placeholders for the fields that the signer fills in. */
-export const blanks: Said = {
+export const blanks: AuthorFields = {
   by: '<your name>',
   reason: '<why>',
   issued: '<now, like 2026-11-22T12:00:00Z>',

@@ -1,10 +1,10 @@
 import type { ResolveAction, RunState } from '../run/run.ts';
-import type { Vote } from './gate.ts';
-import type { RunStatementKind, Said, Statement, Subject } from './signed-fields.ts';
+import type { ApprovalResponse } from './gate.ts';
+import type { RunStatementKind, AuthorFields, Statement, Subject } from './signed-fields.ts';
 
 /** The action that a person requests from a run. */
 export type Intent =
-  | { kind: 'vote'; decision: Vote['decision'] }
+  | { kind: 'vote'; decision: ApprovalResponse['decision'] }
   | { kind: 'resolveStep'; action: ResolveAction }
   | { kind: 'abort' }
   | { kind: 'supersede' };
@@ -14,19 +14,19 @@ export type Intent =
  * cluster name, so to approve an irreversible plan, call this only after the person has typed that name or quoted
  * the plan's digest. Returns undefined if no matching approval request is open or no step is blocked.
  */
-export function statementFor(state: RunState, intent: Intent, said: Said): Statement | undefined {
+export function statementFor(state: RunState, intent: Intent, author: AuthorFields): Statement | undefined {
   const subject = subjectOf(state, intent.kind);
   if (!subject) return undefined;
   if (intent.kind === 'vote')
-    return statementOf(subject, { gate: state.gate?.id ?? '', decision: intent.decision }, said);
-  if (intent.kind !== 'resolveStep') return statementOf(subject, {}, said);
+    return statementOf(subject, { gate: state.gate?.id ?? '', decision: intent.decision }, author);
+  if (intent.kind !== 'resolveStep') return statementOf(subject, {}, author);
   const { stepId = '', since = '' } = state.blocked ?? {};
-  return statementOf(subject, { stepId, since, action: intent.action }, said);
+  return statementOf(subject, { stepId, since, action: intent.action }, author);
 }
 
 /** Builds a statement of any kind. `own` holds the fields specific to that kind. */
-export function statementOf(subject: Subject, own: Record<string, string>, said: Said): Statement {
-  const { by, reason, issued, expires } = said;
+export function statementOf(subject: Subject, own: Record<string, string>, author: AuthorFields): Statement {
+  const { by, reason, issued, expires } = author;
   return { ...own, by, reason, ...subject, issued, expires };
 }
 

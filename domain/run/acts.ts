@@ -14,7 +14,7 @@ export interface RunRef extends NodeRef {
   scripts?: Record<string, string>;
 }
 
-export interface ActResult {
+export interface ActivityResult {
   /** False if the change was already in place. */
   changed: boolean;
   sentence: string;

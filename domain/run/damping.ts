@@ -23,16 +23,16 @@ export function asProposal(plan: Plan): unknown {
   return JSON.parse(JSON.stringify(plan).replaceAll(plan.pins.runId, proposalRunId));
 }
 
-const turnedDown: ClosedRecovery['status'][] = ['rejected', 'aborted', 'refused', 'expired'];
+const declinedStatuses: ClosedRecovery['status'][] = ['rejected', 'aborted', 'refused', 'expired'];
 /** After these outcomes the cluster was healthy, so any current fault is new. */
-const mended: ClosedRecovery['status'][] = ['healed', 'resolved'];
+const recoveredStatuses: ClosedRecovery['status'][] = ['healed', 'resolved'];
 
 /**
  * Why this plan is not proposed again yet, or undefined. A plan rejected at 1:00 a.m. is not proposed at 1:05, even
  * after a dry run at 1:03. A different plan is based on different evidence, so it is proposed. `closed` is sorted
  * newest first. Superseding a run is not a decision about its plan.
  */
-export function dampedBecause(
+export function dampingReason(
   closed: ClosedRecovery[],
   proposal: { runbook: string; digest: string },
   policy: Pick<Policy, 'dampingMs'>,
@@ -41,8 +41,8 @@ export function dampedBecause(
   for (const run of closed) {
     if (run.runbook !== proposal.runbook) continue;
     const until = Date.parse(run.closedAt) + policy.dampingMs;
-    if (Date.parse(now) >= until || mended.includes(run.status)) return undefined;
-    if (!isNo(run, proposal.digest)) continue;
+    if (Date.parse(now) >= until || recoveredStatuses.includes(run.status)) return undefined;
+    if (!wasDeclined(run, proposal.digest)) continue;
     // The plan was approved and only the cluster's state blocked it, so propose it again as soon as that changes.
     if (run.status === 'refused' && run.approved === true) return undefined;
     const what = run.status === 'failed' ? 'ended without a result' : `was ${run.status}`;
@@ -55,14 +55,14 @@ export function dampedBecause(
  * Damping for a recovery that must wait before it can plan. Its plan might be the one that was declined, so the last
  * decision applies to any plan.
  */
-export function dampedBeforePlan(
+export function dampingReasonBeforePlan(
   closed: ClosedRecovery[],
   runbook: string,
   policy: Pick<Policy, 'dampingMs'>,
   now: string,
 ): string | undefined {
   const last = closed.find((run) => run.runbook === runbook && !undecided.includes(run.status));
-  if (!last || !saidByPeople.includes(last.status)) return undefined;
+  if (!last || !userDeclinedStatuses.includes(last.status)) return undefined;
   const until = Date.parse(last.closedAt) + policy.dampingMs;
   if (Date.parse(now) >= until) return undefined;
   const what = last.status === 'failed' ? 'was terminated' : `was ${last.status}`;
@@ -70,12 +70,12 @@ export function dampedBeforePlan(
 }
 
 const undecided: ClosedRecovery['status'][] = ['dry-run', 'superseded'];
-const saidByPeople: ClosedRecovery['status'][] = ['rejected', 'aborted', 'expired', 'failed'];
+const userDeclinedStatuses: ClosedRecovery['status'][] = ['rejected', 'aborted', 'expired', 'failed'];
 
-function isNo({ status, reason, digest }: ClosedRecovery, asked: string): boolean {
+function wasDeclined({ status, reason, digest }: ClosedRecovery, proposedDigest: string): boolean {
   // Termination counts as a rejection: of any plan, if the terminated run's plan is unknown.
-  if (status === 'failed') return digest === undefined || digest === asked;
+  if (status === 'failed') return digest === undefined || digest === proposedDigest;
   // That refusal was about the inventory, which must have been fixed since.
   if (reason === 'ApprovalsNotConfigured') return false;
-  return turnedDown.includes(status) && digest === asked;
+  return declinedStatuses.includes(status) && digest === proposedDigest;
 }

@@ -1,7 +1,7 @@
 import type { Outcome, RunState } from './run.ts';
 
 /** The report of a finished run, archived in a file that outlives Temporal's retention period. */
-export interface KeptReport {
+export interface ArchivedReport {
   cluster: string;
   /** The Temporal run ID. */
   runId: string;
@@ -20,7 +20,7 @@ export function shortRunId(runId: string): string {
  * For example `prod-eu-1/2026-12-20T224500Z-EtcdRecovery-01a29444-5f3c`. Names sort chronologically, and the parts are
  * sanitized against path traversal.
  */
-export function keptPath({ cluster, runId, state }: Omit<KeptReport, 'report' | 'outcome'>): string {
+export function archivePath({ cluster, runId, state }: Omit<ArchivedReport, 'report' | 'outcome'>): string {
   const start = state.startedAt.replace(/\.\d+/, '').replaceAll(':', '');
   return `${safeName(cluster)}/${safeName(`${start}-${state.runbook}-${shortRunId(runId)}`)}`;
 }

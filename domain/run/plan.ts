@@ -6,7 +6,7 @@ export type Risk = 'reversible' | 'irreversible' | 'break-glass';
  * timestamps, counters, process IDs or other volatile values: two observations of the same fault must produce the same
  * digest, or no approval would stay valid.
  */
-export interface Plan<Name extends string = string, Pins extends RunPins = RunPins> {
+export interface Plan<Name extends string = string, Pins extends RunParameters = RunParameters> {
   runbook: Name;
   cluster: string;
   /** The node that the plan changes, or the cluster name if there is none. */
@@ -25,7 +25,7 @@ export interface Plan<Name extends string = string, Pins extends RunPins = RunPi
 }
 
 /** The plan parameters shared by all runbooks. */
-export interface RunPins {
+export interface RunParameters {
   /** Names the run's directories on the nodes. */
   runId: string;
   /** Name and SHA-256 of every script that may run as root on a node, rollbacks included. The approval covers them. */

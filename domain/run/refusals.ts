@@ -14,41 +14,41 @@ export interface Refusal {
 }
 
 /** A failed preflight check. `because` has no final period. */
-export interface Objection<Reason extends string = string> {
+export interface PreflightFailure<Reason extends string = string> {
   reason: Reason;
   because: string;
   evidence: Evidence[];
 }
 
-export function objection<Reason extends string>(
+export function preflightFailure<Reason extends string>(
   reason: Reason,
   because: string,
   evidence: Evidence[],
-): Objection<Reason> {
+): PreflightFailure<Reason> {
   return { reason, because, evidence };
 }
 
 /** Creates the functions with which a runbook refuses, limited to the reasons in its table. */
-export function refusing<Reason extends string>(table: Record<Reason, Refusal>) {
-  const refuseFor = ({ reason, because, evidence }: Objection<Reason>): Refuse => ({
+export function createRefusers<Reason extends string>(table: Record<Reason, Refusal>) {
+  const refuseFor = ({ reason, because, evidence }: PreflightFailure<Reason>): Refuse => ({
     kind: 'refuse',
     reason,
     because: `${sentenceCase(because)}.`,
     evidence,
     handOver: `${table[reason].handOver} See \`cpr explain ${reason}\`.`,
   });
-  const refuse = (...args: [Reason, string, Evidence[]]) => refuseFor(objection(...args));
+  const refuse = (...args: [Reason, string, Evidence[]]) => refuseFor(preflightFailure(...args));
   return { refuse, refuseFor };
 }
 
 /** Runs the checks in order and returns the first failure, or undefined if all pass. */
-export function firstObjection<Subject, Reason extends string>(
+export function firstPreflightFailure<Subject, Reason extends string>(
   subject: Subject,
-  guards: readonly ((subject: Subject) => Objection<Reason> | undefined)[],
-): Objection<Reason> | undefined {
-  for (const guard of guards) {
-    const found = guard(subject);
-    if (found) return found;
+  checks: readonly ((subject: Subject) => PreflightFailure<Reason> | undefined)[],
+): PreflightFailure<Reason> | undefined {
+  for (const check of checks) {
+    const failure = check(subject);
+    if (failure) return failure;
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 import type { Evidence } from '../cluster/reading.ts';
 import type { RestoreChoices } from '../etcd-quorum-restore/choices.ts';
-import type { CastVote, Gate } from '../people/gate.ts';
-import type { Proof, SignedFields } from '../people/signed-fields.ts';
+import type { RecordedResponse, ApprovalRequest } from '../people/gate.ts';
+import type { VerifiedSigner, SignedFields } from '../people/signed-fields.ts';
 import type { Plan } from './plan.ts';
 import type { ApprovalMode } from './policy.ts';
 import type { Verdict } from './verdict.ts';
@@ -49,7 +49,7 @@ export interface RunState {
   nonce: string;
   plan?: Plan;
   digest?: string;
-  gate?: Gate;
+  gate?: ApprovalRequest;
   steps: StepState[];
   /** The run may have made changes beyond `steps`: it has since shown another plan, or it was reset. */
   actedBefore?: true;
@@ -61,7 +61,7 @@ export interface RunState {
   /** Replaced plans, oldest first; at most one per approval request. */
   drifts?: Drift[];
   /** Recoveries are paused: no change starts until they are resumed. */
-  paused?: Brake;
+  paused?: RecoveryPause;
   /**
    * Set immediately before the irreversible change; until then, an abort rolls everything back. `abortMeans` is what an
    * abort still does afterwards; if absent, an abort is refused.
@@ -100,13 +100,13 @@ export interface Drift {
   lines: string[];
 }
 
-export interface Brake {
+export interface RecoveryPause {
   by: string;
   reason: string;
   /** ISO 8601. */
   since: string;
   /** Undefined in `open` mode, where the name is not verified. */
-  proof?: Proof;
+  proof?: VerifiedSigner;
   /** The run waits because the pause state is unreadable or not verified yet; `reason` says which. */
   assumed?: true;
 }
@@ -182,13 +182,13 @@ export interface Outcome {
   handOver?: string;
   /** The runbook for another fault that the cluster still has. */
   nextRunbook?: string;
-  owed?: Owed;
-  votes: CastVote[];
+  owed?: RequiredFollowUp;
+  votes: RecordedResponse[];
   endedAt: string;
 }
 
 /** The follow-up required after a run, and who is responsible for it. */
-export interface Owed {
+export interface RequiredFollowUp {
   what: string;
   /** `workflow follow-up/prod-eu-1/master-1`. */
   keptBy: string;

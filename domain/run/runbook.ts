@@ -5,7 +5,7 @@ import type { EtcdPolicy } from '../etcd-recovery/policy.ts';
 import type { Plan } from './plan.ts';
 import type { Policy } from './policy.ts';
 import type { Refusal } from './refusals.ts';
-import type { Owed, RecoveryRequest } from './run.ts';
+import type { RequiredFollowUp, RecoveryRequest } from './run.ts';
 import type { Step } from './step.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -18,10 +18,10 @@ export interface Runbook {
   /** Shown in the Web UI for a run of this runbook. */
   title: string;
   /** Completes "<name> …" in the prompt to start the runbook. */
-  does: string;
+  purpose: string;
   refusals: Record<string, Refusal>;
   /** The refusal that means "nothing to repair". After a run has observed the fault, it means the fault is gone. */
-  healthy: string;
+  healthyRefusal: string;
   /** Never throws; `digestOf` is SHA-256 of the canonical JSON. Runs as the activity `decide<name>`. */
   decide: (question: never, digestOf: (plan: Plan) => string) => Verdict;
   /** In the order of the operating procedure. */
@@ -32,38 +32,38 @@ export interface Runbook {
   advice?: Record<string, string>;
   summary: (plan: never) => Omit<PlanSummary, 'steps'>;
   /** `kept`: what the run leaves behind, one sentence each. */
-  achieved: (plan: never, kept: readonly string[]) => Achieved;
+  achieved: (plan: never, kept: readonly string[]) => PlanResult;
   /** What to check after an abort that rolled everything back. */
-  afterUndo?: string;
+  afterRollback?: string;
   /** Why an abort is refused after the point of no return. */
-  whyNoAbort?: (target: string) => string;
+  abortRefusal?: (target: string) => string;
   /** Describes how the parameters of two plans differ. */
-  changedPins?: (before: never, after: never) => string[];
+  changedParameters?: (before: never, after: never) => string[];
   /** An activity that collects a detailed observation for this runbook, passed to `decide` as `closer`. */
-  closerLook?: string;
+  detailActivity?: string;
   /** Builds the health check's input to `decide`, if that needs more than the standard input. */
-  question?: (asked: Question, more: AlsoSeen) => object;
+  healthCheckInput?: (asked: DecisionInput, more: ExtraObservations) => object;
   /** Whether this runbook's refusal best explains why no runbook repairs the findings. */
-  explains?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
+  explainsRefusal?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
   /** The health check does not propose the runbook while any of these findings is present. */
-  notBeside?: readonly string[];
+  blockedBy?: readonly string[];
   /** The runbook also repairs worker nodes, which the inventory does not list. */
-  alsoWorkers?: true;
+  includesWorkers?: true;
   /** If several nodes are affected, the runbook starts with the first. Other runbooks refuse. */
   oneAfterAnother?: true;
 }
 
 /** The result of completing the whole plan. */
-export interface Achieved {
+export interface PlanResult {
   sentence: string;
-  owed?: Owed;
+  owed?: RequiredFollowUp;
   /** Working on a temporary credential or with one member missing, so not reported as recovered. */
   serving?: true;
   handOver?: string;
 }
 
 /** The input to a runbook's decision. */
-export interface Question<Look = Observation, Limits = Policy> {
+export interface DecisionInput<Look = Observation, Limits = Policy> {
   observation: Look;
   /** The runbook's detailed observation, if it has one. */
   closer?: unknown;
@@ -77,7 +77,7 @@ export interface Question<Look = Observation, Limits = Policy> {
 }
 
 /** Additional observations from the health check. */
-export interface AlsoSeen {
+export interface ExtraObservations {
   /** Only set if the etcd members were inspected; otherwise there is no finding for `EtcdRecovery` to repair. */
   etcd?: EtcdObservation;
   etcdPolicy: EtcdPolicy;

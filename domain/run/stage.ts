@@ -1,42 +1,42 @@
 import type { Plan } from './plan.ts';
 
 /** The operations available to a step. The run itself handles approvals, pauses, failures and Resets. */
-export interface Stage<P extends Plan, Acts> {
+export interface StepContext<P extends Plan, Acts> {
   plan: P;
   /** How long the postconditions must hold. */
   soakMs: number;
   /** An integer that differs for each attempt at a step, even after a Reset. Activity retries keep the same value. */
   attempt: number;
   /** The runbook's activities, by name. */
-  do: Calls<Acts>;
+  activities: ActivityCalls<Acts>;
   /**
    * The only way to run an irreversible activity. `abortMeans` is what an abort still does afterwards; if absent, an
    * abort is refused.
    */
-  beyondReturn<T>(act: () => Promise<T>, abortMeans?: string): Promise<T>;
+  pastPointOfNoReturn<T>(act: () => Promise<T>, abortMeans?: string): Promise<T>;
   /** Returns the callback's result. If recoveries were paused in the meantime, calls it again first. */
-  unpaused<T>(look: () => Promise<T>): Promise<T>;
+  recheckAfterPause<T>(look: () => Promise<T>): Promise<T>;
   /** Adds a line to the run's timeline, for steps with several phases. */
-  tell(sentence: string): void;
+  log(sentence: string): void;
   /** Shows on the run's page what the run intentionally leaves behind, keyed by `what`. Undefined clears the entry. */
   keep(what: string, sentence: string | undefined): void;
   /** Creates an error that blocks the step until a user decides. `type` defaults to `PreconditionFailed`. */
   fail(because: string, type?: string): Error;
   /** Describes an activity's error. `notStarted`: no attempt changed anything. */
-  failureOf(error: unknown): { type: string; message: string; notStarted?: true };
+  describeFailure(error: unknown): { type: string; message: string; notStarted?: true };
 }
 
 /** The members that a runbook adds to `StepContext`. */
-export type OwnStage<S> = Omit<S, keyof Stage<Plan, unknown>>;
+export type RunbookContext<S> = Omit<S, keyof StepContext<Plan, unknown>>;
 
-type Calls<Acts> = {
+type ActivityCalls<Acts> = {
   [Name in keyof Acts]: Acts[Name] extends (input: infer Input) => infer Result
-    ? (input: Input, takes?: Takes) => Result
+    ? (input: Input, timeouts?: StepTimeouts) => Result
     : never;
 };
 
 /** Overrides an activity's default timeouts and retry policy. */
-export interface Takes {
+export interface StepTimeouts {
   /** The activity's role within its step, shown in Temporal's timeline. */
   note?: string;
   startToCloseTimeout?: `${number}m`;

@@ -1,36 +1,36 @@
-import type { ActResult } from './acts.ts';
-import type { Change, Plan, PlanStep, RunPins } from './plan.ts';
+import type { ActivityResult } from './acts.ts';
+import type { Change, Plan, PlanStep, RunParameters } from './plan.ts';
 
 /**
  * One step of a runbook: when it is needed, the text that users approve, how it runs and rolls back, and advice for
  * when it fails. `Found` is the plan input; `S` is the step context.
  */
-export interface Step<Found extends { pins: RunPins }, S> {
+export interface Step<Found extends { pins: RunParameters }, S> {
   /** Never changes: approved plans and recorded histories contain it. */
   id: string;
   /** Plans the step once per name, with the name appended to the step ID: `conclude-0b1c2d3e4f50`. */
-  each?: (found: Found) => string[];
+  each?: (input: Found) => string[];
   /** Defaults to always. */
-  needed?: (found: Found) => boolean;
+  when?: (input: Found) => boolean;
   /** A short imperative title for lists. The step's description starts with the same verb and object. */
   title?: string | ((plan: Plan<string, Found['pins']>, name: string) => string);
-  text: (found: Found, name: string) => StepText;
+  text: (input: Found, name: string) => StepText;
   /** The step's node script. `alsoRuns` lists other scripts that the step or its rollback runs. */
   script?: string;
   alsoRuns?: readonly string[];
   /** A verification step: it only observes, and its findings verify the recovery. */
   verifies?: true;
-  act: (stage: S, name: string) => Promise<ActResult>;
-  undo?: (stage: S) => Promise<UndoReport>;
+  run: (stage: S, name: string) => Promise<ActivityResult>;
+  rollback?: (stage: S) => Promise<RollbackResult>;
   /** The step is rolled back even after the point of no return. */
-  undoAfterReturn?: true;
+  alwaysRollBack?: true;
   /** Advice for resolving a failure of this step. Defaults to generic advice. */
   advice?: (plan: Plan<string, Found['pins']>, errorType: string) => string | undefined;
   /**
    * After one of the `after` errors (default: any), a retry restarts from the first `from` step in the plan. `patch` is
    * the `patched()` ID if an earlier release lacked this rule, so that runs retried under that release still replay.
    */
-  startsOver?: { from: readonly string[]; after?: readonly string[]; patch?: string };
+  retryFrom?: { from: readonly string[]; after?: readonly string[]; patch?: string };
 }
 
 /** A step's user-facing text. The defaults suit a read-only step. */
@@ -40,35 +40,35 @@ export type StepText = Pick<PlanStep, 'sentence' | 'proof'> &
   };
 
 /** `kept`: the step's change must stay in place, and the sentence explains why. */
-export interface UndoReport extends ActResult {
+export interface RollbackResult extends ActivityResult {
   kept?: true;
 }
 
 /** The steps needed for this input, as shown in the plan. */
-export function planSteps<Found extends { pins: RunPins }>(
+export function planSteps<Found extends { pins: RunParameters }>(
   steps: readonly Step<Found, never>[],
-  found: Found,
+  input: Found,
   target: string,
 ): PlanStep[] {
   return steps
-    .filter(({ needed }) => needed?.(found) ?? true)
-    .flatMap((step) => (step.each?.(found) ?? ['']).map((name) => planStep(step, found, target, name)));
+    .filter(({ when }) => when?.(input) ?? true)
+    .flatMap((step) => (step.each?.(input) ?? ['']).map((name) => planStep(step, input, target, name)));
 }
 
-function planStep<Found extends { pins: RunPins }>(
+function planStep<Found extends { pins: RunParameters }>(
   { id, text, script, verifies }: Step<Found, never>,
-  found: Found,
+  input: Found,
   target: string,
   name: string,
 ): PlanStep {
-  const sha256 = script === undefined ? undefined : found.pins.scripts[script];
-  const { changes = [], ...told } = text(found, name);
+  const sha256 = script === undefined ? undefined : input.pins.scripts[script];
+  const { changes = [], ...details } = text(input, name);
   return {
     id: name === '' ? id : `${id}-${name}`,
     target,
     risk: 'reversible',
     ...(verifies ? { undo: 'not needed: the step is read-only' } : {}),
-    ...told,
+    ...details,
     changes: [changes].flat(),
     // The hash is always present: without it the runbook refuses, because the approval would not cover the code.
     ...(script === undefined || sha256 === undefined ? {} : { script: { name: script, sha256 } }),

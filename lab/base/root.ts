@@ -64,14 +64,14 @@ async function buildDebian(root: string, step: Step, signal?: AbortSignal): Prom
     step.update('configuring');
     await configure(root, signal);
   } catch (error) {
-    throw explained(error);
+    throw withAdvice(error);
   } finally {
     await rm(work, { recursive: true, force: true });
   }
 }
 
 /** Packages to install and installation options. */
-interface Selection {
+interface PackageSelection {
   variant: 'minbase' | 'essential';
   packages: readonly string[];
   env?: NodeJS.ProcessEnv;
@@ -84,7 +84,7 @@ export async function mmdebstrap(
   sources: string,
   step: Step,
   signal?: AbortSignal,
-  { variant, packages, env }: Selection = { variant: 'minbase', packages: recipe.PACKAGES },
+  { variant, packages, env }: PackageSelection = { variant: 'minbase', packages: recipe.PACKAGES },
 ): Promise<void> {
   const tools = join(work, 'tools', 'usr', 'bin');
   const exclude = recipe.EXCLUDED.map((path) => `--dpkgopt=path-exclude=${path}`);
@@ -100,12 +100,12 @@ export async function mmdebstrap(
   ];
   const wanted = [`--include=${packages.join(',')}`, ...exclude];
   await mustRun([...contained, ...command, ...wanted, recipe.SUITE, root, sources], {
-    dieWithUs: true,
+    dieWithParent: true,
     env: { ...aptProxies(), ...env, TMPDIR: work, PATH: `${tools}:${process.env['PATH']}` },
     signal,
     onLine: (line) => {
-      const doing = packageProgress(line);
-      if (doing) step.update(doing);
+      const detail = packageProgress(line);
+      if (detail) step.update(detail);
     },
   });
 }
@@ -147,7 +147,7 @@ async function removeMatching(root: string, pattern: string): Promise<void> {
 }
 
 /** Adds troubleshooting advice to common errors. */
-export function explained(error: unknown): unknown {
+export function withAdvice(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
   if (/NO_PUBKEY|not signed/.test(error.message)) {
     return new Error(

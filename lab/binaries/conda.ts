@@ -42,7 +42,7 @@ async function install(out: string, signal: AbortSignal | undefined): Promise<vo
   const flags = ['--yes', '--quiet', '--no-deps', '--override-channels', '--channel', 'conda-forge'];
   try {
     await mustRun(['micromamba', 'create', '--root-prefix', root, '--prefix', prefix, ...flags, ...specs], {
-      dieWithUs: true,
+      dieWithParent: true,
       signal,
     });
     for (const [name, expected] of Object.entries(PACKAGES)) {

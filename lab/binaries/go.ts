@@ -57,9 +57,9 @@ async function withCaches(
   try {
     await work(caches, options);
   } catch (error) {
-    if (isDiskFull(error)) throw new Error(fullSentence(build, caches), { cause: error });
-    const why = unreachable(error);
-    throw why === undefined ? error : new Error(offlineSentence(build, why), { cause: error });
+    if (isDiskFull(error)) throw new Error(diskFullMessage(build, caches), { cause: error });
+    const why = networkErrorOf(error);
+    throw why === undefined ? error : new Error(offlineMessage(build, why), { cause: error });
   }
 }
 
@@ -85,7 +85,7 @@ async function compile(
   await mkdir(out, { recursive: true });
   await mustRun(['go', 'build', '-v', ...buildFlags(build.variables), '-o', `${out}/`, ...packages], {
     ...options,
-    dieWithUs: true,
+    dieWithParent: true,
     onLine: count,
   });
 }
@@ -158,19 +158,19 @@ async function goCaches(options: RunOptions): Promise<GoCaches> {
 }
 
 /** Extracts the network error from a failed module download: "lookup proxy.example: no such host". */
-export function unreachable(error: unknown): string | undefined {
+export function networkErrorOf(error: unknown): string | undefined {
   const message = error instanceof Error ? error.message : '';
   return /: ((?:dial tcp|proxyconnect|net\/http|context deadline)[^\n]*)/.exec(message)?.[1];
 }
 
-function offlineSentence({ what }: GoBuild, why: string): string {
+function offlineMessage({ what }: GoBuild, why: string): string {
   return (
     `Cannot download the Go modules for ${what}: ${why}. Check the network, and HTTPS_PROXY or GOPROXY if you use ` +
     'a proxy, then run the same command again to resume.'
   );
 }
 
-function fullSentence(build: GoBuild, { GOCACHE, GOMODCACHE }: GoCaches): string {
+function diskFullMessage(build: GoBuild, { GOCACHE, GOMODCACHE }: GoCaches): string {
   return (
     `The disk filled up while building ${build.what}. ` +
     `Go's caches are in ${GOCACHE} and ${GOMODCACHE}, and build output is in ${cacheDir()}. ` +

@@ -7,7 +7,7 @@ import { addressOf, apiIntName, type LabSettings, LOGIN_USER, MASTERS } from '..
 import { type Api, apiUrl } from './api/client.ts';
 import type { ClusterPki } from './certificates/cluster-pki.ts';
 import { kubeconfig } from './node-files/kubeconfig.ts';
-import { snapshotPlace } from './snapshot-key.ts';
+import { snapshotSettings } from './snapshot-key.ts';
 
 /** The only identity that the runbooks use; its roles are in deploy/rbac. */
 const CPR_NAMESPACE = 'control-plane-recovery';
@@ -34,7 +34,7 @@ export async function makeIdentity(
   await kubectl(['apply', '-f', rbacDir]);
   const token = await mintToken(api);
   writeKubeconfig(settings, pki, token);
-  writeFileSync(inventoryPath(settings), inventory(settings, await snapshotPlace(settings)));
+  writeFileSync(inventoryPath(settings), inventory(settings, await snapshotSettings(settings)));
 }
 
 function requireRbac(dir: string): void {
@@ -66,7 +66,7 @@ function writeKubeconfig(settings: LabSettings, pki: ClusterPki, token: string):
 }
 
 /** The lab's `clusters.yaml`, with short timeouts. */
-function inventory(settings: LabSettings, snapshots: Awaited<ReturnType<typeof snapshotPlace>>): string {
+function inventory(settings: LabSettings, snapshots: Awaited<ReturnType<typeof snapshotSettings>>): string {
   const masters = MASTERS.map((node) => [node, { address: addressOf(settings, node) }] as const);
   return stringify(
     {

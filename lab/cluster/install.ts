@@ -22,7 +22,7 @@ export async function install(lab: Lab, progress: Progress, signal: AbortSignal 
   await wait(`API ready behind ${apiIntName(lab.settings)}`, () => apiReady(lab), '15 s');
   await repeat('namespaces, roles and the bootstrap account', () => makeObjects(lab, signal));
   await wait('three nodes Ready', () => approving(lab, () => notReady(lab.api, lab.masters)), '15 s');
-  await repeat('role labels set, etcd bootstrap disabled', () => settle(lab));
+  await repeat('role labels set, etcd bootstrap disabled', () => finishBootstrap(lab));
   await wait('twelve mirror pods Ready', () => approving(lab, () => missingMirrorPods(lab.api, 12)), '10 s');
   await wait(
     'kubelet serving certificates approved',
@@ -69,7 +69,7 @@ async function makeObjects(lab: Lab, signal: AbortSignal | undefined): Promise<v
   for (const node of lab.masters) await lab.sh(node, ['systemctl', 'restart', '--no-block', 'kubelet']);
 }
 
-async function settle(lab: Lab): Promise<void> {
+async function finishBootstrap(lab: Lab): Promise<void> {
   const roles = { 'node-role.kubernetes.io/master': '', 'node-role.kubernetes.io/control-plane': '' };
   for (const node of lab.masters) {
     await lab.api.send('PATCH', `/api/v1/nodes/${node}`, { metadata: { labels: roles } });

@@ -12,7 +12,7 @@ function snapshotKeyPath(settings: LabSettings): string {
 }
 
 /** The `snapshots` section of the lab's inventory. Generates the key pair on first use. */
-export async function snapshotPlace(
+export async function snapshotSettings(
   settings: LabSettings,
 ): Promise<{ directory: string; recipient: string; keep: number }> {
   const file = snapshotKeyPath(settings);

@@ -1,4 +1,4 @@
-import { etcdAddressChangeFast, etcdAddressChangeMidRollOut } from './etcd/address-change-timing.ts';
+import { etcdAddressChangeFast, etcdAddressChangeMidRollout } from './etcd/address-change-timing.ts';
 import { etcdAddressChange } from './etcd/address-change.ts';
 import { allAddressesChanged } from './etcd/all-addresses.ts';
 import { etcdBadCertificate } from './etcd/bad-certificate.ts';
@@ -15,7 +15,7 @@ import { kubeletAdminIdentity } from './kubelet/admin-identity.ts';
 import { allMastersExpired } from './kubelet/all-masters-expired.ts';
 import { allMastersOff, clusterOff } from './kubelet/all-masters-off.ts';
 import { kubeletAnonymous } from './kubelet/anonymous.ts';
-import { apiOutOfReach } from './kubelet/api-out-of-reach.ts';
+import { apiUnreachableFaults } from './kubelet/api-out-of-reach.ts';
 import { bootstrapAbsent, bootstrapRejected } from './kubelet/bootstrap-credential.ts';
 import { bootstrapSecretMissing } from './kubelet/bootstrap-secret-missing.ts';
 import { kubeletBusy } from './kubelet/busy.ts';
@@ -49,7 +49,7 @@ export const faults: readonly Fault[] = [
   runtimeHung,
   apiConnectionFrozen,
   kubeletBusy,
-  ...apiOutOfReach,
+  ...apiUnreachableFaults,
   ...kubeletCertificates,
   kubeletRequestsPending,
   kubeletServingPending,
@@ -80,7 +80,7 @@ export const faults: readonly Fault[] = [
   etcdSplit,
   etcdAddressChange,
   etcdAddressChangeFast,
-  etcdAddressChangeMidRollOut,
+  etcdAddressChangeMidRollout,
   allAddressesChanged,
   etcdDataLost,
   etcdDataCorrupt,

@@ -21,7 +21,7 @@ export async function explainFullDisk(
   } catch (error) {
     await rm(path, { recursive: true, force: true });
     if (!isDiskFull(error)) throw error;
-    throw new DiskError(await fullSentence(what, path, needs), { cause: error });
+    throw new DiskError(await diskFullMessage(what, path, needs), { cause: error });
   }
 }
 
@@ -45,9 +45,9 @@ export async function requireSpace(
 
 /** Bytes available to this user on the file system of the nearest existing parent of `path`. */
 async function freeBytes(path: string): Promise<number> {
-  let place = path;
-  while (!existsSync(place) && dirname(place) !== place) place = dirname(place);
-  const { bavail, bsize } = await statfs(place);
+  let dir = path;
+  while (!existsSync(dir) && dirname(dir) !== dir) dir = dirname(dir);
+  const { bavail, bsize } = await statfs(dir);
   return bavail * bsize;
 }
 
@@ -82,7 +82,7 @@ function size(bytes: number): string {
   return `${Math.ceil(bytes / 1e6)} MB`;
 }
 
-async function fullSentence(what: string, path: string, needs: number | undefined): Promise<string> {
+async function diskFullMessage(what: string, path: string, needs: number | undefined): Promise<string> {
   const amount = needs === undefined ? '' : ` (it needs about ${size(needs)})`;
   const free = size(await freeBytes(path));
   return (

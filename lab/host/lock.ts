@@ -31,12 +31,12 @@ export async function withLock<T>(name: string, options: LockOptions, work: () =
 export async function isHeld(name: string): Promise<boolean> {
   if (process.platform !== 'linux') return false;
   const socket = connect(addressOf(name));
-  const isThere = await new Promise<boolean>((resolve) => {
+  const isConnected = await new Promise<boolean>((resolve) => {
     socket.on('connect', () => resolve(true));
     socket.on('error', () => resolve(false));
   });
   socket.destroy();
-  return isThere;
+  return isConnected;
 }
 
 function addressOf(name: string): string {
@@ -44,13 +44,13 @@ function addressOf(name: string): string {
 }
 
 async function acquire(address: string, options: LockOptions): Promise<Server> {
-  for (let told = false; ; told = true) {
+  for (let reported = false; ; reported = true) {
     options.signal?.throwIfAborted();
     const server = await listen(address, options.what);
     if (server) return server;
-    await waitForEnd(address, options.signal, (holder) => {
+    await waitForRelease(address, options.signal, (holder) => {
       // Do not report contention within this process.
-      if (told || holder.startsWith(`${process.pid} `)) return;
+      if (reported || holder.startsWith(`${process.pid} `)) return;
       options.progress.say(`Process ${holder} is already doing this; waiting for it to finish.`);
     });
   }
@@ -83,7 +83,7 @@ function listen(address: string, what: string): Promise<Server | undefined> {
 }
 
 /** Resolves once the holder has released the lock or exited. */
-function waitForEnd(
+function waitForRelease(
   address: string,
   signal: AbortSignal | undefined,
   onHolder: (holder: string) => void,

@@ -97,16 +97,16 @@ function plainReporter(output: Output, now: () => number): Progress {
     step(text, { usually } = {}) {
       const since = now();
       let lastLine = since;
-      let over = false;
+      let finished = false;
       output.write(`… ${text}${usually ? ` (usually ${usually})` : ''}\n`);
       const end = (mark: string, last: string) => {
-        if (over) return;
-        over = true;
+        if (finished) return;
+        finished = true;
         output.write(`${mark} ${last}, ${elapsed(now() - since)}\n`);
       };
       return {
         update(detail) {
-          if (over || now() - lastLine < PLAIN_REPEAT_MS) return;
+          if (finished || now() - lastLine < PLAIN_REPEAT_MS) return;
           lastLine = now();
           output.write(`  ${text}: ${detail}, ${elapsed(now() - since)}\n`);
         },

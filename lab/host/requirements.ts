@@ -33,7 +33,7 @@ export const LAB_COMMANDS: readonly HostCommand[] = [
 ];
 
 /** Explains why this machine cannot run the lab and how to fix it. Undefined if it can. */
-export function noLabHere(machine: Machine): string | undefined {
+export function unsupportedHostReason(machine: Machine): string | undefined {
   if (machine.platform !== 'linux') {
     return `The lab requires Linux, because its nodes are Linux namespaces; this machine runs ${machine.platform}. Use a Linux machine or virtual machine.`;
   }

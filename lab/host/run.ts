@@ -13,7 +13,7 @@ export interface RunOptions {
   /** Added to this process's environment. */
   env?: NodeJS.ProcessEnv;
   /** On Linux, kills the command even if this process gets `kill -9`. Use for long-running commands. */
-  dieWithUs?: boolean;
+  dieWithParent?: boolean;
   /** Called for each line of output. */
   onLine?: (line: string, stream: 'stdout' | 'stderr') => void;
 }
@@ -39,7 +39,7 @@ process.on('exit', () => running.forEach((pid) => killGroup(pid, 'SIGKILL')));
  * times out, or with the abort reason if `signal` aborts, once the whole process group has exited.
  */
 export async function run(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
-  const [command, ...args] = options.dieWithUs ? killedWithUs(argv) : argv;
+  const [command, ...args] = options.dieWithParent ? withParentDeathSignal(argv) : argv;
   if (command === undefined) throw new Error('run: no command given');
   options.signal?.throwIfAborted();
   const child = spawn(command, args, {
@@ -64,15 +64,15 @@ export async function mustRun(argv: readonly string[], options: RunOptions = {})
   return result;
 }
 
-function killedWithUs(argv: readonly string[]): readonly string[] {
+function withParentDeathSignal(argv: readonly string[]): readonly string[] {
   return existsSync(SETPRIV) ? [SETPRIV, '--pdeathsig', 'KILL', '--', ...argv] : argv;
 }
 
 function commandError(argv: readonly string[], result: RunResult): Error {
-  const said = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-STDERR_LINES_IN_ERROR);
+  const lastLines = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-STDERR_LINES_IN_ERROR);
   const how = result.killedBy ? `was killed by ${result.killedBy}` : `exited with code ${result.code}`;
   return new Error(
-    [`${shorten(argv.join(' '))} ${how}`, ...said.map((line) => `    ${line}`)].join('\n').trimEnd(),
+    [`${shorten(argv.join(' '))} ${how}`, ...lastLines.map((line) => `    ${line}`)].join('\n').trimEnd(),
   );
 }
 

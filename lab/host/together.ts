@@ -4,11 +4,11 @@
  */
 export async function together<T extends readonly unknown[]>(
   signal: AbortSignal | undefined,
-  works: { [K in keyof T]: (signal: AbortSignal) => Promise<T[K]> },
+  tasks: { [K in keyof T]: (signal: AbortSignal) => Promise<T[K]> },
 ): Promise<T> {
   const failed = new AbortController();
   const either = signal ? AbortSignal.any([signal, failed.signal]) : failed.signal;
-  const running = works.map(async (work) => {
+  const running = tasks.map(async (work) => {
     try {
       return await work(either);
     } catch (error) {

@@ -23,13 +23,13 @@ export async function waitUntil(
   const deadline = Date.now() + withinMs;
   for (;;) {
     signal?.throwIfAborted();
-    const answer = await probe().catch((error: unknown) => {
+    const result = await probe().catch((error: unknown) => {
       if (error instanceof PermanentFailure) throw error;
       return messageOf(error);
     });
-    if (answer === true) return;
+    if (result === true) return;
     if (Date.now() > deadline)
-      throw new Error(`${what}: timed out after ${withinMs / 1000} s; last seen: ${answer}`);
+      throw new Error(`${what}: timed out after ${withinMs / 1000} s; last seen: ${result}`);
     await sleep(everyMs, undefined, { signal });
   }
 }

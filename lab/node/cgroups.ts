@@ -48,8 +48,8 @@ export function makeCgroups(list: readonly Hierarchy[], lab: string, node: strin
     const parent = join(mountPoint, lab);
     mkdirSync(parent, { recursive: true });
     if (version === 'v2') {
-      handDownControllers(mountPoint);
-      handDownControllers(parent);
+      delegateControllers(mountPoint);
+      delegateControllers(parent);
     } else if (options.split(',').includes('cpuset')) {
       inheritCpuset(mountPoint, parent);
     }
@@ -58,7 +58,7 @@ export function makeCgroups(list: readonly Hierarchy[], lab: string, node: strin
 }
 
 /** v2: child cgroups have only the controllers that their parent delegates. */
-function handDownControllers(directory: string): void {
+function delegateControllers(directory: string): void {
   for (const controller of words(join(directory, 'cgroup.controllers'))) {
     try {
       writeFileSync(join(directory, 'cgroup.subtree_control'), `+${controller}`);

@@ -55,7 +55,7 @@ export async function restore(settings: LabSettings): Promise<void> {
     const path = join('/proc/sys', key);
     if (read(path) !== value) writeFileSync(path, value);
   }
-  for (const [root, before] of Object.entries(saved.subtreeControl)) takeBack(root, before.split(' '));
+  for (const [root, before] of Object.entries(saved.subtreeControl)) restoreControllers(root, before.split(' '));
   if (!saved.namedNamespaces) await unmountNamespaces();
   rmSync(file);
 }
@@ -66,7 +66,7 @@ async function unmountNamespaces(): Promise<void> {
   await run(['rmdir', NETNS_DIR]);
 }
 
-function takeBack(root: string, before: readonly string[]): void {
+function restoreControllers(root: string, before: readonly string[]): void {
   for (const controller of read(control(root)).split(' ').filter(Boolean)) {
     if (before.includes(controller)) continue;
     try {

@@ -40,10 +40,10 @@ export async function networkDown({ bridge, routingTable }: LabSettings): Promis
 /** Creates a node's network namespace, veth pair and address. The namespace is named so that it survives reboots. */
 export async function connectNode(settings: LabSettings, node: string): Promise<void> {
   const namespace = namespaceOf(settings, node);
-  const cable = cableOf(settings, node);
+  const veth = hostVethOf(settings, node);
   await ip('netns', 'add', namespace);
-  await ip('link', 'add', cable, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', namespace);
-  await ip('link', 'set', cable, 'master', settings.bridge, 'up');
+  await ip('link', 'add', veth, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', namespace);
+  await ip('link', 'set', veth, 'master', settings.bridge, 'up');
   await ip('-n', namespace, 'link', 'set', 'lo', 'up');
   await mustRun(['ip', 'netns', 'exec', namespace, 'sysctl', '-qw', ...NODE_SYSCTLS]);
   await ip('-n', namespace, 'link', 'set', 'eth0', 'up');
@@ -65,14 +65,14 @@ async function address(settings: LabSettings, node: string, to: string): Promise
 }
 
 /** Sets the host side of the node's link up or down. The node sees no change to its interface. */
-export async function plugCable(settings: LabSettings, node: string, state: 'up' | 'down'): Promise<void> {
-  await ip('link', 'set', cableOf(settings, node), state);
+export async function setLinkState(settings: LabSettings, node: string, state: 'up' | 'down'): Promise<void> {
+  await ip('link', 'set', hostVethOf(settings, node), state);
 }
 
 export async function disconnectNode(settings: LabSettings, node: string): Promise<void> {
   const namespace = namespaceOf(settings, node);
   if (existsSync(`/run/netns/${namespace}`)) await run(['ip', 'netns', 'del', namespace]);
-  await run(['ip', 'link', 'del', cableOf(settings, node)]);
+  await run(['ip', 'link', 'del', hostVethOf(settings, node)]);
 }
 
 export function namespaceOf({ prefix }: LabSettings, node: string): string {
@@ -80,7 +80,7 @@ export function namespaceOf({ prefix }: LabSettings, node: string): string {
 }
 
 /** The host end of a node's veth pair. Interface names are limited to 15 characters. */
-function cableOf({ prefix }: LabSettings, node: string): string {
+function hostVethOf({ prefix }: LabSettings, node: string): string {
   return `lv${createHash('sha256').update(`${prefix}-${node}`).digest('hex').slice(0, 8)}`;
 }
 

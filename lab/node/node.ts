@@ -74,14 +74,14 @@ export async function startNode(settings: LabSettings, node: string): Promise<vo
 }
 
 /** Simulates a power failure: all of the node's processes die immediately. Only data synced to disk survives. */
-export async function pullPlug(settings: LabSettings, node: string): Promise<void> {
+export async function cutPower(settings: LabSettings, node: string): Promise<void> {
   const init = initPid(settings, node);
   if (init !== undefined) process.kill(init, 'SIGKILL');
-  if (await ended(settings, node, 10_000)) return;
+  if (await waitForExit(settings, node, 10_000)) return;
   throw new Error(`${node} did not stop; its processes are in the cgroup ${settings.prefix}/${node}.`);
 }
 
-async function ended(settings: LabSettings, node: string, withinMs: number): Promise<boolean> {
+async function waitForExit(settings: LabSettings, node: string, withinMs: number): Promise<boolean> {
   const deadline = Date.now() + withinMs;
   while (supervisorPid(settings, node) !== undefined) {
     if (Date.now() > deadline) return false;

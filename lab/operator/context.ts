@@ -22,16 +22,16 @@ export interface Operator {
   cache: MemberCache;
   /** The latest member list, the error if listing failed, or undefined before the first attempt. */
   liveMembers(): readonly Member[] | string | undefined;
-  due: Due;
+  due: Debouncer;
 }
 
 /** True once the same `need` has persisted for `ms`. Passing undefined resets the timer. */
-export type Due = (what: string, need: string | undefined, ms: number) => boolean;
+export type Debouncer = (what: string, need: string | undefined, ms: number) => boolean;
 
 /** One controller sync: makes at most a few writes based on a view. After an error, it retries with the next view. */
 export type Sync = (view: View, operator: Operator) => Promise<void> | void;
 
-export function openDue(): Due {
+export function createDebouncer(): Debouncer {
   const needs = new Map<string, { need: string; since: number }>();
   return (what, need, ms) => {
     if (need === undefined) {
@@ -46,7 +46,7 @@ export function openDue(): Due {
 }
 
 /** Undefined while the member cache is being refreshed, in which case the controller waits. */
-export function askQuorumGuard(
+export function checkQuorumGuard(
   what: Guarded,
   view: View,
   operator: Operator,

@@ -1,6 +1,6 @@
 import { request } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { answerMessage } from '../cluster/api/client.ts';
+import { responseMessage } from '../cluster/api/client.ts';
 import { messageOf } from '../host/message.ts';
 import { hasStarted, type Member, type MemberHealth } from './rules/types.ts';
 
@@ -67,9 +67,9 @@ export function openEtcd(
       }
     },
     health: async (members) => {
-      const answers: MemberHealth[] = [];
-      for (const member of members) answers.push(await healthOf(credential, member));
-      return answers;
+      const results: MemberHealth[] = [];
+      for (const member of members) results.push(await healthOf(credential, member));
+      return results;
     },
     addLearner: (peerUrl) => any('/v3/cluster/member/add', { peerURLs: [peerUrl], isLearner: true }),
     promote: (id) => any('/v3/cluster/member/promote', { ID: id }),
@@ -124,7 +124,7 @@ function call(
       response.on('end', () => {
         const text = Buffer.concat(chunks).toString('utf8');
         if (response.statusCode === 200) resolve(JSON.parse(text));
-        else reject(problemOf(response.statusCode ?? 0, text));
+        else reject(errorOf(response.statusCode ?? 0, text));
       });
     });
     // Times out the whole request. The socket timeout resets with every byte.
@@ -136,7 +136,7 @@ function call(
 }
 
 /** If a member is unavailable (no leader, shutting down), another member may respond. Other errors are final. */
-function problemOf(status: number, text: string): Error {
-  const message = answerMessage(text);
+function errorOf(status: number, text: string): Error {
+  const message = responseMessage(text);
   return status === 503 || status === 504 ? new Error(message) : new EtcdError(message);
 }

@@ -49,14 +49,14 @@ function versionOf({ metadata }: Lease): number {
 export async function awaitRestart(lab: Lab, signal: AbortSignal): Promise<void> {
   let waitingSince = Date.now();
   while (!signal.aborted) {
-    const apiAnswers = await lab.api.get(LEASES).then(
+    const isApiUp = await lab.api.get(LEASES).then(
       () => true,
       () => false,
     );
     const containers = await operatorContainers(lab);
-    if (!apiAnswers)
+    if (!isApiUp)
       await Promise.allSettled(containers.map(({ node, id }) => lab.sh(node, ['crictl', 'stop', id])));
-    if (!apiAnswers || containers.length === 0) waitingSince = Date.now();
+    if (!isApiUp || containers.length === 0) waitingSince = Date.now();
     else if (Date.now() - waitingSince >= readDelays(lab.settings).operatorLeaseSeconds * 1000) return;
     await sleep(5000, undefined, { signal }).catch(() => {});
   }

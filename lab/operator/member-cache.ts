@@ -16,8 +16,8 @@ const RETRY_MS = 3_000;
 
 /** Retries sooner if listing the members fails. */
 export function memberCache(etcd: EtcdClient): MemberCache {
-  let answer: readonly MemberHealth[] | string | undefined;
-  const look = async (): Promise<readonly MemberHealth[] | string> => {
+  let cached: readonly MemberHealth[] | string | undefined;
+  const fetchHealth = async (): Promise<readonly MemberHealth[] | string> => {
     try {
       return await etcd.health(await etcd.members());
     } catch (error) {
@@ -25,12 +25,12 @@ export function memberCache(etcd: EtcdClient): MemberCache {
     }
   };
   return {
-    now: () => answer,
+    now: () => cached,
     async run(signal, isKnown) {
       while (!signal.aborted) {
-        answer = undefined;
-        if (isKnown()) answer = await look();
-        await sleep(Array.isArray(answer) ? REFRESH_MS : RETRY_MS, undefined, { signal }).catch(() => {});
+        cached = undefined;
+        if (isKnown()) cached = await fetchHealth();
+        await sleep(Array.isArray(cached) ? REFRESH_MS : RETRY_MS, undefined, { signal }).catch(() => {});
       }
     },
   };

@@ -19,7 +19,7 @@ export interface DataObject {
 
 export type DataKind = 'configmap' | 'secret';
 
-export interface Wanted {
+export interface DesiredObject {
   kind: DataKind;
   name: string;
   data: Content;
@@ -33,9 +33,9 @@ export function pathOf(kind: DataKind, name = ''): string {
 }
 
 /** Creates the object or replaces its content, and returns true if it wrote. `before` is the last version read. */
-export async function apply(api: Api, before: DataObject | undefined, wanted: Wanted): Promise<boolean> {
-  const { kind, name, data, annotations, labels, type } = wanted;
-  if (before && isCurrent(before, wanted)) return false;
+export async function apply(api: Api, before: DataObject | undefined, desired: DesiredObject): Promise<boolean> {
+  const { kind, name, data, annotations, labels, type } = desired;
+  if (before && isCurrent(before, desired)) return false;
   const metadata = {
     ...before?.metadata,
     name,
@@ -52,7 +52,7 @@ export async function apply(api: Api, before: DataObject | undefined, wanted: Wa
 
 const KINDS = { configmap: 'ConfigMap', secret: 'Secret' } as const;
 
-function isCurrent(before: DataObject, { data, annotations = {} }: Wanted): boolean {
+function isCurrent(before: DataObject, { data, annotations = {} }: DesiredObject): boolean {
   const same = Object.entries(annotations).every(
     ([key, value]) => before.metadata.annotations?.[key] === value,
   );

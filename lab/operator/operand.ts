@@ -50,7 +50,7 @@ export function operandOf({ metadata, spec, status = {} }: PodObject): Operand |
     etcdRunsNotReady: containers.some(
       ({ name, ready, state }) => name === 'etcd' && !ready && state?.running,
     ),
-    troubles: containers.flatMap((container) => troublesOf(metadata.name, container)),
+    failures: containers.flatMap((container) => failuresOf(metadata.name, container)),
     starting: containers.flatMap((container) => startingOf(metadata.name, container)),
   };
 }
@@ -62,7 +62,7 @@ function startingOf(pod: string, { name, ready, state }: ContainerStatus): strin
   return [`pod/${pod} container "${name}" started at ${since} is still not ready`];
 }
 
-function troublesOf(pod: string, { name, ready, state }: ContainerStatus): string[] {
+function failuresOf(pod: string, { name, ready, state }: ContainerStatus): string[] {
   const { waiting, terminated } = state ?? {};
   if (ready) return [];
   if (waiting && !STARTING.includes(waiting.reason ?? '')) {

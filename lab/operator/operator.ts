@@ -4,7 +4,7 @@ import type { ControlPlaneImages } from '../cluster/static-pods/pod.ts';
 import { messageOf } from '../host/message.ts';
 import type { Delays } from '../platform/delays.ts';
 import { repeat } from '../platform/loops.ts';
-import { openDue, type Operator, type Sync } from './context.ts';
+import { createDebouncer, type Operator, type Sync } from './context.ts';
 import { syncCertificates } from './controllers/certificates.ts';
 import { syncEndpoints } from './controllers/endpoints.ts';
 import { syncGuards } from './controllers/guard.ts';
@@ -96,7 +96,7 @@ function open(options: OperatorOptions, state: State): Operator {
     etcd,
     cache: memberCache(etcd),
     liveMembers: () => state.members,
-    due: openDue(),
+    due: createDebouncer(),
   };
 }
 

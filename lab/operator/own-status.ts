@@ -1,7 +1,7 @@
 import type { Api } from '../cluster/api/client.ts';
-import { QUIET, seconds, withCondition } from './rules/conditions.ts';
+import { CONSTANT_CONDITIONS, seconds, withCondition } from './rules/conditions.ts';
 import type { Profile } from './rules/profiles.ts';
-import type { Condition, NodeStatus, Verdict } from './rules/types.ts';
+import type { Condition, NodeStatus, ReportedCondition } from './rules/types.ts';
 
 export const ETCD = '/apis/operator.openshift.io/v1/etcds/cluster';
 
@@ -24,7 +24,7 @@ export interface OperatorStatus {
   conditions(): readonly Condition[];
   latest(): number;
   nodes(): readonly NodeStatus[];
-  report(...verdicts: Verdict[]): void;
+  report(...verdicts: ReportedCondition[]): void;
   setLatest(revision: number): void;
   setNodes(nodes: readonly NodeStatus[]): void;
   flush(api: Api): Promise<void>;
@@ -36,11 +36,11 @@ export function openStatus({ status }: EtcdResource, { zeroFields }: Profile): O
   let latest = status?.latestAvailableRevision ?? 0;
   let nodes = (status?.nodeStatuses ?? []).map(readNode);
   let written = '';
-  const report = (...verdicts: Verdict[]) => {
+  const report = (...verdicts: ReportedCondition[]) => {
     const now = seconds(new Date());
     for (const verdict of verdicts) conditions = withCondition(conditions, verdict, now);
   };
-  report(...QUIET);
+  report(...CONSTANT_CONDITIONS);
   return {
     conditions: () => conditions,
     latest: () => latest,

@@ -22,11 +22,11 @@ async function settled({ api, masters }: Lab): Promise<true | string> {
   const { status = {} } = await api.get<EtcdResource>(ETCD);
   const { latestAvailableRevision: latest = 0 } = status;
   const nodes = (status.nodeStatuses ?? []).map(readNode);
-  const made = await api.get(`/api/v1/namespaces/openshift-etcd/configmaps/revision-status-${latest}`).then(
+  const exists = await api.get(`/api/v1/namespaces/openshift-etcd/configmaps/revision-status-${latest}`).then(
     () => true,
     () => false,
   );
-  if (!made) return 'no revision yet';
+  if (!exists) return 'no revision yet';
   if (nodes.length === masters.length && isStable(nodes, latest)) return true;
   return nodes
     .map(({ nodeName, currentRevision }) => `${nodeName} is at revision ${currentRevision}`)

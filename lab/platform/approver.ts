@@ -11,25 +11,25 @@ import { listMachines, type MachineObject } from './machines.ts';
  * exec fail on the node. Never approves client CSRs of existing nodes; KubeletAuthRecovery handles those.
  */
 export function servingApprover(): Loop {
-  const told = new Set<string>();
+  const logged = new Set<string>();
   return {
     name: 'machine-approver',
     everyMs: 1000,
     async step({ lab, now, log }) {
       const delay = readDelays(lab.settings).servingApprovedAfterSeconds;
       if (delay === 'never') return;
-      const isDue = ({ createdAt }: Csr) => now.getTime() - Date.parse(createdAt) >= delay * 1000;
-      const pending = newestPerNode(await listCsrs(lab.api)).filter((csr) => csr.pending && isDue(csr));
+      const hasDelayElapsed = ({ createdAt }: Csr) => now.getTime() - Date.parse(createdAt) >= delay * 1000;
+      const pending = newestPerNode(await listCsrs(lab.api)).filter((csr) => csr.pending && hasDelayElapsed(csr));
       if (pending.length === 0) return;
       const machines = await listMachines(lab.api);
       for (const csr of pending) {
-        const objection = whyNot(csr, machines);
-        if (objection === undefined) {
+        const reason = reasonNotToApprove(csr, machines);
+        if (reason === undefined) {
           await approve(lab.api, csr);
           log(`approved ${csr.name} for ${csr.node}`);
-        } else if (!told.has(`${csr.name} ${objection}`)) {
-          told.add(`${csr.name} ${objection}`);
-          log(`left ${csr.name} pending: ${objection}`);
+        } else if (!logged.has(`${csr.name} ${reason}`)) {
+          logged.add(`${csr.name} ${reason}`);
+          log(`left ${csr.name} pending: ${reason}`);
         }
       }
     },
@@ -43,7 +43,7 @@ function newestPerNode(newestFirst: readonly Csr[]): Csr[] {
 }
 
 /** Why a serving CSR cannot be approved, or undefined if it can. */
-export function whyNot(csr: Csr, machines: readonly MachineObject[]): string | undefined {
+export function reasonNotToApprove(csr: Csr, machines: readonly MachineObject[]): string | undefined {
   if (csr.node === undefined) return 'its subject is not a node';
   if (csr.requester !== `system:node:${csr.node}`)
     return `${csr.requester} requested a certificate for ${csr.node}`;

@@ -34,14 +34,14 @@ export async function runLoops(loops: readonly Loop[], { lab, signal, write }: L
   );
 }
 
-interface Repeated {
+interface RepeatOptions {
   everyMs: number;
   signal: AbortSignal;
   log: (text: string) => void;
 }
 
 /** Repeats `work` until the signal aborts. Logs each new error, and the first success after an error. */
-export async function repeat(work: () => Promise<void>, { everyMs, signal, log }: Repeated): Promise<void> {
+export async function repeat(work: () => Promise<void>, { everyMs, signal, log }: RepeatOptions): Promise<void> {
   let lastError = '';
   while (!signal.aborted) {
     try {

@@ -16,7 +16,7 @@ function write(line: string): void {
 }
 
 /** Restarts an operator that fails, as its Deployment would. */
-async function whileWanted(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
+async function keepRunning(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
   while (!signal.aborted) {
     await work().catch((error: unknown) =>
       write(`${new Date().toISOString()} etcd-operator failed: ${String(error)}`),
@@ -36,10 +36,10 @@ async function main(): Promise<void> {
   const watch = setInterval(() => existsSync(lab.dir) || stop.abort(), 2000);
   const { signal } = stop;
   const loops = [machineStatusFollower(), servingApprover(), staticPodOperatorsFollower(), workerLeases()];
-  const playsOperator = lab.etcdOperator === 'stand-in';
+  const usesStandIn = lab.etcdOperator === 'stand-in';
   await Promise.all([
     runLoops(loops, { lab, signal, write }),
-    playsOperator && whileWanted(signal, () => runEtcdOperator({ lab, profile, signal, write })),
+    usesStandIn && keepRunning(signal, () => runEtcdOperator({ lab, profile, signal, write })),
   ]);
   clearInterval(watch);
 }

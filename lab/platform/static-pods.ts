@@ -3,7 +3,7 @@ import type { Api } from '../cluster/api/client.ts';
 import { type MirrorPod, mirrorPods } from '../cluster/api/health.ts';
 import { clusterOperatorConditions } from '../operator/rules/cluster-operator.ts';
 import { guardCondition, nodesCondition, seconds, withCondition } from '../operator/rules/conditions.ts';
-import type { Condition, Master, Verdict } from '../operator/rules/types.ts';
+import type { Condition, Master, ReportedCondition } from '../operator/rules/types.ts';
 import { masterOf, MASTERS, type NodeObject } from '../operator/view.ts';
 import type { Loop } from './loops.ts';
 import { CLUSTER_OPERATORS } from './objects/cluster.ts';
@@ -31,7 +31,7 @@ export function staticPodOperatorsFollower(): Loop {
         const own = await report(
           api,
           `${operatorObjects(operator)}/cluster`,
-          verdicts(masters, operands),
+          operatorConditions(masters, operands),
           now,
         );
         const summary = clusterOperatorConditions(own, now, INERTIA_MS);
@@ -42,7 +42,7 @@ export function staticPodOperatorsFollower(): Loop {
 }
 
 /** Conditions of an operator's own resource, from its masters and the mirror pods of its operand. */
-export function verdicts(masters: readonly Master[], operands: readonly MirrorPod[]): Verdict[] {
+export function operatorConditions(masters: readonly Master[], operands: readonly MirrorPod[]): ReportedCondition[] {
   // Ignore missing operands on nodes that are not Ready: an anonymous kubelet shows only in the node condition.
   const ready = masters.filter((master) => master.ready);
   const active = operands.filter((operand) => operand.ready).length;
@@ -62,12 +62,12 @@ export function verdicts(masters: readonly Master[], operands: readonly MirrorPo
       message: `${active} nodes are active; ${atRevision}`,
     },
     { type: 'UnsupportedConfigOverridesUpgradeable', status: 'True', reason: 'NoUnsupportedConfigOverrides' },
-    ...QUIET.map((type): Verdict => ({ type, status: 'False', reason: 'AsExpected' })),
+    ...CONSTANT_CONDITION_TYPES.map((type): ReportedCondition => ({ type, status: 'False', reason: 'AsExpected' })),
   ];
 }
 
 /** These never change in the lab, but a recovery reads them. */
-const QUIET = [
+const CONSTANT_CONDITION_TYPES = [
   'InstallerPodPendingDegraded',
   'InstallerPodContainerWaitingDegraded',
   'InstallerPodNetworkingDegraded',
@@ -81,7 +81,7 @@ const QUIET = [
 async function report(
   api: Api,
   path: string,
-  verdict: readonly Verdict[],
+  verdict: readonly ReportedCondition[],
   now: Date,
 ): Promise<readonly Condition[]> {
   const { status } = await api.get<{ status?: { conditions?: Condition[] } }>(path);

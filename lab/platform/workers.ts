@@ -5,7 +5,7 @@ import type { Loop } from './loops.ts';
 const NODES = '/api/v1/nodes';
 const WORKER = 'node-role.kubernetes.io/worker';
 /** Labels fake Nodes, which have no machine or kubelet. */
-const PLAYED = 'lab.test/played';
+const FAKE_NODE_LABEL = 'lab.test/played';
 const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
 /** A kubelet's lease duration. */
 const LEASE_SECONDS = 40;
@@ -15,7 +15,7 @@ export async function makeCordonedWorker(api: Api, name: string): Promise<void> 
   await create(api, NODES, {
     apiVersion: 'v1',
     kind: 'Node',
-    metadata: { name, labels: { [WORKER]: '', [PLAYED]: '', 'kubernetes.io/hostname': name } },
+    metadata: { name, labels: { [WORKER]: '', [FAKE_NODE_LABEL]: '', 'kubernetes.io/hostname': name } },
     spec: { unschedulable: true },
   });
   const now = seconds(new Date());
@@ -42,7 +42,7 @@ export function workerLeases(): Loop {
     everyMs: 10_000,
     async step({ lab: { api }, now }) {
       const { items } = await api.get<{ items: { metadata: { name: string } }[] }>(
-        `${NODES}?labelSelector=${encodeURIComponent(PLAYED)}`,
+        `${NODES}?labelSelector=${encodeURIComponent(FAKE_NODE_LABEL)}`,
       );
       for (const { metadata } of items) {
         const { name } = metadata;

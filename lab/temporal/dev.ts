@@ -7,13 +7,13 @@ import { cacheDir } from '../host/cache.ts';
 import { withLock } from '../host/lock.ts';
 import { during, type Progress, silentProgress } from '../host/progress.ts';
 import { resolveTemporalBinary } from './binary.ts';
-import { devServerAt } from './dev-place.ts';
+import { devServerLockName } from './dev-place.ts';
 import { isFree } from './ports.ts';
 import { keepClosedRuns } from './retention.ts';
 import { startTemporalServer, type TemporalServer } from './server.ts';
 
 /** The default ports of every Temporal client. */
-const usualPorts = { grpc: 7233, ui: 8233 };
+const defaultPorts = { grpc: 7233, ui: 8233 };
 
 export interface DevOptions {
   inventory: Inventory;
@@ -28,10 +28,10 @@ export interface DevOptions {
   /** Stops the worker, then the server. */
   signal: AbortSignal;
   /** Called once, when runs can be started. */
-  onReady?: (dev: DevPlace) => void;
+  onReady?: (dev: DevServerInfo) => void;
 }
 
-export interface DevPlace {
+export interface DevServerInfo {
   /** `127.0.0.1:7233` */
   address: string;
   /** `http://127.0.0.1:8233` */
@@ -45,12 +45,12 @@ export interface DevPlace {
  */
 export async function runDev(options: DevOptions): Promise<void> {
   const dbFile = options.dbFile ?? join(cacheDir(), 'temporal', 'dev.db');
-  await alone(dbFile, () => serve({ ...options, dbFile }));
+  await withDatabaseLock(dbFile, () => serve({ ...options, dbFile }));
 }
 
 /** Connection details for use in another terminal. */
-export function describeDev({ address, uiUrl, inventory }: DevPlace): string {
-  const usual = address.endsWith(`:${usualPorts.grpc}`) && uiUrl.endsWith(`:${usualPorts.ui}`);
+export function describeDev({ address, uiUrl, inventory }: DevServerInfo): string {
+  const usual = address.endsWith(`:${defaultPorts.grpc}`) && uiUrl.endsWith(`:${defaultPorts.ui}`);
   return [
     `Temporal   ${address}`,
     `Web UI     ${uiUrl}`,
@@ -65,7 +65,7 @@ export function describeDev({ address, uiUrl, inventory }: DevPlace): string {
 async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
   const { progress, signal, dbFile } = options;
   const binary = await resolveTemporalBinary({ progress, signal });
-  const ports = options.ports ?? (await usualIfFree());
+  const ports = options.ports ?? (await defaultPortsIfFree());
   const server = await during(progress, 'Starting Temporal', () =>
     startTemporalServer({ binary, dbFile, durable: true, signal, ...(ports ? { ports } : {}) }),
   );
@@ -77,7 +77,7 @@ async function serve(options: DevOptions & { dbFile: string }): Promise<void> {
     throw new Error(`The Temporal server ${how}; its log is ${server.logFile}`);
   });
   const held = { what: 'the dev server', progress: silentProgress() };
-  const working = withLock(devServerAt(server.address), held, async () => {
+  const working = withLock(devServerLockName(server.address), held, async () => {
     await keepClosedRuns(server.address);
     await work(options, server, worker.signal);
   });
@@ -103,13 +103,13 @@ async function work(options: DevOptions, server: TemporalServer, signal: AbortSi
   });
 }
 
-async function usualIfFree(): Promise<{ grpc: number; ui: number } | undefined> {
-  const free = await Promise.all([isFree(usualPorts.grpc), isFree(usualPorts.ui)]);
-  return free.every(Boolean) ? usualPorts : undefined;
+async function defaultPortsIfFree(): Promise<{ grpc: number; ui: number } | undefined> {
+  const free = await Promise.all([isFree(defaultPorts.grpc), isFree(defaultPorts.ui)]);
+  return free.every(Boolean) ? defaultPorts : undefined;
 }
 
 /** Two servers would corrupt the database, so a second server fails immediately and reports the first one's PID. */
-function alone(dbFile: string, run: () => Promise<void>): Promise<void> {
+function withDatabaseLock(dbFile: string, run: () => Promise<void>): Promise<void> {
   const other = new AbortController();
   const say = (text: string) => {
     const holder = /Process (\d+)/.exec(text)?.[1] ?? 'unknown';

@@ -21,7 +21,7 @@ export async function untilHealthy(
     try {
       await listening(server.address);
       await serving(server.address);
-      await showsPage(server.uiUrl);
+      await checkWebUi(server.uiUrl);
       return;
     } catch (error) {
       missing = error;
@@ -57,7 +57,7 @@ async function serving(address: string): Promise<void> {
   }
 }
 
-async function showsPage(uiUrl: string): Promise<void> {
+async function checkWebUi(uiUrl: string): Promise<void> {
   const response = await fetch(uiUrl, { signal: AbortSignal.timeout(2_000) });
   await response.body?.cancel();
   if (!response.ok) throw new Error(`the Web UI at ${uiUrl} returned ${response.status}`);

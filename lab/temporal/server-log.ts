@@ -13,9 +13,9 @@ export async function portWasTaken(logFile: string): Promise<boolean> {
 /** Why a server did not start: the first error in its log, and the last lines. */
 export async function startFailure(logFile: string, how: string): Promise<string> {
   const lines = await linesOf(logFile);
-  const complaint = lines.find((line) => /level=ERROR|^(Error|panic):/.test(line));
+  const firstError = lines.find((line) => /level=ERROR|^(Error|panic):/.test(line));
   const end = lines.slice(-lastLines);
-  const shown = complaint === undefined || end.includes(complaint) ? end : [complaint, '…', ...end];
+  const shown = firstError === undefined || end.includes(firstError) ? end : [firstError, '…', ...end];
   return [`The Temporal server ${how} before it was ready; its log ${logFile} ends with:`, ...shown].join(
     '\n    ',
   );

@@ -51,7 +51,7 @@ export async function startTemporalServer(options: TemporalServerOptions): Promi
     const [grpc = 0, ui = 0] = options.ports ? [options.ports.grpc, options.ports.ui] : await freePorts(2);
     const server = await launch(options, { grpc, ui });
     try {
-      await untilItServes(server, options.signal);
+      await waitUntilReady(server, options.signal);
       return server;
     } catch (error) {
       await server.stop();
@@ -62,7 +62,7 @@ export async function startTemporalServer(options: TemporalServerOptions): Promi
   }
 }
 
-async function untilItServes(server: TemporalServer, signal: AbortSignal | undefined): Promise<void> {
+async function waitUntilReady(server: TemporalServer, signal: AbortSignal | undefined): Promise<void> {
   const decided = new AbortController();
   const ended = server.ended.then(async (how) => {
     if (!decided.signal.aborted) throw new Error(await startFailure(server.logFile, how));
@@ -92,7 +92,7 @@ async function launch(
     },
   );
   await log.close();
-  const ended = endOf(child);
+  const ended = exitOf(child);
   const pid = child.pid ?? 0;
   const stop = () => end(child, ended, options.durable);
   // This process may exit without calling `stop()`. The server then exits too.
@@ -126,7 +126,7 @@ function command(options: TemporalServerOptions, ports: { grpc: number; ui: numb
   return [options.binary, 'server', 'start-dev', ...args];
 }
 
-function endOf(child: ChildProcess): Promise<string> {
+function exitOf(child: ChildProcess): Promise<string> {
   return new Promise((resolve) => {
     child.once('error', (error) => resolve(`cannot be started: ${error.message}`));
     child.once('exit', (code, killedBy) => {

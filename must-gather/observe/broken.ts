@@ -3,7 +3,7 @@ import {
   parseMirrorPods,
   parseNode,
   parseOperatorPods,
-  parseWaiting,
+  parsePendingCsrs,
 } from '../../activities/cluster/parse-objects.ts';
 import { parseEtcdPod, parseMachine, parseNode as parseMaster } from '../../activities/etcd/parse/master.ts';
 import { messageOf } from '../../activities/failure.ts';
@@ -37,7 +37,7 @@ const health = { machineChecks: [], nodeChecks: [], machineLabels: undefined, no
 
 const parsers: { [K in Kind]: (object: Objects[K]) => unknown } = {
   BareMetalHost: (host) => parseHosts([host]),
-  CertificateSigningRequest: (request) => [parseCsr(request), parseWaiting([request])],
+  CertificateSigningRequest: (request) => [parseCsr(request), parsePendingCsrs([request])],
   ClusterOperator: parseClusterOperator,
   // Its parser reports missing fields itself; a cluster being installed has no history yet.
   ClusterVersion: () => {},

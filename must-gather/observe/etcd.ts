@@ -13,7 +13,7 @@ import type { EtcdMaster, EtcdObservation } from '../../domain/cluster/etcd/obse
 import type { MasterObservation, Observation } from '../../domain/cluster/observation.ts';
 import { known, type Reading, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
-import { signsIn } from '../read/etcd-log.ts';
+import { countSignatures } from '../read/etcd-log.ts';
 import { objectsOf, readingOf, readingOfOne, sources } from './objects.ts';
 
 /** The detailed observation of the etcd members and operator. Undefined if the must-gather lacks the operator. */
@@ -87,7 +87,7 @@ function etcdMasterOf(
  */
 function hostOf({ etcdLogs }: Collected, name: string, masters: number): EtcdMaster['host'] {
   const source = `namespaces/openshift-etcd/pods/etcd-${name}/etcd/etcd/logs`;
-  const log = signsIn(etcdLogs.get(`etcd-${name}`) ?? [], masters);
+  const log = countSignatures(etcdLogs.get(`etcd-${name}`) ?? [], masters);
   if (Object.values(log).every((times) => times === 0))
     return unknown('a must-gather does not include a disk inspection, and the log shows no fault', source);
   return known(

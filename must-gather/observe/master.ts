@@ -7,14 +7,14 @@ import { known, type Reading, unknown, valueOf } from '../../domain/cluster/read
 import type { Collected } from '../read/collect.ts';
 import { factsOf, type KubeletLog } from '../read/kubelet-log.ts';
 import { minutesBetween } from '../read/minutes.ts';
-import type { EtcdAnswers } from './member-view.ts';
+import type { EtcdResponses } from './member-view.ts';
 import { objectsOf, sources } from './objects.ts';
 
 /** Observes one master from the must-gather. The node itself was not inspected. */
 export function observeMaster(
   collected: Collected,
   name: string,
-  { etcd, at }: { etcd: EtcdAnswers; at: string },
+  { etcd, at }: { etcd: EtcdResponses; at: string },
 ): MasterObservation {
   const object = objectsOf(collected, 'Node').find(({ metadata }) => metadata?.name === name);
   const node = nodeOf(object);

@@ -1,5 +1,5 @@
 import { mapReading, parsedReading } from '../../activities/cluster/readings.ts';
-import { parseAlarms, parseMembers, parseReach, parseStatus } from '../../activities/etcd/parse/etcdctl.ts';
+import { parseAlarms, parseMembers, parseReachability, parseStatus } from '../../activities/etcd/parse/etcdctl.ts';
 import { listIn, parseLossless } from '../../activities/etcd/parse/lossless.ts';
 import { hostsOf, includesHost } from '../../domain/cluster/etcd/addresses.ts';
 import type { EtcdMember, MemberView } from '../../domain/cluster/etcd/member.ts';
@@ -10,25 +10,25 @@ import type { Collected } from '../read/collect.ts';
  * Each member's responses, from the `etcd_info` files. One pod queried all client URLs, so members that cannot reach
  * each other can still appear healthy.
  */
-export interface EtcdAnswers {
+export interface EtcdResponses {
   members: Reading<EtcdMember[]>;
   viewOf: (node: { name: string; addresses: string[] }) => MemberView;
 }
 
-type Answered = ReturnType<typeof parseStatus>;
+type StatusResponse = ReturnType<typeof parseStatus>;
 
-export function etcdAnswers({ etcd }: Pick<Collected, 'etcd'>): EtcdAnswers {
-  const ask = <T>(name: string, parse: (text: string) => T): Reading<T> => {
+export function etcdResponses({ etcd }: Pick<Collected, 'etcd'>): EtcdResponses {
+  const readResponse = <T>(name: string, parse: (text: string) => T): Reading<T> => {
     const text = etcd.get(name);
     const source = `etcd_info/${name}.json`;
     if (text === undefined) return unknown('not included in the must-gather', source);
     return parsedReading(() => parse(text), source);
   };
-  const members = mapReading(ask('member_list', parseMembers), (said) => said.members);
-  const statuses = ask('endpoint_status', statusesIn);
-  const alarms = ask('alarm_list', parseAlarms);
+  const members = mapReading(readResponse('member_list', parseMembers), (response) => response.members);
+  const statuses = readResponse('endpoint_status', statusesIn);
+  const alarms = readResponse('alarm_list', parseAlarms);
   const reach = members.known
-    ? ask('endpoint_health', (text) => parseReach(text, members.value))
+    ? readResponse('endpoint_health', (text) => parseReachability(text, members.value))
     : { ...members, source: 'etcd_info/endpoint_health.json' };
   return {
     members,
@@ -51,12 +51,12 @@ export function etcdAnswers({ etcd }: Pick<Collected, 'etcd'>): EtcdAnswers {
 }
 
 /** Unresponsive members are absent from the list. */
-function statusesIn(text: string): Answered[] {
+function statusesIn(text: string): StatusResponse[] {
   // Parse each entry as one member's response. Numbers stay strings so that 64-bit IDs keep their precision.
   return (listIn(parseLossless(text)) ?? []).map((one) => parseStatus(JSON.stringify([one])));
 }
 
-function statusOf(member: EtcdMember | undefined, statuses: Reading<Answered[]>): Reading<Answered> {
+function statusOf(member: EtcdMember | undefined, statuses: Reading<StatusResponse[]>): Reading<StatusResponse> {
   if (!statuses.known) return statuses;
   const own = member && statuses.value.find(({ self }) => self.memberId === member.id);
   return own ? known(own, statuses.source) : unknown('the etcd member did not respond', statuses.source);

@@ -1,22 +1,22 @@
-import { parseCsr, parseWaiting, parseWorkers } from '../../activities/cluster/parse-objects.ts';
+import { parseCsr, parsePendingCsrs, parseWorkers } from '../../activities/cluster/parse-objects.ts';
 import { verbatim } from '../../activities/redact.ts';
 import { clientSigner, nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import type { Collected } from '../read/collect.ts';
-import { timeOfLook } from '../read/time.ts';
+import { observationTime } from '../read/time.ts';
 import { observeMaster } from './master.ts';
 import { mastersIn } from './masters.ts';
-import { etcdAnswers } from './member-view.ts';
+import { etcdResponses } from './member-view.ts';
 import { objectsOf, readingOf, sources } from './objects.ts';
 import { observePlatform } from './platform.ts';
 
 /** Builds an observation from a must-gather. Anything not included is unknown. */
 export function observationOf(collected: Collected, cluster: string): Observation {
   const masters = mastersIn(collected);
-  const etcd = etcdAnswers(collected);
+  const etcd = etcdResponses(collected);
   const logs = [...collected.kubeletLogs.values()].flatMap((hosts) => Array.from(hosts.values()));
-  const at = timeOfLook(collected.times, logs);
+  const at = observationTime(collected.times, logs);
   return {
     cluster,
     origin: 'must-gather',
@@ -35,7 +35,7 @@ export function observationOf(collected: Collected, cluster: string): Observatio
     platform: observePlatform(collected, masters),
     lentSettings: [],
     workers: readingOf(collected, 'Node', (nodes) => parseWorkers(nodes, masters)),
-    waitingRequests: readingOf(collected, 'CertificateSigningRequest', parseWaiting),
+    waitingRequests: readingOf(collected, 'CertificateSigningRequest', parsePendingCsrs),
     cost: { apiCalls: 0, bytes: 0, milliseconds: 0 },
   };
 }

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { extract } from 'tar-stream';
-import { type Entry, untilDamaged, type Watch } from './entry.ts';
+import { type Entry, untilDamaged, type ReadHooks } from './entry.ts';
 import { inflated } from './gzip.ts';
 
 const CHUNK = 256 * 1024;
@@ -11,10 +11,10 @@ const BLOCK = 512;
 const endMark = 2 * BLOCK;
 
 /** Streams the files of a tar archive, optionally gzipped, without extracting anything to disk. */
-export async function* entriesOfArchive(path: string, watch: Watch): AsyncGenerator<Entry> {
+export async function* entriesOfArchive(path: string, watch: ReadHooks): AsyncGenerator<Entry> {
   const { size } = await stat(path);
   const files = extract();
-  const tar = Readable.from(untilDamaged(wholeTar(inflated(bytesOf(path, size, watch))), 'archive', watch));
+  const tar = Readable.from(untilDamaged(checkTarEnd(inflated(bytesOf(path, size, watch))), 'archive', watch));
   tar.pipe(files);
   try {
     for await (const file of files) {
@@ -36,7 +36,7 @@ export async function* entriesOfArchive(path: string, watch: Watch): AsyncGenera
   watch.signal.throwIfAborted();
 }
 
-async function* bytesOf(path: string, size: number, { signal, progress }: Watch): AsyncGenerator<Uint8Array> {
+async function* bytesOf(path: string, size: number, { signal, progress }: ReadHooks): AsyncGenerator<Uint8Array> {
   let bytes = 0;
   for await (const chunk of createReadStream(path, { highWaterMark: CHUNK, signal })) {
     progress((bytes += (chunk as Buffer).length), size);
@@ -45,7 +45,7 @@ async function* bytesOf(path: string, size: number, { signal, progress }: Watch)
 }
 
 /** Throws at the end if the archive is truncated between two files, which would otherwise go undetected. */
-async function* wholeTar(tar: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* checkTarEnd(tar: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let end: Uint8Array = new Uint8Array();
   for await (const chunk of tar) {
     end = Buffer.concat([end, chunk.subarray(-endMark)]).subarray(-endMark);

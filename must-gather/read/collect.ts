@@ -2,12 +2,12 @@ import { messageOf } from '../../activities/failure.ts';
 import type { Entry } from './entry.ts';
 import { keepLast } from './etcd-log.ts';
 import { countLine, type KubeletLog } from './kubelet-log.ts';
-import { isThere, keepNewest, type ObjectsByKind } from './newest.ts';
+import { isAlreadyLoaded, keepNewest, type ObjectsByKind } from './newest.ts';
 import { objectsIn } from './objects.ts';
-import { noteOperatorLine, type OperatorLog } from './operator-log.ts';
-import { type Place, placeOf } from './places.ts';
+import { recordOperatorLine, type OperatorLog } from './operator-log.ts';
+import { type FileRole, fileRoleOf } from './places.ts';
 import { forEachLine, textOf } from './text.ts';
-import { noteGathering, noteTimes, type Times } from './time.ts';
+import { recordGatherTime, recordTimes, type Times } from './time.ts';
 
 /** The raw contents of a must-gather, with objects deduplicated. */
 export interface Collected {
@@ -48,7 +48,7 @@ export async function collect(
     clusters: new Map(),
   };
   for await (const entry of entries) {
-    const place = placeOf(entry.path);
+    const place = fileRoleOf(entry.path);
     if (/\.(tar|tgz|tar\.gz)$/.test(entry.path)) found.archive ??= entry.path;
     if (place === undefined) continue;
     found.times.writtenMs = Math.max(found.times.writtenMs, entry.changedMs);
@@ -56,7 +56,7 @@ export async function collect(
     const [folder] = /^(?:.*\/)?must-gather\.local\.[^/]+(?=\/)/.exec(entry.path) ?? [];
     if (folder !== undefined) found.gatherings.add(folder);
     try {
-      await take(found, entry, place);
+      await collectEntry(found, entry, place);
     } catch (error) {
       damaged(`${entry.path}: ${messageOf(error)}`);
     }
@@ -69,23 +69,23 @@ export function isEmpty({ look, objects, etcd, kubeletLogs, etcdLogs }: Collecte
   return look === undefined && [objects, etcd, kubeletLogs, etcdLogs].every(({ size }) => size === 0);
 }
 
-async function take(found: Collected, entry: Entry, place: Place): Promise<void> {
+async function collectEntry(found: Collected, entry: Entry, place: FileRole): Promise<void> {
   const useLine = lineReader(found, entry.path, place);
   if (useLine) return forEachLine(entry, useLine);
   const text = await textOf(entry);
   if (text === undefined) throw new Error('the file is too large to read');
   // The command returned nothing during collection.
   if (text.trim() === '') return;
-  if (place.holds === 'objects') takeObjects(found, text, entry.path);
+  if (place.holds === 'objects') collectObjects(found, text, entry.path);
   if (place.holds === 'etcd') found.etcd.set(place.answer, text);
   if (place.holds === 'look') found.look = text;
-  if (place.holds === 'timestamp') noteGathering(found.times, text);
+  if (place.holds === 'timestamp') recordGatherTime(found.times, text);
   if (place.holds === 'pods of a node' && text.includes(`"kube-apiserver-${place.node}"`))
     found.masters.add(place.node);
 }
 
 /** Logs are read line by line, because they may not fit in memory. */
-function lineReader(found: Collected, path: string, place: Place): ((line: string) => void) | undefined {
+function lineReader(found: Collected, path: string, place: FileRole): ((line: string) => void) | undefined {
   if (place.holds === 'kubelet log') {
     const logs = new Map<string, KubeletLog>();
     found.kubeletLogs.set(path, logs);
@@ -93,7 +93,7 @@ function lineReader(found: Collected, path: string, place: Place): ((line: strin
   }
   if (place.holds === 'log of etcd operator') {
     const log = (found.etcdOperatorLog ??= { newest: '', failures: [] });
-    return (line) => noteOperatorLine(log, line);
+    return (line) => recordOperatorLine(log, line);
   }
   if (place.holds !== 'log of etcd') return undefined;
   const lines: string[] = [];
@@ -101,10 +101,10 @@ function lineReader(found: Collected, path: string, place: Place): ((line: strin
   return (line) => keepLast(lines, line);
 }
 
-function takeObjects({ objects, times, clusters }: Collected, text: string, path: string): void {
-  if (isThere(objects, text)) return;
+function collectObjects({ objects, times, clusters }: Collected, text: string, path: string): void {
+  if (isAlreadyLoaded(objects, text)) return;
   const found = objectsIn(text);
-  noteTimes(times, text);
+  recordTimes(times, text);
   for (const object of found) {
     const { kind, metadata } = object;
     if (kind === 'ClusterVersion')

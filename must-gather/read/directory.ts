@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs';
 import { opendir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { type Entry, untilDamaged, type Watch } from './entry.ts';
+import { type Entry, untilDamaged, type ReadHooks } from './entry.ts';
 
 /** Lists files recursively. Links are not followed, because an extracted archive may link outside its directory. */
-export async function* entriesOfDirectory(root: string, watch: Watch): AsyncGenerator<Entry> {
+export async function* entriesOfDirectory(root: string, watch: ReadHooks): AsyncGenerator<Entry> {
   let bytes = 0;
   const counted = async function* (file: string) {
     for await (const chunk of createReadStream(file, { signal: watch.signal })) {
@@ -22,7 +22,7 @@ export async function* entriesOfDirectory(root: string, watch: Watch): AsyncGene
   watch.signal.throwIfAborted();
 }
 
-async function* filesBelow(directory: string, watch: Watch): AsyncGenerator<string> {
+async function* filesBelow(directory: string, watch: ReadHooks): AsyncGenerator<string> {
   const below: string[] = [];
   try {
     for await (const entry of await opendir(directory)) {

@@ -9,7 +9,7 @@ export interface Entry {
 }
 
 /** Cancellation and callbacks for a read. */
-export interface Watch {
+export interface ReadHooks {
   signal: AbortSignal;
   /** Bytes read from disk. `of` is 0 if the total is unknown. */
   progress: (bytes: number, of: number) => void;
@@ -21,7 +21,7 @@ export interface Watch {
 export async function* untilDamaged(
   bytes: AsyncIterable<Uint8Array>,
   name: string,
-  { signal, damaged }: Watch,
+  { signal, damaged }: ReadHooks,
 ): AsyncGenerator<Uint8Array> {
   try {
     yield* bytes;

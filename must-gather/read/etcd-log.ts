@@ -1,4 +1,4 @@
-import type { EtcdLogSign } from '../../domain/cluster/etcd/observation.ts';
+import type { EtcdLogSignature } from '../../domain/cluster/etcd/observation.ts';
 
 /** The same number of lines that a node inspection reads per container. Fatal errors are at the end of the log. */
 const lastLines = 100;
@@ -9,19 +9,19 @@ export function keepLast(lines: string[], line: string): void {
 }
 
 /** These errors also abort startup, but do not indicate corrupt data. */
-const outside =
+const environmentErrors =
   /already locked|permission denied|"error":"timeout"|no space left on device|too many open files/;
 
 const corrupt = [
   /crc mismatch|failed to (?:open|read|repair) WAL|failed to recover (?:from snapshot|v3 backend|store from backend)|failed to restore mvcc store/,
   /failed to open (?:database|snapshot backend)|invalid database|failed to find database snapshot|database file .*(?:is corrupt|is missing|does not match with snapshot)/,
 ];
-const corruptWhateverElse = [
+const alwaysCorrupt = [
   /Was the raft log corrupted|state.commit \d+ is out of range|failed to unmarshal mvccpb|unmarshal should never fail|read members from backend|unexpected fault address/,
   /panic: .*(?:freepages|invalid page|invalid freelist page|invalid meta pages|already freed|cannot free page|above high water mark|bucket header|free (?:page )?ID: |pgids not sorted|leading element count|unexpected page|assertion failed: Page|zero-length (?:inode|node) key)/,
 ];
 
-const signs: [Exclude<EtcdLogSign, 'dataCorrupt'>, RegExp][] = [
+const signatures: [Exclude<EtcdLogSignature, 'dataCorrupt'>, RegExp][] = [
   ['dataDestroyed', /dataDir has been destroyed/],
   ['addressRefused', /[Ee]xpected .* to be \S+ got /],
   [
@@ -40,8 +40,8 @@ const signs: [Exclude<EtcdLogSign, 'dataCorrupt'>, RegExp][] = [
  * Counts the same log signatures as `observe-etcd.sh` does on the node. `masters` is needed because a member whose data
  * differs from its peers' is corrupt only if a majority differs from it.
  */
-export function signsIn(logs: string[][], masters: number): Record<EtcdLogSign, number> {
-  const counts: Record<EtcdLogSign, number> = {
+export function countSignatures(logs: string[][], masters: number): Record<EtcdLogSignature, number> {
+  const counts: Record<EtcdLogSignature, number> = {
     dataDestroyed: 0,
     dataCorrupt: 0,
     addressRefused: 0,
@@ -57,12 +57,12 @@ export function signsIn(logs: string[][], masters: number): Record<EtcdLogSign, 
     const isInconsistent = line.includes('found data inconsistency with peers');
     if (isCorrupt(line) || (isInconsistent && differing >= majority)) counts.dataCorrupt += 1;
     if (isInconsistent) differing = 0;
-    for (const [sign, pattern] of signs) if (pattern.test(line)) counts[sign] += 1;
+    for (const [signature, pattern] of signatures) if (pattern.test(line)) counts[signature] += 1;
   }
   return counts;
 }
 
 function isCorrupt(line: string): boolean {
-  if (corruptWhateverElse.some((pattern) => pattern.test(line))) return true;
-  return !outside.test(line) && corrupt.some((pattern) => pattern.test(line));
+  if (alwaysCorrupt.some((pattern) => pattern.test(line))) return true;
+  return !environmentErrors.test(line) && corrupt.some((pattern) => pattern.test(line));
 }

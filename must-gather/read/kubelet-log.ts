@@ -4,8 +4,8 @@ import { isLater, minuteOf, minutesBetween, timeNear } from './minutes.ts';
 /** The same window that a node inspection reads. */
 const windowMinutes = 15;
 
-type Sign = Exclude<keyof JournalCounts, 'windowMinutes' | 'incomplete'> | keyof ApiFaults;
-type Counts = Partial<Record<Sign, number>>;
+type LogSignature = Exclude<keyof JournalCounts, 'windowMinutes' | 'incomplete'> | keyof ApiFaults;
+type Counts = Partial<Record<LogSignature, number>>;
 
 /** One kubelet's log, counted per minute, because the recent window is known only after the last line. */
 export interface KubeletLog {
@@ -17,7 +17,7 @@ export interface KubeletLog {
 }
 
 /** The patterns that `kubelet-log.sh` counts on the node. klog escapes quotes inside errors. */
-const signs: [Sign, RegExp][] = [
+const signatures: [LogSignature, RegExp][] = [
   ['anonymousForbidden', /User \\?"system:anonymous\\?" cannot/],
   ['clientCertificateUnreadable', /unable to (?:read|load) .*existing bootstrap client config/],
   [
@@ -32,10 +32,10 @@ const signs: [Sign, RegExp][] = [
   ['certificateRotated', /[Cc]ertificate rotation detected/],
 ];
 /** A fast path: most lines match no pattern. */
-const anySign = new RegExp(signs.map(([, sign]) => sign.source).join('|'));
+const anySignature = new RegExp(signatures.map(([, signature]) => signature.source).join('|'));
 
 /** Only the kubelet's own API calls indicate API connectivity; failed probes and image pulls do not. */
-const ofOthers = /[Pp]robe|authenticate the request/;
+const unrelatedCalls = /[Pp]robe|authenticate the request/;
 const aboutApi =
   /:6443\b|(?:reflector|kubelet_node_status|controller|event|status_manager|mirror_client|token_manager|certificate_manager|csi_plugin)\.go:/;
 
@@ -63,11 +63,11 @@ export function countLine(logs: Map<string, KubeletLog>, line: string): void {
   logs.set(host, log);
   if (isLater(minute, log.newest)) log.newest = minute;
   noteFailing(log, line, minute);
-  const found = signsIn(line);
+  const found = signaturesIn(line);
   if (found.length === 0) return;
   const counts = log.minutes.get(minute) ?? {};
   log.minutes.set(minute, counts);
-  for (const sign of found) counts[sign] = (counts[sign] ?? 0) + 1;
+  for (const signature of found) counts[signature] = (counts[signature] ?? 0) + 1;
 }
 
 /** Guard pods probe the health of their static pod. Other probes fail too often to be useful. */
@@ -82,18 +82,18 @@ function noteFailing({ failing }: KubeletLog, line: string, minute: string): voi
     if (pod === undefined) continue;
     const key = `${fault} of ${pod}`;
     const before = failing.get(key);
-    if (!before && failing.size > MOST_PODS) continue;
+    if (!before && failing.size > MAX_PODS) continue;
     const last = before && !isLater(minute, before.last) ? before.last : minute;
     failing.set(key, { times: (before?.times ?? 0) + 1, last });
   }
 }
 
-const MOST_PODS = 200;
+const MAX_PODS = 200;
 
-function signsIn(line: string): Sign[] {
-  const own = anySign.test(line) ? signs.filter(([, sign]) => sign.test(line)).map(([name]) => name) : [];
-  const fault = apiFaults.find(([, sign]) => sign.test(line))?.[0];
-  if (fault === undefined || ofOthers.test(line) || !aboutApi.test(line)) return own;
+function signaturesIn(line: string): LogSignature[] {
+  const own = anySignature.test(line) ? signatures.filter(([, signature]) => signature.test(line)).map(([name]) => name) : [];
+  const fault = apiFaults.find(([, signature]) => signature.test(line))?.[0];
+  if (fault === undefined || unrelatedCalls.test(line) || !aboutApi.test(line)) return own;
   if (fault === 'certificate') return [...own, fault, 'serverCertificateUntrusted'];
   return line.includes('dial tcp') ? [...own, fault, 'apiUnreachable'] : [...own, fault];
 }
@@ -102,9 +102,9 @@ function signsIn(line: string): Sign[] {
 export function factsOf({ newest, minutes, failing }: KubeletLog, atMs: number): GatheredLog {
   const isRecent = (minute: string) => minutesBetween(minute, newest) < windowMinutes;
   const recent = [...minutes].filter(([minute]) => isRecent(minute));
-  const sum = (sign: Sign) => recent.reduce((total, [, counts]) => total + (counts[sign] ?? 0), 0);
-  const all = (names: Sign[]) => Object.fromEntries(names.map((name) => [name, sum(name)]));
-  const names: Sign[] = [...signs.map(([name]) => name), 'apiUnreachable', 'serverCertificateUntrusted'];
+  const sum = (signature: LogSignature) => recent.reduce((total, [, counts]) => total + (counts[signature] ?? 0), 0);
+  const all = (names: LogSignature[]) => Object.fromEntries(names.map((name) => [name, sum(name)]));
+  const names: LogSignature[] = [...signatures.map(([name]) => name), 'apiUnreachable', 'serverCertificateUntrusted'];
   return {
     journal: { windowMinutes, ...all(names) } as JournalCounts,
     apiFaults: all(apiFaults.map(([name]) => name)) as ApiFaults,

@@ -25,7 +25,7 @@ function versionOf({ metadata }: KubernetesObject): bigint {
 }
 
 /** Detects a file whose single object is already loaded. Reparsing such files would dominate the run time. */
-export function isThere(objects: ObjectsByKind, text: string): boolean {
+export function isAlreadyLoaded(objects: ObjectsByKind, text: string): boolean {
   const written = (pattern: RegExp) => pattern.exec(text)?.[1];
   const version = written(/^  resourceVersion: "(\d+)"$/m);
   const name = written(/^  name: (\S+)$/m);

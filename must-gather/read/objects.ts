@@ -17,13 +17,13 @@ const attempts = 20;
  * ends mid-line is truncated; its last object is dropped, because missing fields would look like a cluster fault.
  */
 export function objectsIn(text: string): KubernetesObject[] {
-  const whole = withoutBallast(text);
-  const isCut = !whole.endsWith('\n');
-  let rest = isCut ? whole.slice(0, whole.lastIndexOf('\n') + 1) : whole;
+  const whole = withoutUnusedFields(text);
+  const isTruncated = !whole.endsWith('\n');
+  let rest = isTruncated ? whole.slice(0, whole.lastIndexOf('\n') + 1) : whole;
   for (let attempt = 0; attempt < attempts && rest !== ''; attempt += 1) {
     const document = parseDocument(rest, { prettyErrors: false, uniqueKeys: false, logLevel: 'silent' });
     const [error] = document.errors;
-    if (!error) return objectsOf(document.toJS({ reviver: withoutNull }), isCut);
+    if (!error) return objectsOf(document.toJS({ reviver: withoutNull }), isTruncated);
     rest = rest.slice(0, rest.lastIndexOf('\n', Math.min(error.pos[0], rest.length - 1) - 1) + 1);
   }
   throw new Error('the file is empty or not YAML');
@@ -36,14 +36,14 @@ function withoutNull(_: unknown, value: unknown): unknown {
   return Array.isArray(value) ? value.filter(() => true) : value;
 }
 
-function objectsOf(value: unknown, isCut: boolean): KubernetesObject[] {
+function objectsOf(value: unknown, isTruncated: boolean): KubernetesObject[] {
   if (!isObject(value)) throw new Error('the file contains no object');
-  if (!value.kind?.endsWith('List')) return isCut ? [] : [value];
+  if (!value.kind?.endsWith('List')) return isTruncated ? [] : [value];
   const { items } = value as { items?: unknown };
   const objects = Array.isArray(items) ? items.filter(isObject) : [];
   // The items of some lists do not repeat their kind.
   for (const object of objects) object.kind ??= value.kind.slice(0, -'List'.length);
-  return isCut ? objects.slice(0, -1) : objects;
+  return isTruncated ? objects.slice(0, -1) : objects;
 }
 
 function isObject(value: unknown): value is KubernetesObject {
@@ -51,14 +51,14 @@ function isObject(value: unknown): value is KubernetesObject {
 }
 
 /** Strips managed fields and node image lists, which make up most of the text and are not needed. */
-function withoutBallast(text: string): string {
-  let ballast = -1;
+function withoutUnusedFields(text: string): string {
+  let skippedIndent = -1;
   const isKept = (line: string) => {
     const indent = line.search(/\S/);
     // List items have the same indentation as their key.
-    if (ballast >= 0 && (indent < 0 || indent > ballast || line.startsWith('- ', ballast))) return false;
-    ballast = /^ +(?:fieldsV1|images):$/.test(line) ? indent : -1;
-    return ballast < 0;
+    if (skippedIndent >= 0 && (indent < 0 || indent > skippedIndent || line.startsWith('- ', skippedIndent))) return false;
+    skippedIndent = /^ +(?:fieldsV1|images):$/.test(line) ? indent : -1;
+    return skippedIndent < 0;
   };
   return text.split('\n').filter(isKept).join('\n');
 }

@@ -1,7 +1,7 @@
-import { lookFile } from '../gathered-look.ts';
+import { observationFile } from '../gathered-look.ts';
 
 /** The must-gather files that a diagnosis needs. All other files, mostly logs, are skipped. */
-export type Place =
+export type FileRole =
   | { holds: 'objects' }
   /** `member_list`, `endpoint_status`, `endpoint_health`, `alarm_list`. */
   | { holds: 'etcd'; answer: string }
@@ -15,7 +15,7 @@ export type Place =
   | { holds: 'look' };
 
 /** Namespaces that contain static pods or Machines. */
-const ofPods = [
+const podNamespaces = [
   'kube-system',
   'openshift-etcd',
   'openshift-kube-apiserver',
@@ -34,7 +34,7 @@ const clusterScoped = [
 ].join('|');
 
 const namespaced = [
-  `(?:${ofPods})/core/pods`,
+  `(?:${podNamespaces})/core/pods`,
   'openshift-machine-api/apps/deployments',
   'openshift-machine-api/machine.openshift.io/(?:machines|machinehealthchecks)',
   'openshift-machine-api/metal3.io/baremetalhosts',
@@ -47,7 +47,7 @@ const objects = new RegExp(
     '\\.openshift\\.io',
   ),
 );
-const singlePod = new RegExp(`^namespaces/(?:${ofPods})/pods/([^/]+)/\\1\\.yaml$`);
+const singlePod = new RegExp(`^namespaces/(?:${podNamespaces})/pods/([^/]+)/\\1\\.yaml$`);
 
 /** The top-level data directories, after an arbitrary path prefix. */
 const data =
@@ -56,7 +56,7 @@ const data =
 const etcdLog =
   /^namespaces\/openshift-etcd\/pods\/([^/]+)\/(?:etcd\/etcd\/logs\/(?:previous|current)|etcd-ensure-env-vars\/etcd-ensure-env-vars\/logs\/current)\.log$/;
 
-const places: [RegExp, (...parts: string[]) => Place][] = [
+const rolesByPattern: [RegExp, (...parts: string[]) => FileRole][] = [
   [objects, () => ({ holds: 'objects' })],
   [singlePod, () => ({ holds: 'objects' })],
   [/^etcd_info\/(\w+)\.json$/, (answer = '') => ({ holds: 'etcd', answer })],
@@ -71,12 +71,12 @@ const places: [RegExp, (...parts: string[]) => Place][] = [
 ];
 
 /** Undefined if a diagnosis does not need the file. */
-export function placeOf(path: string): Place | undefined {
+export function fileRoleOf(path: string): FileRole | undefined {
   const name = path.slice(path.lastIndexOf('/') + 1);
   if (name === 'timestamp') return { holds: 'timestamp' };
-  if (name === lookFile) return { holds: 'look' };
+  if (name === observationFile) return { holds: 'look' };
   const inner = data.exec(path)?.[1] ?? '';
-  for (const [pattern, place] of places) {
+  for (const [pattern, place] of rolesByPattern) {
     const match = pattern.exec(inner);
     if (match) return place(...match.slice(1));
   }

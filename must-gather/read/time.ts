@@ -11,7 +11,7 @@ export interface Times {
 }
 
 /** Parses `2023-11-10 14:17:41.900439 +0000 UTC m=+0.17`. There is one line for the start and one for the end. */
-export function noteGathering(times: Times, text: string): void {
+export function recordGatherTime(times: Times, text: string): void {
   for (const [, day, clock] of text.matchAll(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)\S* \+0000/gm))
     times.gatheredAt = later(times.gatheredAt, `${day}T${clock}Z`);
 }
@@ -20,7 +20,7 @@ export function noteGathering(times: Times, text: string): void {
 const seenAt =
   /\b(?:time|lastTransitionTime|lastHeartbeatTime|startedAt|finishedAt|creationTimestamp): "?(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/g;
 
-export function noteTimes(times: Times, text: string): void {
+export function recordTimes(times: Times, text: string): void {
   for (const [, time = ''] of text.matchAll(seenAt)) times.newestAt = later(times.newestAt, time);
 }
 
@@ -32,7 +32,7 @@ function later(one: string, other: string): string {
  * When the cluster was observed, in ISO 8601. All ages are relative to this time, never to the current clock. If the
  * must-gather has no timestamp file, the latest time found in its contents is used.
  */
-export function timeOfLook({ gatheredAt, newestAt, writtenMs }: Times, logs: KubeletLog[]): string {
+export function observationTime({ gatheredAt, newestAt, writtenMs }: Times, logs: KubeletLog[]): string {
   if (gatheredAt !== '') return new Date(gatheredAt).toISOString();
   const seenMs = newestAt === '' ? writtenMs : Date.parse(newestAt);
   const loggedMs = logs.map(({ newest }) => timeNear(newest, seenMs));

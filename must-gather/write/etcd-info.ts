@@ -1,10 +1,10 @@
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import type { EtcdAlarm, MemberView } from '../../domain/cluster/etcd/member.ts';
 import { valueOf } from '../../domain/cluster/reading.ts';
-import type { GatheredLook } from '../gathered-look.ts';
+import type { GatheredObservation } from '../gathered-look.ts';
 
 /** The members' responses, in the format of `etcdctl -w json`. */
-export function etcdFiles({ observation, etcd }: GatheredLook): [path: string, text: string][] {
+export function etcdFiles({ observation, etcd }: GatheredObservation): [path: string, text: string][] {
   const views =
     etcd?.masters.map(({ view }) => view) ?? observation.masters.flatMap(({ member }) => member ?? []);
   const lister = views.find(({ members }) => members.known);
@@ -12,7 +12,7 @@ export function etcdFiles({ observation, etcd }: GatheredLook): [path: string, t
   const header = headerOf(lister);
   const members = lister.members.value;
   const urlOf = (id: string) => members.find((member) => member.id === id)?.clientUrls[0] ?? '';
-  const answers = {
+  const responses = {
     member_list: {
       header,
       members: members.map(({ id, name, peerUrls, clientUrls, learner }) => ({
@@ -45,7 +45,7 @@ export function etcdFiles({ observation, etcd }: GatheredLook): [path: string, t
     })),
     alarm_list: { header, alarms: alarmsIn(views) },
   };
-  return Object.entries(answers).map(([name, answer]) => [`etcd_info/${name}.json`, `${withIds(answer)}\n`]);
+  return Object.entries(responses).map(([name, response]) => [`etcd_info/${name}.json`, `${withIds(response)}\n`]);
 }
 
 const alarmNumbers: Record<EtcdAlarm['type'], number> = { NOSPACE: 1, CORRUPT: 2, OTHER: 3 };
@@ -71,6 +71,6 @@ function number(hexadecimal: string): string {
   return `${MARK}${decimalId(hexadecimal)}`;
 }
 
-function withIds(answer: object): string {
-  return JSON.stringify(answer).replaceAll(new RegExp(`"${MARK}(\\d+)"`, 'g'), '$1');
+function withIds(response: object): string {
+  return JSON.stringify(response).replaceAll(new RegExp(`"${MARK}(\\d+)"`, 'g'), '$1');
 }

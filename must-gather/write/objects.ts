@@ -7,10 +7,10 @@ import type {
 } from '../../domain/cluster/observation.ts';
 import type { ClusterOperator, StaticPodOperator } from '../../domain/cluster/platform-view.ts';
 import { type Reading, valueOf } from '../../domain/cluster/reading.ts';
-import type { GatheredLook } from '../gathered-look.ts';
+import type { GatheredObservation } from '../gathered-look.ts';
 
 /** The observed cluster objects, each at the path that `oc adm must-gather` uses. */
-export function objectFiles({ observation, etcd }: GatheredLook): [path: string, object: object][] {
+export function objectFiles({ observation, etcd }: GatheredObservation): [path: string, object: object][] {
   const { masters, csrs, platform, workers } = observation;
   const operator = etcd && valueOf(etcd.operator);
   // Observations from older workers have these only in the detailed etcd observation.
@@ -56,7 +56,7 @@ function condition(type: string, status: boolean | string, more: Record<string, 
   return { ...more, status: written, type };
 }
 
-function masterFile({ name, node }: MasterObservation, etcd: GatheredLook['etcd']): [string, object][] {
+function masterFile({ name, node }: MasterObservation, etcd: GatheredObservation['etcd']): [string, object][] {
   const seen = valueOf(node);
   if (!seen) return [];
   const own = etcd?.masters.find((master) => master.name === name);
@@ -111,14 +111,14 @@ function clusterOperatorObject({ name, available, progressing, degraded, message
     degraded ? 'Degraded' : '',
     progressing ? 'Progressing' : '',
   ].find((type) => type !== '');
-  const said = { ...(since === undefined ? {} : { lastTransitionTime: since }), message };
+  const details = { ...(since === undefined ? {} : { lastTransitionTime: since }), message };
   const states = { Available: available, Degraded: degraded, Progressing: progressing };
   return {
     apiVersion: 'config.openshift.io/v1',
     kind: 'ClusterOperator',
     metadata: { name },
     status: {
-      conditions: Object.entries(states).map(([type, is]) => condition(type, is, type === wrong ? said : {})),
+      conditions: Object.entries(states).map(([type, is]) => condition(type, is, type === wrong ? details : {})),
     },
   };
 }
@@ -143,7 +143,7 @@ function operatorFile(
       ...(more.overrides === undefined ? {} : { unsupportedConfigOverrides: more.overrides }),
     },
     status: {
-      conditions: conditions.map(({ since, ...said }) => ({ ...said, lastTransitionTime: since })),
+      conditions: conditions.map(({ since, ...details }) => ({ ...details, lastTransitionTime: since })),
       latestAvailableRevision,
       nodeStatuses,
     },

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { stringify } from 'yaml';
-import { type GatheredLook, lookFile } from '../gathered-look.ts';
+import { type GatheredObservation, observationFile } from '../gathered-look.ts';
 import { etcdFiles } from './etcd-info.ts';
 import { objectFiles } from './objects.ts';
 import { namespacedFiles } from './pods.ts';
@@ -18,23 +18,23 @@ type TextFile = [path: string, text: string];
  * Converts an observation to must-gather files: the standard files that other tools read, as far as the data allows,
  * and the observation itself, from which `cpr diagnose` reproduces the same findings.
  */
-export function filesOf(look: GatheredLook): TextFile[] {
-  const at = look.observation.at.replace('T', ' ').replace('Z', ' +0000 UTC');
+export function filesOf(gathered: GatheredObservation): TextFile[] {
+  const at = gathered.observation.at.replace('T', ' ').replace('Z', ' +0000 UTC');
   return [
-    [lookFile, `${JSON.stringify(look, null, 2)}\n`],
+    [observationFile, `${JSON.stringify(gathered, null, 2)}\n`],
     ['timestamp', `${at}\n${at}\n`],
-    ...[...objectFiles(look), ...namespacedFiles(look)].map(([path, object]): TextFile => [
+    ...[...objectFiles(gathered), ...namespacedFiles(gathered)].map(([path, object]): TextFile => [
       path,
       `---\n${stringify(object, { indentSeq: false, sortMapEntries: true })}`,
     ]),
-    ...etcdFiles(look),
+    ...etcdFiles(gathered),
   ];
 }
 
 /** Writes a directory, or an archive if the path has an archive extension. Throws `EEXIST` if the path exists. */
-export async function writeMustGather(look: GatheredLook, path: string): Promise<void> {
-  const files = filesOf(look);
-  await (isArchive(path) ? writeArchive(files, path, look.observation.at) : writeDirectory(files, path));
+export async function writeMustGather(gathered: GatheredObservation, path: string): Promise<void> {
+  const files = filesOf(gathered);
+  await (isArchive(path) ? writeArchive(files, path, gathered.observation.at) : writeDirectory(files, path));
 }
 
 function isArchive(path: string): boolean {

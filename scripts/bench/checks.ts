@@ -2,13 +2,13 @@ import { readFile } from 'node:fs/promises';
 import { Agent, request } from 'node:https';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 import type { Call } from './checks/api.ts';
-import { type Api, CLUSTERS, openStage } from './checks/stage.ts';
+import { type Api, CLUSTERS, openEnvironment } from './checks/stage.ts';
 
-const AT_ONCE = 10;
+const CONCURRENCY = 10;
 /** The two measurements alternate, so that background load affects both equally. */
 const ROUNDS = 4;
-const IN_ROUND = 50;
-const MOST_MS = 10_000;
+const PER_ROUND = 50;
+const ROUND_TIMEOUT_MS = 10_000;
 
 /** The throughput of concurrent operations. */
 export interface Rate {
@@ -33,32 +33,32 @@ export async function measureChecks(
   temporalBinary: string,
   { say, signal }: { say: (text: string) => void; signal: AbortSignal },
 ): Promise<CheckRates> {
-  await using stage = await openStage(temporalBinary);
-  const { look, worker, api } = stage;
+  await using environment = await openEnvironment(temporalBinary);
+  const { look, worker, api } = environment;
   say('checking each cluster once to open the connections');
   await inParallel(CLUSTERS, look);
   await api.calls();
   const { cost } = await look(0);
   const calls = await api.calls();
-  const bare = bareLook(api, calls);
-  const looked: Round<HealthCheckResult>[] = [];
-  const called: Round<unknown>[] = [];
+  const bare = bareObservation(api, calls);
+  const checkRounds: Round<HealthCheckResult>[] = [];
+  const bareRounds: Round<unknown>[] = [];
   for (let round = 1; round <= ROUNDS; round++) {
     signal.throwIfAborted();
     say(`round ${round} of ${ROUNDS}`);
-    looked.push(await timed(worker.pid, () => inParallel(IN_ROUND, look)));
-    called.push(await timed(process.pid, () => inParallel(IN_ROUND, bare.make)));
+    checkRounds.push(await timed(worker.pid, () => inParallel(PER_ROUND, look)));
+    bareRounds.push(await timed(process.pid, () => inParallel(PER_ROUND, bare.make)));
   }
   bare.close();
-  const results = looked.flatMap(({ done }) => done);
+  const results = checkRounds.flatMap(({ done }) => done);
   const findings = results.flatMap((result) => result.findings.map(({ code }) => code));
   if (!results.some(({ healthy }) => healthy))
     throw new Error(
       `No health check passed; the first finding was ${findings[0]}. This machine may be overloaded.`,
     );
   return {
-    looks: rateOf(looked, results.filter(({ healthy }) => healthy).length),
-    bare: rateOf(called, called.flatMap(({ done }) => done).length),
+    looks: rateOf(checkRounds, results.filter(({ healthy }) => healthy).length),
+    bare: rateOf(bareRounds, bareRounds.flatMap(({ done }) => done).length),
     apiCalls: calls.length,
     bytes: cost.bytes,
     findings: [...new Set(findings)],
@@ -67,13 +67,13 @@ export async function measureChecks(
 
 /** Runs `work` up to `times` times, `CONCURRENCY` at a time. Starts no new work once the round times out. */
 async function inParallel<T>(times: number, work: (number: number) => Promise<T>): Promise<T[]> {
-  const until = performance.now() + MOST_MS;
+  const until = performance.now() + ROUND_TIMEOUT_MS;
   const done: T[] = [];
-  let begun = 0;
-  const workOff = async () => {
-    while (begun < times && performance.now() < until) done.push(await work(begun++));
+  let started = 0;
+  const drain = async () => {
+    while (started < times && performance.now() < until) done.push(await work(started++));
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, workOff));
+  await Promise.all(Array.from({ length: CONCURRENCY }, drain));
   return done;
 }
 
@@ -84,9 +84,9 @@ interface Round<T> {
 }
 
 async function timed<T>(pid: number | undefined, work: () => Promise<T[]>): Promise<Round<T>> {
-  const [began, before] = [performance.now(), await processorTime(pid)];
+  const [startedAt, before] = [performance.now(), await cpuTime(pid)];
   const done = await work();
-  return { done, ms: performance.now() - began, processorMs: (await processorTime(pid)) - before };
+  return { done, ms: performance.now() - startedAt, processorMs: (await cpuTime(pid)) - before };
 }
 
 function rateOf(rounds: Round<unknown>[], count: number): Rate {
@@ -95,7 +95,7 @@ function rateOf(rounds: Round<unknown>[], count: number): Rate {
 }
 
 /** Makes the same calls concurrently with Node's HTTPS client. */
-function bareLook({ url, ca }: Api, calls: readonly Call[]) {
+function bareObservation({ url, ca }: Api, calls: readonly Call[]) {
   const agent = new Agent({ keepAlive: true, ca });
   const make = (call: Call) =>
     new Promise<void>((resolve, reject) => {
@@ -112,7 +112,7 @@ function bareLook({ url, ca }: Api, calls: readonly Call[]) {
 }
 
 /** CPU milliseconds, including exited children. See proc(5), fields 14 to 17, in hundredths of a second. */
-async function processorTime(pid: number | undefined): Promise<number> {
+async function cpuTime(pid: number | undefined): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) * 10, stat === '' ? NaN : 0);

@@ -40,12 +40,12 @@ export function sharesOf(
   const rows: Share[] = [];
   for (const { id, startedAt = '', endedAt = '' } of steps) {
     const [began, done] = [Date.parse(startedAt), Date.parse(endedAt)];
-    if (rows.length === 0) rows.push(mine('approval to the first step', began - last));
+    if (rows.length === 0) rows.push(overheadShare('approval to the first step', began - last));
     else between += began - last;
     last = done;
     rows.push(...rowsOf({ id, began, done }, bare, { seen, soakMs }));
   }
-  return [...rows, mine('between and after the steps', between + ended - last)];
+  return [...rows, overheadShare('between and after the steps', between + ended - last)];
 }
 
 function rowsOf(
@@ -66,6 +66,6 @@ function rowsOf(
   return [row((seen.wholeAt() ?? Number.NaN) - began, run - soakMs), soak];
 }
 
-function mine(phase: string, run: number): Share {
+function overheadShare(phase: string, run: number): Share {
   return { phase, run, others: 0, own: run };
 }

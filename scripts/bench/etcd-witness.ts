@@ -1,24 +1,24 @@
 import { parseEtcdOperator } from '../../activities/platform/parse-platform.ts';
-import { rollOutOf } from '../../domain/cluster/etcd/roll-out.ts';
+import { rolloutOf } from '../../domain/cluster/etcd/roll-out.ts';
 import { unsettledIn } from '../../domain/etcd-recovery/proof.ts';
 import { peerUrlOf, survivorOf } from '../../lab/faults/shared/etcd-members.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { type EtcdClient, openEtcd } from '../../lab/operator/etcd-client.ts';
 import { ETCD } from '../../lab/operator/own-status.ts';
 import type { Seen } from './etcd-shares.ts';
-import { sampling, wholeSince } from './sampling.ts';
+import { sampling, healthySince } from './sampling.ts';
 
 /** Watches the cluster with admin permissions during a recovery, independently of the run. */
-export interface Witness extends Seen, AsyncDisposable {}
+export interface EtcdWatcher extends Seen, AsyncDisposable {}
 
 /** Reads the operator's status, and queries etcd through the node's own member and one other. */
-export function watchEtcd(lab: Lab, node: string): Witness {
+export function watchEtcd(lab: Lab, node: string): EtcdWatcher {
   const ask = etcdAt(lab);
   const { samples, ...rest } = sampling(() => sample(lab, node, ask));
   return {
     ...rest,
     voterAt: (since) => samples.find(({ at, voter }) => voter && at >= since)?.at,
-    wholeAt: () => wholeSince(samples),
+    wholeAt: () => healthySince(samples),
   };
 }
 
@@ -45,7 +45,7 @@ async function votersThrough(etcd: EtcdClient): Promise<string[]> {
 async function hasSettled({ api, masters }: Lab): Promise<boolean> {
   try {
     const operator = parseEtcdOperator(await api.get(ETCD));
-    return unsettledIn(operator, rollOutOf(operator, [...masters])).length === 0;
+    return unsettledIn(operator, rolloutOf(operator, [...masters])).length === 0;
   } catch {
     return false;
   }

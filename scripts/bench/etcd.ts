@@ -18,7 +18,7 @@ import { approve, ended, type Stage } from '../../test/lab/support/stage.ts';
 import type { Recovery } from '../../test/temporal/support/recoveries.ts';
 import { type Share, sharesOf } from './etcd-shares.ts';
 import { watchEtcd } from './etcd-witness.ts';
-import { activityTimes, votedAt } from './history.ts';
+import { activityTimes, approvedAt } from './history.ts';
 
 const FAULT = 'etcd-data-lost';
 const NODE = 'master-1';
@@ -45,21 +45,21 @@ export async function measureEtcd(lab: Lab, say: (text: string) => void): Promis
   await stage.startWorker();
   await requireSteady(lab);
   say('one observation of healthy members');
-  const look = await measureLook(stage);
+  const look = await measureObservation(stage);
   say('the runbook replaces a member that has lost its data');
   return { look, ...(await measureRun(stage, bare)) };
 }
 
 /** A recovery of a healthy cluster only observes it, and refuses. */
-async function measureLook(stage: Stage): Promise<number> {
+async function measureObservation(stage: Stage): Promise<number> {
   const recovery = await recoverEtcd(stage, { node: NODE });
   await ended(recovery, ENDS_WITHIN_MS);
-  return await slowestLook(recovery);
+  return await slowestObservation(recovery);
 }
 
-async function slowestLook(recovery: Recovery): Promise<number> {
-  const looks = (await activityTimes(recovery)).filter(({ name }) => name === 'observeEtcd');
-  return Math.max(...looks.map(({ startedAt, endedAt }) => endedAt - startedAt));
+async function slowestObservation(recovery: Recovery): Promise<number> {
+  const observations = (await activityTimes(recovery)).filter(({ name }) => name === 'observeEtcd');
+  return Math.max(...observations.map(({ startedAt, endedAt }) => endedAt - startedAt));
 }
 
 async function measureBare(lab: Lab): Promise<Map<string, number>> {
@@ -67,7 +67,7 @@ async function measureBare(lab: Lab): Promise<Map<string, number>> {
   const times = new Map<string, number>();
   await whileEtcdBroken(lab, { fault: FAULT, node: NODE }, async () => {
     const survivor = survivorOf(lab, NODE);
-    for (const [step, act] of Object.entries(bareActs(lab, survivor))) {
+    for (const [step, act] of Object.entries(bareActions(lab, survivor))) {
       const began = Date.now();
       await act();
       times.set(step, Date.now() - began);
@@ -80,18 +80,18 @@ async function measureBare(lab: Lab): Promise<Map<string, number>> {
 const BARE_SNAPSHOT = '/var/lib/bench-snapshot.db';
 
 /** Keyed by the runbook's step IDs. */
-function bareActs(lab: Lab, survivor: string): Record<string, () => Promise<unknown>> {
-  const mine = peerUrlOf(lab.address(NODE));
+function bareActions(lab: Lab, survivor: string): Record<string, () => Promise<unknown>> {
+  const targetPeerUrl = peerUrlOf(lab.address(NODE));
   return {
     snapshot: () => lab.etcdctl(survivor, ['snapshot', 'save', BARE_SNAPSHOT]),
     'remove-member': async () => {
-      const member = (await membersWithout(lab, NODE)).find(({ peerUrl }) => peerUrl === mine);
+      const member = (await membersWithout(lab, NODE)).find(({ peerUrl }) => peerUrl === targetPeerUrl);
       await lab.etcdctl(survivor, ['member', 'remove', member?.id ?? '']);
     },
     'await-voter': async () => {
       await until('the operator has added and promoted the member', 15, async () => {
         const list = await lab.etcdctl(survivor, ['member', 'list']);
-        return list.split('\n').some((line) => line.includes(mine) && line.endsWith('false')) || list;
+        return list.split('\n').some((line) => line.includes(targetPeerUrl) && line.endsWith('false')) || list;
       });
       await untilEtcdHealthy(lab, NODE);
     },
@@ -108,9 +108,9 @@ async function measureRun(stage: Stage, bare: ReadonlyMap<string, number>): Prom
     const result = await ended(recovery, ENDS_WITHIN_MS);
     assertHealed(result);
     const { steps } = result.state;
-    const run = { voted: await votedAt(recovery), ended: Date.parse(result.outcome.endedAt), steps };
+    const run = { voted: await approvedAt(recovery), ended: Date.parse(result.outcome.endedAt), steps };
     const shares = sharesOf(run, bare, { seen, soakMs: SOAK_MS });
-    return { shares, lookAtDead: await slowestLook(recovery) };
+    return { shares, lookAtDead: await slowestObservation(recovery) };
   });
   await removeKept(lab);
   return times;

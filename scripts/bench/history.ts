@@ -15,13 +15,13 @@ export interface ActivityTimes {
 export async function activityTimes(handle: WorkflowHandle): Promise<ActivityTimes[]> {
   const { events } = await handle.fetchHistory();
   const times = new Map<string, ActivityTimes>();
-  for (const event of events ?? []) note(times, event);
+  for (const event of events ?? []) recordEvent(times, event);
   return [...times.values()];
 }
 
 type HistoryEvent = NonNullable<Awaited<ReturnType<WorkflowHandle['fetchHistory']>>['events']>[number];
 
-function note(times: Map<string, ActivityTimes>, event: HistoryEvent): void {
+function recordEvent(times: Map<string, ActivityTimes>, event: HistoryEvent): void {
   const at = optionalTsToMs(event.eventTime) ?? 0;
   const scheduled = event.activityTaskScheduledEventAttributes;
   if (scheduled) {
@@ -37,7 +37,7 @@ function note(times: Map<string, ActivityTimes>, event: HistoryEvent): void {
 }
 
 /** When the run accepted the final approval, which is its last accepted update. */
-export async function votedAt(handle: WorkflowHandle): Promise<number> {
+export async function approvedAt(handle: WorkflowHandle): Promise<number> {
   const { events } = await handle.fetchHistory();
   const accepted = (events ?? []).findLast((event) => event.workflowExecutionUpdateAcceptedEventAttributes);
   return optionalTsToMs(accepted?.eventTime) ?? 0;

@@ -13,7 +13,7 @@ export interface Incident {
   /** Equivalent commands without any checks, keyed by the runbook's step IDs. */
   bare: (lab: Lab) => Record<string, () => Promise<unknown>>;
   /** Whether the cluster has recovered. */
-  isWhole: (lab: Lab) => Promise<boolean>;
+  isRecovered: (lab: Lab) => Promise<boolean>;
 }
 
 const NODE = 'master-1';
@@ -27,9 +27,9 @@ export const incidents: Readonly<Record<string, Incident>> = {
     node: NODE,
     bare: (lab) => ({
       restart: () => asRoot(lab, NODE, 'systemctl restart kubelet'),
-      verify: () => until(() => serve(lab, [NODE])),
+      verify: () => until(() => areServing(lab, [NODE])),
     }),
-    isWhole: (lab) => serve(lab, [NODE]),
+    isRecovered: (lab) => areServing(lab, [NODE]),
   },
   certificates: {
     runbook: 'NodeCertificates',
@@ -39,7 +39,7 @@ export const incidents: Readonly<Record<string, Incident>> = {
       masters: () => approveUntilServing(lab, lab.masters),
       workers: () => approveUntilServing(lab, lab.workers),
     }),
-    isWhole: (lab) => serve(lab, [...lab.masters, ...lab.workers]),
+    isRecovered: (lab) => areServing(lab, [...lab.masters, ...lab.workers]),
   },
   space: {
     runbook: 'EtcdSpace',
@@ -59,11 +59,11 @@ export const incidents: Readonly<Record<string, Incident>> = {
       },
       disarm: () => lab.etcdctl(NODE, ['alarm', 'disarm']),
       verify: async () => {
-        await until(() => takesWrites(lab));
+        await until(() => acceptsWrites(lab));
         await lab.sh(NODE, ['rm', '-f', SNAPSHOT]);
       },
     }),
-    isWhole: takesWrites,
+    isRecovered: acceptsWrites,
   },
 };
 
@@ -76,22 +76,22 @@ async function asRoot(lab: Lab, node: string, command: string): Promise<void> {
 }
 
 /** The nodes are Ready (which lags by 45 s), and the API server reaches and trusts their kubelets. */
-async function serve(lab: Lab, nodes: readonly string[]): Promise<boolean> {
+async function areServing(lab: Lab, nodes: readonly string[]): Promise<boolean> {
   const ready = await readyNodes(lab.api).catch((): string[] => []);
   if (!nodes.every((node) => ready.includes(node))) return false;
-  const asked = nodes.map((node) => lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`));
-  return (await Promise.allSettled(asked)).every(({ status }) => status === 'fulfilled');
+  const probes = nodes.map((node) => lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`));
+  return (await Promise.allSettled(probes)).every(({ status }) => status === 'fulfilled');
 }
 
 /** Repeatedly approves the newest CSR of each of these nodes. */
 async function approveUntilServing(lab: Lab, nodes: readonly string[]): Promise<void> {
   await until(async () => {
     await approvePending(lab.api, { clientsOf: nodes });
-    return serve(lab, nodes);
+    return areServing(lab, nodes);
   });
 }
 
-async function takesWrites({ api }: Lab): Promise<boolean> {
+async function acceptsWrites({ api }: Lab): Promise<boolean> {
   const name = `bench-${process.pid}`;
   const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } };
   const written = await api.send('POST', CONFIG_MAPS, object).then(

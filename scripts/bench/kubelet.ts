@@ -35,14 +35,14 @@ export async function measureKubelet(say: (text: string) => void): Promise<Kubel
   await using stage = await openStage();
   const { lab } = stage;
   say('recovering with the three manual commands');
-  const bare = await whileAway(lab, () => threeCommands(lab));
+  const bare = await whileNotReady(lab, () => threeCommands(lab));
   say('recovering with the runbook');
-  const ours = await whileAway(lab, () => byRunbook(stage));
+  const ours = await whileNotReady(lab, () => byRunbook(stage));
   return { ...ours, bareReady: bare.ready, bareLastPod: bare.lastPod };
 }
 
 /** Waits until the Node is not Ready, so that its recovery can be measured. Always force-repairs it afterward. */
-async function whileAway<T>(lab: Lab, work: () => Promise<T>): Promise<T> {
+async function whileNotReady<T>(lab: Lab, work: () => Promise<T>): Promise<T> {
   const fault = faultNamed('kubelet-anonymous');
   await requireHealthy(lab);
   try {
@@ -53,10 +53,10 @@ async function whileAway<T>(lab: Lab, work: () => Promise<T>): Promise<T> {
   }
 }
 
-async function threeCommands(lab: Lab): Promise<Return> {
+async function threeCommands(lab: Lab): Promise<RecoveryTimes> {
   const copy = `cp ${NODE_KUBECONFIGS}/localhost.kubeconfig ${KUBELET_KUBECONFIG}`;
   const began = Date.now();
-  const back = untilBack(lab, began);
+  const back = untilRecovered(lab, began);
   const commands = `sudo systemctl stop kubelet && sudo ${copy} && sudo systemctl start kubelet`;
   const { code, stderr } = await lab.ssh(node, ['sh', '-c', `'${commands}'`]);
   if (code !== 0) throw new Error(`the three commands exited with code ${code}: ${stderr}`);
@@ -70,7 +70,7 @@ async function byRunbook(stage: Stage): Promise<Omit<KubeletTimes, 'bareReady' |
   const diagnosis = Date.now() - asked;
   const recovery = await stage.recover();
   const voted = (await approve(recovery)) * 1000;
-  const back = untilBack(stage.lab, voted);
+  const back = untilRecovered(stage.lab, voted);
   const { outcome, state } = await ended(recovery);
   const healed = Date.now() - voted;
   if (outcome.status !== 'healed') throw new Error(`not recovered: ${outcome.sentence}`);
@@ -81,14 +81,14 @@ async function byRunbook(stage: Stage): Promise<Omit<KubeletTimes, 'bareReady' |
   return { diagnosis, healed, steps, ...(await back) };
 }
 
-interface Return {
+interface RecoveryTimes {
   ready: number;
   lastPod: number;
 }
 
 /** When the API shows the Node as Ready, and when it has all its mirror pods. */
-async function untilBack(lab: Lab, since: number): Promise<Return> {
-  const back: Partial<Return> = {};
+async function untilRecovered(lab: Lab, since: number): Promise<RecoveryTimes> {
+  const back: Partial<RecoveryTimes> = {};
   const deadline = since + 300_000;
   while (Date.now() < deadline) {
     const [ready, pods] = await Promise.all([readyNodes(lab.api), mirrorPods(lab.api)]);

@@ -46,24 +46,24 @@ export async function measureQuorum(lab: Lab, say: (text: string) => void): Prom
 function bareSteps(lab: Lab): Record<string, () => Promise<unknown>> {
   const sh = (node: string, script: string) => on(lab, node, 'sh', '-ec', script);
   const url = peerUrlOf(lab.address(SURVIVOR));
-  const putBack = `mv /var/lib/etcd-pod.yaml ${MANIFEST}`;
+  const restoreManifest = `mv /var/lib/etcd-pod.yaml ${MANIFEST}`;
   const stop = `mv ${MANIFEST} /var/lib; while pidof etcd; do sleep 0.2; done; cd /var/lib/etcd; rm -rf member revision.json`;
   return {
     prepare: async () => {
       await lab.etcdctl(SURVIVOR, ['snapshot', 'save', SNAPSHOT]);
       const member = `--name ${SURVIVOR} --initial-cluster ${SURVIVOR}=${url} --initial-advertise-peer-urls ${url}`;
-      const anew = `--initial-cluster-token ${Date.now()} --bump-revision 1000000000 --mark-compacted`;
+      const newClusterFlags = `--initial-cluster-token ${Date.now()} --bump-revision 1000000000 --mark-compacted`;
       await sh(
         SURVIVOR,
-        `etcdutl snapshot restore ${SNAPSHOT} --data-dir /var/lib/etcd/new ${member} ${anew}`,
+        `etcdutl snapshot restore ${SNAPSHOT} --data-dir /var/lib/etcd/new ${member} ${newClusterFlags}`,
       );
     },
     fence: () => Promise.all(lab.masters.map((node) => sh(node, stop))),
-    restore: () => sh(SURVIVOR, `cd /var/lib/etcd; mv new/member .; rm -r new ${SNAPSHOT}; ${putBack}`),
+    restore: () => sh(SURVIVOR, `cd /var/lib/etcd; mv new/member .; rm -r new ${SNAPSHOT}; ${restoreManifest}`),
     api: () => until('the API responds', () => lab.api.get(`/api/v1/nodes/${SURVIVOR}`)),
     join: async () => {
       for (const node of lab.masters.filter((master) => master !== SURVIVOR)) {
-        await sh(node, putBack);
+        await sh(node, restoreManifest);
         await until(`${node} is a voter`, () => lab.etcdctl(node, ['endpoint', 'health']));
       }
     },

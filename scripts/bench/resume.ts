@@ -5,7 +5,7 @@ import { whileBroken } from '../../test/lab/support/broken.ts';
 import { makeSshShim, type SshShim } from '../../test/lab/support/interrupt/ssh-shim.ts';
 import { approve, ended, openStage, type Stage } from '../../test/lab/support/stage.ts';
 import { until } from '../../test/temporal/support/processes.ts';
-import { activityTimes, type ActivityTimes, votedAt } from './history.ts';
+import { activityTimes, type ActivityTimes, approvedAt } from './history.ts';
 
 const node = 'master-1';
 
@@ -51,7 +51,7 @@ async function recoverWithKills(
   const recovery = await stage.recover();
   await approve(recovery);
   await until(() => shim.sprung());
-  const firstDied = sprungAt(shim);
+  const firstDied = triggeredAt(shim);
 
   say('worker killed during the backup; starting a replacement');
   shim.holdAt({ script: 'install-bootstrap', when: 'begun' });
@@ -66,27 +66,27 @@ async function recoverWithKills(
   say('worker killed during credential installation; another host continues');
   await ended(recovery);
   const times = await activityTimes(recovery);
-  const backup = the(times, 'backUpKubelet');
-  const credential = the(times, 'installBootstrapCredential');
+  const backup = retriedActivity(times, 'backUpKubelet');
+  const credential = retriedActivity(times, 'installBootstrapCredential');
   const look = times.findLast(
     (each) => each.name === 'observeControlPlane' && each.endedAt < backup.scheduledAt,
   );
   return {
     look: look ? look.endedAt - look.startedAt : NaN,
-    voteToAct: backup.scheduledAt - (await votedAt(recovery)),
+    voteToAct: backup.scheduledAt - (await approvedAt(recovery)),
     sameHost: backup.startedAt - firstDied,
     // If the held attempt timed out before the kill, nothing was measured.
     anotherHost: credential.startedAt > secondDied ? credential.startedAt - secondDied : NaN,
   };
 }
 
-function the(times: ActivityTimes[], name: string): ActivityTimes {
+function retriedActivity(times: ActivityTimes[], name: string): ActivityTimes {
   const found = times.find((each) => each.name === name);
   if (!found || found.attempt < 2)
     throw new Error(`${name} had no second attempt, so nothing could be measured`);
   return found;
 }
 
-function sprungAt(shim: SshShim): number {
+function triggeredAt(shim: SshShim): number {
   return statSync(join(shim.directory, 'sprung')).ctimeMs;
 }

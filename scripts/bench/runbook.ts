@@ -4,9 +4,9 @@ import { requireHealthy, whileAlso } from '../../test/lab/support/broken.ts';
 import { approve, ended, openStage, type Stage } from '../../test/lab/support/stage.ts';
 import { startRecovery } from '../../test/temporal/support/recoveries.ts';
 import { type Share, sharesOf } from './etcd-shares.ts';
-import { votedAt } from './history.ts';
+import { approvedAt } from './history.ts';
 import type { Incident } from './incidents.ts';
-import { sampling, wholeSince } from './sampling.ts';
+import { sampling, healthySince } from './sampling.ts';
 
 /** From the test policy; the default is one minute. */
 const SOAK_MS = 1_000;
@@ -31,9 +31,9 @@ export async function measureRunbook(
   return shares;
 }
 
-export async function timesOf(acts: Record<string, () => Promise<unknown>>): Promise<Map<string, number>> {
+export async function timesOf(actions: Record<string, () => Promise<unknown>>): Promise<Map<string, number>> {
   const times = new Map<string, number>();
-  for (const [step, act] of Object.entries(acts)) {
+  for (const [step, act] of Object.entries(actions)) {
     const began = Date.now();
     await act();
     times.set(step, Date.now() - began);
@@ -43,15 +43,15 @@ export async function timesOf(acts: Record<string, () => Promise<unknown>>): Pro
 
 async function byRunbook(
   { lab, temporal }: Stage,
-  { runbook, isWhole }: Incident,
+  { runbook, isRecovered }: Incident,
   bare: ReadonlyMap<string, number>,
 ): Promise<Share[]> {
   const recovery = await startRecovery(temporal, { cluster: lab.name }, runbook);
-  await using watched = sampling(async () => ({ whole: await isWhole(lab) }));
+  await using watched = sampling(async () => ({ whole: await isRecovered(lab) }));
   await approve(recovery);
   const { outcome, state } = await ended(recovery);
   if (outcome.status !== 'healed') throw new Error(`not recovered: ${outcome.sentence}`);
-  const run = { voted: await votedAt(recovery), ended: Date.parse(outcome.endedAt), steps: state.steps };
-  const seen = { voterAt: () => undefined, wholeAt: () => wholeSince(watched.samples) };
+  const run = { voted: await approvedAt(recovery), ended: Date.parse(outcome.endedAt), steps: state.steps };
+  const seen = { voterAt: () => undefined, wholeAt: () => healthySince(watched.samples) };
   return sharesOf(run, bare, { seen, soakMs: SOAK_MS });
 }

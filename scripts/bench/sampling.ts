@@ -9,13 +9,13 @@ export interface Sampling<T> extends AsyncDisposable {
 }
 
 /** Polls independently of the run. `probe` must not throw. */
-export function sampling<T extends object>(ask: () => Promise<T>): Sampling<T> {
+export function sampling<T extends object>(probe: () => Promise<T>): Sampling<T> {
   const samples: (T & { at: number })[] = [];
   const stop = new AbortController();
   const work = (async () => {
     while (!stop.signal.aborted) {
       const at = Date.now();
-      samples.push({ at, ...(await ask()) });
+      samples.push({ at, ...(await probe()) });
       await sleep(EVERY_MS, undefined, { signal: stop.signal }).catch(() => {});
     }
   })();
@@ -29,6 +29,6 @@ export function sampling<T extends object>(ask: () => Promise<T>): Sampling<T> {
 }
 
 /** The time from which every sample was healthy; undefined if the last one was not. */
-export function wholeSince(samples: readonly { at: number; whole: boolean }[]): number | undefined {
+export function healthySince(samples: readonly { at: number; whole: boolean }[]): number | undefined {
   return samples[samples.findLastIndex(({ whole }) => !whole) + 1]?.at;
 }

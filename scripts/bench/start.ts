@@ -31,8 +31,8 @@ export async function measureStart(): Promise<StartCosts> {
     const costs = { help: 0, bareNode: 0 };
     // Alternate, so that background load affects both equally.
     for (let round = 0; round < rounds; round++) {
-      costs.help += (await processorTime(cpr)) / rounds;
-      costs.bareNode += (await processorTime(node)) / rounds;
+      costs.help += (await cpuTime(cpr)) / rounds;
+      costs.bareNode += (await cpuTime(node)) / rounds;
     }
     return costs;
   } finally {
@@ -41,7 +41,7 @@ export async function measureStart(): Promise<StartCosts> {
 }
 
 /** The CPU time of one start, as measured by the shell. */
-async function processorTime(argv: readonly string[]): Promise<number> {
+async function cpuTime(argv: readonly string[]): Promise<number> {
   const loop = `i=0; while [ $i -lt ${startsInRound} ]; do "$@" >/dev/null || exit 1; i=$((i + 1)); done; times`;
   const { stdout } = await mustRun(['sh', '-c', loop, 'sh', ...argv]);
   const [, ofChildren = ''] = stdout.trim().split('\n');

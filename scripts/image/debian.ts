@@ -2,7 +2,7 @@ import { mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { privateApt } from '../../lab/base/apt.ts';
 import { EXCLUDED, SUITE } from '../../lab/base/recipe.ts';
-import { explained, mmdebstrap } from '../../lab/base/root.ts';
+import { withAdvice, mmdebstrap } from '../../lab/base/root.ts';
 import { buildOnce, cacheDir, keyOf } from '../../lab/host/cache.ts';
 import { during, type Progress, type Step } from '../../lab/host/progress.ts';
 
@@ -49,7 +49,7 @@ async function install(root: string, step: Step, signal?: AbortSignal): Promise<
     await mmdebstrap(root, work, apt.sources, step, signal, SELECTION);
     await configure(root);
   } catch (error) {
-    throw explained(error);
+    throw withAdvice(error);
   } finally {
     await rm(work, { recursive: true, force: true });
   }

@@ -2,7 +2,7 @@ import { chmod, glob, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureTemporalServer } from '../../lab/binaries/ensure.ts';
-import { ensureCommands, type HostCommand, noLabHere, thisMachine } from '../../lab/host/requirements.ts';
+import { ensureCommands, type HostCommand, unsupportedHostReason, thisMachine } from '../../lab/host/requirements.ts';
 import { labDown, labUp, openLab } from '../../lab/lab.ts';
 import { resolveTemporalBinary } from '../../lab/temporal/binary.ts';
 import { checkAll, CHECKS } from './checks.ts';
@@ -129,14 +129,14 @@ export const TIERS: readonly Tier[] = [
   {
     name: 'lab',
     sentence: 'the recoveries on a real three-master control plane',
-    leftOut: () => noLabHere(thisMachine()),
+    leftOut: () => unsupportedHostReason(thisMachine()),
     size: () => countFiles(LAB),
     run: runOnLab,
   },
   {
     name: 'lab-etcd',
     sentence: 'a recovery of etcd among the stand-ins for the operators',
-    leftOut: () => noLabHere(thisMachine()),
+    leftOut: () => unsupportedHostReason(thisMachine()),
     size: () => countFiles(LAB_ETCD),
     run: async (context) => nodeTest({ ...LAB_ETCD, env: await temporal(context) }, context),
   },
@@ -144,7 +144,7 @@ export const TIERS: readonly Tier[] = [
     name: 'lab-long',
     sentence: "the lab's stand-ins for the platform's operators, and recoveries among them",
     onRequest: true,
-    leftOut: () => noLabHere(thisMachine()),
+    leftOut: () => unsupportedHostReason(thisMachine()),
     size: () => countFiles(LAB_LONG),
     run: async (context) => nodeTest({ ...LAB_LONG, env: await temporal(context) }, context),
   },

@@ -34,7 +34,7 @@ const CALL_TIMEOUT_MS = 15_000;
 export async function connectAsAdmin(options: AdminOptions): Promise<Admin> {
   const { context, signal } = options;
   const kubeconfig = await findKubeconfig(options);
-  const cluster = clusterIn(kubeconfig, context);
+  const cluster = findCluster(kubeconfig, context);
   const endpoint = await endpointOf(cluster, kubeconfig);
   const api = await connectKubernetes({
     kubeconfig,
@@ -48,7 +48,7 @@ export async function connectAsAdmin(options: AdminOptions): Promise<Admin> {
 
 /** Uses the same lookup as `kubectl`, but does not merge several files in KUBECONFIG. */
 async function findKubeconfig({ kubeconfig, env }: AdminOptions): Promise<string> {
-  if (kubeconfig !== undefined) return existing(resolve(kubeconfig), ' (set by --kubeconfig)');
+  if (kubeconfig !== undefined) return requireFile(resolve(kubeconfig), ' (set by --kubeconfig)');
   const named = (env['KUBECONFIG'] ?? '').split(delimiter).filter((file) => file !== '');
   if (named.length > 1) {
     throw setupError(
@@ -59,11 +59,11 @@ async function findKubeconfig({ kubeconfig, env }: AdminOptions): Promise<string
       },
     );
   }
-  if (named[0] !== undefined) return existing(resolve(named[0]), ' (set by KUBECONFIG)');
-  return existing(join(env['HOME'] || homedir(), '.kube', 'config'), ', and KUBECONFIG is not set');
+  if (named[0] !== undefined) return requireFile(resolve(named[0]), ' (set by KUBECONFIG)');
+  return requireFile(join(env['HOME'] || homedir(), '.kube', 'config'), ', and KUBECONFIG is not set');
 }
 
-async function existing(file: string, by: string): Promise<string> {
+async function requireFile(file: string, by: string): Promise<string> {
   await access(file).catch(() => {
     throw setupError('failed', `The kubeconfig ${file} was not found${by}.`, {
       next: "Specify an administrator's kubeconfig with --kubeconfig.",
@@ -72,7 +72,7 @@ async function existing(file: string, by: string): Promise<string> {
   return file;
 }
 
-function clusterIn(kubeconfig: string, context: string | undefined): Cluster {
+function findCluster(kubeconfig: string, context: string | undefined): Cluster {
   const config = readConfig(kubeconfig);
   const name = context ?? config.getCurrentContext();
   const cluster = config.getCluster(config.getContextObject(name)?.cluster ?? '');
@@ -112,13 +112,13 @@ async function endpointOf(cluster: Cluster, kubeconfig: string): Promise<Endpoin
   }
   return {
     server: server.replace(/\/+$/, ''),
-    authorities: caData === undefined ? await readAuthorities(caFile ?? '', kubeconfig) : fromBase64(caData),
+    authorities: caData === undefined ? await readCaBundle(caFile ?? '', kubeconfig) : fromBase64(caData),
     ...(tlsServerName === undefined ? {} : { tlsServerName }),
     ...(proxyUrl === undefined ? {} : { proxyUrl }),
   };
 }
 
-async function readAuthorities(file: string, kubeconfig: string): Promise<string> {
+async function readCaBundle(file: string, kubeconfig: string): Promise<string> {
   return readFile(file, 'utf8').catch((error: Error) => {
     throw setupError(
       'failed',

@@ -9,7 +9,7 @@ const secretPath = '/api/v1/namespaces/openshift-kube-apiserver/secrets/node-kub
  * Returns the CAs from the administrator's kubeconfig, plus the CAs of each master's localhost serving certificate,
  * which `cpr` needs when the API endpoint is down. The secret also holds an admin key; only certificates are returned.
  */
-export async function allAuthorities(api: Kubernetes, given: string): Promise<string> {
+export async function buildCaBundle(api: Kubernetes, given: string): Promise<string> {
   const secret = await orUndefined(api.get<SecretObject>(secretPath));
   const bundles = Object.values(secret?.data ?? {}).flatMap(
     (file) => readEndpoint(Buffer.from(file, 'base64'))?.authorities ?? [],

@@ -8,14 +8,14 @@ import {
   listNodeHealthChecks,
   readClusterVersion,
 } from '../../activities/connections/objects/platform-reads.ts';
-import { listWholeNodes, orUndefined, readVersion } from '../../activities/connections/objects/reads.ts';
+import { listFullNodes, orUndefined, readVersion } from '../../activities/connections/objects/reads.ts';
 import { parseRemediators } from '../../activities/platform/parse-platform.ts';
 import { internalAddress } from '../../activities/worker-access.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
 import { setupError } from '../error.ts';
 
 /** Cluster details that setup needs. */
-export interface SeenCluster {
+export interface ClusterInfo {
   /** The UID of kube-system, which uniquely identifies the cluster. */
   uid: string;
   /** `OpenShift 4.18.12`, `Kubernetes v1.33.2`. */
@@ -33,7 +33,7 @@ const masterLabels = ['node-role.kubernetes.io/master', 'node-role.kubernetes.io
 const memberLabels = [...masterLabels, 'node-role.kubernetes.io/arbiter'];
 const MAX_MASTERS = 100;
 
-export async function lookAtCluster(api: Kubernetes): Promise<SeenCluster> {
+export async function inspectCluster(api: Kubernetes): Promise<ClusterInfo> {
   const [system, release, nodes] = await Promise.all([
     api.get<{ metadata?: ObjectMeta }>('/api/v1/namespaces/kube-system'),
     readRelease(api),
@@ -76,8 +76,8 @@ async function listMasters(api: Kubernetes): Promise<NodeObject[]> {
   );
 }
 
-async function listWorkers(api: Kubernetes, masters: string[]): Promise<SeenCluster['workers']> {
-  const workers = (await listWholeNodes(api)).flatMap((node) => {
+async function listWorkers(api: Kubernetes, masters: string[]): Promise<ClusterInfo['workers']> {
+  const workers = (await listFullNodes(api)).flatMap((node) => {
     const [name = '', address] = [node.metadata?.name, internalAddress(node)];
     return address === undefined || masters.includes(name) ? [] : [[name, address] as const];
   });
@@ -99,7 +99,7 @@ async function readRelease(api: Kubernetes): Promise<string> {
   return release ? `OpenShift ${release}` : `Kubernetes ${(await readVersion(api)).gitVersion ?? 'unknown'}`;
 }
 
-async function listHealthChecks(api: Kubernetes, nodes: NodeObject[]): Promise<SeenCluster['healthChecks']> {
+async function listHealthChecks(api: Kubernetes, nodes: NodeObject[]): Promise<ClusterInfo['healthChecks']> {
   const [machineChecks, nodeChecks, machines = []] = await Promise.all([
     listMachineHealthChecks(api),
     listNodeHealthChecks(api),
@@ -119,7 +119,7 @@ async function listHealthChecks(api: Kubernetes, nodes: NodeObject[]): Promise<S
 
 /** Picks one address per master. If a master has several, keeps the one already in the inventory. */
 export function chooseAddresses(
-  masters: SeenCluster['masters'],
+  masters: ClusterInfo['masters'],
   written: Record<string, { address: string }> = {},
 ): Record<string, string> {
   const chosen = Object.entries(masters).map(([name, addresses]) => {

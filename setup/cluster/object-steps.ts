@@ -1,13 +1,13 @@
 import type { Manifest, Rule } from '../../activities/access/own-names.ts';
 import type { Kubernetes } from '../../activities/connections/api/kubernetes.ts';
-import { isToDo, type Step } from '../step.ts';
+import { needsChange, type Step } from '../step.ts';
 import { applyObject, foreignObjects, type ObjectChange, removeObject } from './objects.ts';
 
 /** Groups changes for display: a role and its binding form one step. */
 export function stepsForObjects(api: Kubernetes, changes: ObjectChange[]): Step[] {
   const groups = Map.groupBy(changes, ({ manifest }) => nameOf(manifest));
   return [...groups].map(([what, group]) => {
-    const todo = group.filter(isToDo);
+    const todo = group.filter(needsChange);
     const change = changeOf(group);
     return {
       where: 'cluster',
@@ -17,7 +17,7 @@ export function stepsForObjects(api: Kubernetes, changes: ObjectChange[]): Step[
         change === 'left out'
           ? ['the namespace does not exist in the cluster']
           : group.flatMap(({ manifest }) => (manifest.rules ?? []).map(ruleText)),
-      async carryOut() {
+      async apply() {
         for (const one of todo) {
           if (one.change === 'remove') await removeObject(api, one.manifest);
           else await applyObject(api, one.manifest);
@@ -28,12 +28,12 @@ export function stepsForObjects(api: Kubernetes, changes: ObjectChange[]): Step[
 }
 
 /** Removes the objects that setup created. Keeps a namespace that contains other objects. */
-export async function stepsForRemoval(api: Kubernetes, made: Manifest[]): Promise<Step[]> {
-  const spaces = made.filter(({ kind }) => kind === 'Namespace').map(({ metadata }) => metadata.name);
+export async function stepsForRemoval(api: Kubernetes, managed: Manifest[]): Promise<Step[]> {
+  const spaces = managed.filter(({ kind }) => kind === 'Namespace').map(({ metadata }) => metadata.name);
   const others = await Promise.all(spaces.map((name) => foreignObjects(api, name)));
   const isShared = new Map(spaces.map((name, index) => [name, (others[index] ?? []).length > 0]));
   const kept = others.flat();
-  const changes = made.map((manifest): ObjectChange => {
+  const changes = managed.map((manifest): ObjectChange => {
     const stays = manifest.kind === 'Namespace' && isShared.get(manifest.metadata.name);
     return { manifest, change: stays ? 'left out' : 'remove' };
   });
@@ -50,7 +50,7 @@ function changeOf(group: ObjectChange[]): Step['change'] {
   return all.size === 1 ? first : 'change';
 }
 
-const words: Record<string, string> = {
+const kindLabels: Record<string, string> = {
   Namespace: 'namespace',
   ServiceAccount: 'service account',
   ClusterRole: 'role',
@@ -61,7 +61,7 @@ const words: Record<string, string> = {
 
 function nameOf({ kind, metadata: { name, namespace } }: Manifest): string {
   const place = namespace === undefined ? '' : ` in ${namespace}`;
-  return `${words[kind]} ${name.replace(/^control-plane-recovery:/, '')}${place}`;
+  return `${kindLabels[kind]} ${name.replace(/^control-plane-recovery:/, '')}${place}`;
 }
 
 /** `get, list nodes`, `get secrets named etcd-all-certs, …`. */

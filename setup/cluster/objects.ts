@@ -14,7 +14,7 @@ const managedBy = 'app.kubernetes.io/managed-by';
 /** The cluster's name in the inventory. */
 const instance = 'app.kubernetes.io/instance';
 
-const GONE_WITHIN_S = 60;
+const DELETE_TIMEOUT_S = 60;
 
 /** In deletion order: bindings before roles. */
 const plurals: Record<string, string> = {
@@ -43,17 +43,17 @@ export async function compareObjects(
   cluster: string,
   wanted: Manifest[],
 ): Promise<ObjectChange[]> {
-  const made = await listMade(api);
-  refuseOtherName(made, cluster);
+  const managed = await listManagedObjects(api);
+  refuseOtherName(managed, cluster);
   const namespaces = await namespacesIn(api, wanted);
   const changes = await Promise.all(wanted.map((manifest) => compare(api, cluster, manifest, namespaces)));
   const keys = new Set(wanted.map(pathOf));
-  const stale = made.filter((one) => !keys.has(pathOf(one)));
+  const stale = managed.filter((one) => !keys.has(pathOf(one)));
   return [...changes, ...stale.map((manifest) => ({ manifest, change: 'remove' as const }))];
 }
 
 /** Lists all objects that setup created, in deletion order. */
-export async function listMade(api: Kubernetes): Promise<Live[]> {
+export async function listManagedObjects(api: Kubernetes): Promise<Live[]> {
   const query = { labelSelector: `${managedBy}=${manager}` };
   const lists = await Promise.all(
     kinds.map(async (kind) => {
@@ -66,8 +66,8 @@ export async function listMade(api: Kubernetes): Promise<Live[]> {
 }
 
 /** A cluster with two names would have two locks, so two recoveries could run on it concurrently. */
-export function refuseOtherName(made: Live[], cluster: string): void {
-  const other = made.map(({ metadata }) => metadata.labels?.[instance]).find((name) => name !== cluster);
+export function refuseOtherName(managed: Live[], cluster: string): void {
+  const other = managed.map(({ metadata }) => metadata.labels?.[instance]).find((name) => name !== cluster);
   if (other === undefined) return;
   throw setupError('refused', `This cluster is already set up as ${other}.`, {
     next: `Use that name, or first run \`cpr setup ${other} --remove\` with the inventory that lists it.`,
@@ -83,7 +83,7 @@ export async function removeObject(api: Kubernetes, manifest: Manifest): Promise
   const { uid } = manifest.metadata as ObjectMeta;
   const options = { apiVersion: 'v1', kind: 'DeleteOptions', ...(uid && { preconditions: { uid } }) };
   await orUndefined(api.delete(pathOf(manifest), options));
-  for (let tries = 0; tries < GONE_WITHIN_S; tries++) {
+  for (let tries = 0; tries < DELETE_TIMEOUT_S; tries++) {
     if ((await orUndefined(api.get(pathOf(manifest)))) === undefined) return;
     await sleep(1000);
   }
@@ -108,11 +108,11 @@ export async function foreignObjects(api: Kubernetes, namespace: string): Promis
   return lists.flat();
 }
 
-const ofPlatform =
+const platformObjectNames =
   /^(kube-root-ca\.crt|openshift-service-ca\.crt|(default|builder|deployer)(-(token|dockercfg)-.*)?|cpr-(token|dockercfg)-.*)$/;
 
 function isForeign({ metadata }: Live): boolean {
-  return metadata.labels?.[managedBy] !== manager && !ofPlatform.test(metadata.name);
+  return metadata.labels?.[managedBy] !== manager && !platformObjectNames.test(metadata.name);
 }
 
 async function compare(
@@ -129,7 +129,7 @@ async function compare(
   const isOurs = live.metadata.labels?.[managedBy] === manager;
   const own = isOurs ? labelled(manifest, cluster) : manifest;
   const then = await api.apply<Live>(pathOf(own), own, { manager, dryRun: true });
-  return { manifest: own, change: isDeepStrictEqual(said(live), said(then)) ? 'already so' : 'change' };
+  return { manifest: own, change: isDeepStrictEqual(withoutServerFields(live), withoutServerFields(then)) ? 'already so' : 'change' };
 }
 
 /** Returns the referenced namespaces that exist or are about to be created. */
@@ -151,7 +151,7 @@ function labelled(manifest: Manifest, cluster: string): Manifest {
 }
 
 /** Strips server-managed metadata. */
-function said({ metadata, ...rest }: Live): unknown {
+function withoutServerFields({ metadata, ...rest }: Live): unknown {
   const { name, namespace, labels = {}, annotations = {} } = metadata;
   return { ...rest, metadata: { name, namespace, labels, annotations } };
 }

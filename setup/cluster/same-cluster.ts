@@ -1,6 +1,6 @@
 import type { RealCluster } from '../../worker/config/inventory.ts';
 import { certificatesIn, type KnownEndpoint, readEndpoint } from '../files/kubeconfig.ts';
-import { readIfThere } from '../files/replace-file.ts';
+import { readIfExists } from '../files/replace-file.ts';
 import type { Endpoint } from './admin.ts';
 
 /** Properties that identify a cluster. */
@@ -11,8 +11,8 @@ export interface Identity {
 }
 
 /** Whether an inventory entry refers to this cluster. */
-export async function isAbout(entry: RealCluster, found: Identity): Promise<boolean> {
-  const bytes = await readIfThere(entry.api.kubeconfig);
+export async function entryMatchesCluster(entry: RealCluster, found: Identity): Promise<boolean> {
+  const bytes = await readIfExists(entry.api.kubeconfig);
   return isSameCluster({ masters: entry.masters, ...(bytes && readEndpoint(bytes)) }, found);
 }
 

@@ -3,19 +3,19 @@ import { connectKubernetes, type Kubernetes } from '../../activities/connections
 import { readJwt } from '../../activities/connections/api/own-token.ts';
 import { readNode } from '../../activities/connections/objects/reads.ts';
 import { createToken } from '../../activities/connections/objects/writes.ts';
-import { isRunningOut } from '../../domain/cluster/own-token.ts';
+import { isExpiringSoon } from '../../domain/cluster/own-token.ts';
 import type { Endpoint } from '../cluster/admin.ts';
 import { setupError } from '../error.ts';
 import { done, type Step } from '../step.ts';
 import { type KnownEndpoint, kubeconfigText, readEndpoint } from './kubeconfig.ts';
-import { changeFile, readIfThere } from './replace-file.ts';
+import { changeFile, readIfExists } from './replace-file.ts';
 
 /** Defined in deploy/rbac/00-identity.yaml. */
 const account = { namespace: 'control-plane-recovery', name: 'cpr' };
 /** The server may issue a shorter lifetime. The worker renews the token. */
 const TOKEN_SECONDS = 30 * 24 * 3600;
 
-interface Wanted {
+interface DesiredCredential {
   cluster: string;
   uid: string;
   endpoint: Endpoint;
@@ -24,22 +24,22 @@ interface Wanted {
 }
 
 /** Plans the worker's kubeconfig, which holds a token for the `cpr` service account. */
-export async function credentialStep(api: Kubernetes, file: string, wanted: Wanted): Promise<Step> {
-  const bytes = await readIfThere(file);
+export async function credentialStep(api: Kubernetes, file: string, wanted: DesiredCredential): Promise<Step> {
+  const bytes = await readIfExists(file);
   const written = bytes && readEndpoint(bytes);
   if (bytes && !written?.madeFor) {
     throw setupError('refused', `${file} was not created by \`cpr setup\` and will not be overwritten.`, {
       next: 'Move the file, then run the command again.',
     });
   }
-  if (written && saysSame(written, wanted) && (await isAccepted(file, wanted.master)))
+  if (written && isUpToDate(written, wanted) && (await isAccepted(file, wanted.master)))
     return done('host', file);
   return {
     where: 'host',
     what: file,
     change: written ? 'change' : 'create',
     details: ['token for the cpr service account, readable only by you'],
-    async carryOut() {
+    async apply() {
       const { cluster, uid, endpoint } = wanted;
       const token = await requestToken(api);
       const content = Buffer.from(kubeconfigText({ endpoint, token, cluster, uid }));
@@ -54,7 +54,7 @@ async function requestToken(api: Kubernetes): Promise<string> {
   throw setupError('failed', 'The API server returned no token for the service account cpr.');
 }
 
-function saysSame(written: KnownEndpoint, { cluster, uid, endpoint }: Wanted): boolean {
+function isUpToDate(written: KnownEndpoint, { cluster, uid, endpoint }: DesiredCredential): boolean {
   const { server, authorities, tlsServerName, proxyUrl, madeFor, token = '' } = written;
   const now = [server, authorities, tlsServerName, proxyUrl, madeFor?.cluster, madeFor?.uid];
   const then = [
@@ -66,7 +66,7 @@ function saysSame(written: KnownEndpoint, { cluster, uid, endpoint }: Wanted): b
     uid,
   ];
   const own = readJwt(token);
-  const lasts = own !== undefined && !isRunningOut(own, new Date().toISOString());
+  const lasts = own !== undefined && !isExpiringSoon(own, new Date().toISOString());
   return lasts && now.every((value, index) => value === then[index]);
 }
 

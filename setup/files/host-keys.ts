@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lastLine, runBounded } from '../../activities/connections/bounded-command.ts';
 import { redact } from '../../activities/redact.ts';
-import { sideBySide } from '../../activities/side-by-side.ts';
+import { forEachConcurrently } from '../../activities/side-by-side.ts';
 import { setupError } from '../error.ts';
 import { hopsIn, sshConfigText, type SshSettings } from './ssh-config.ts';
 
@@ -58,23 +58,23 @@ export async function collectHostKeys(
     const hops = hopsIn(settings.jump);
     const found: HostKey[] = [];
     const missing: CollectedKeys['missing'] = [];
-    const ask = async (machine: Machine, jump: string | undefined) => {
+    const probe = async (machine: Machine, jump: string | undefined) => {
       const config = join(directory, `${machine.name}.config`);
       const knownHosts = `${config}.hops`;
       await writeFile(knownHosts, knownHostsText([...recorded, ...found]));
-      await writeFile(config, sshConfigText('', [asked], { ...settings, jump, knownHosts }));
+      await writeFile(config, sshConfigText('', [probeAlias], { ...settings, jump, knownHosts }));
       const own = recorded.filter(({ name }) => name === machine.name);
-      const answer = await askOne(machine, { config, types: own.map(({ type }) => type), signal });
-      if (typeof answer !== 'string') found.push(...news(answer, own));
+      const answer = await fetchHostKey(machine, { config, types: own.map(({ type }) => type), signal });
+      if (typeof answer !== 'string') found.push(...unrecordedKeys(answer, own));
       else if (own.length === 0) missing.push({ name: machine.name, why: answer });
     };
     // Each jump host is reached through the preceding ones.
     for (const [index, { host, port }] of hops.entries()) {
       const jump = settings.jump?.split(',').slice(0, index).join(',') || undefined;
-      await ask({ name: port !== '22' ? `[${host}]:${port}` : host, address: host, port }, jump);
+      await probe({ name: port !== '22' ? `[${host}]:${port}` : host, address: host, port }, jump);
     }
     // By default, a jump host's sshd starts dropping connections above ten unauthenticated ones.
-    await sideBySide(Object.entries(nodes), 8, ([name, address]) => ask({ name, address }, settings.jump));
+    await forEachConcurrently(Object.entries(nodes), 8, ([name, address]) => probe({ name, address }, settings.jump));
     return { found: found.toSorted((a, b) => a.name.localeCompare(b.name)), missing };
   } finally {
     await rm(directory, { recursive: true, force: true });
@@ -85,7 +85,7 @@ export function knownHostsText(keys: HostKey[]): string {
   return keys.map(({ name, type, key }) => `${name} ${type} ${key}\n`).join('');
 }
 
-function news(answer: HostKey, own: HostKey[]): HostKey[] {
+function unrecordedKeys(answer: HostKey, own: HostKey[]): HostKey[] {
   const before = own.find(({ type }) => type === answer.type);
   if (!before) return [answer];
   if (before.key === answer.key) return [];
@@ -99,12 +99,12 @@ function algorithmOf({ type }: HostKey): string {
   return type.startsWith('ecdsa') ? 'ecdsa' : type.replace('ssh-', '');
 }
 
-const WAIT_S = 5;
+const CONNECT_TIMEOUT_S = 5;
 /** The host alias in the temporary SSH config. */
-const asked = 'machine';
+const probeAlias = 'machine';
 
 /** `ssh` records the key, then fails because no authentication is allowed. Returns the error if no key was read. */
-async function askOne(
+async function fetchHostKey(
   { name, address, port = '22' }: Machine,
   { config, types, signal }: { config: string; types: string[]; signal: AbortSignal },
 ): Promise<HostKey | string> {
@@ -119,14 +119,14 @@ async function askOne(
     Port: port,
     PreferredAuthentications: 'none',
     ControlPath: 'none',
-    ConnectTimeout: String(WAIT_S),
+    ConnectTimeout: String(CONNECT_TIMEOUT_S),
     LogLevel: 'ERROR',
     // A host has several keys, and only keys of the same type can be compared.
     ...(types.length > 0 && { HostKeyAlgorithms: types.map(signaturesOf).join(',') }),
   };
   const flags = Object.entries(options).flatMap(([key, value]) => ['-o', `${key}=${value}`]);
-  const limits = { timeoutMs: 4 * WAIT_S * 1000, stdoutBytes: 10_000, signal };
-  const command = ['ssh', '-F', config, ...flags, '--', asked, 'true'];
+  const limits = { timeoutMs: 4 * CONNECT_TIMEOUT_S * 1000, stdoutBytes: 10_000, signal };
+  const command = ['ssh', '-F', config, ...flags, '--', probeAlias, 'true'];
   const end = await runBounded(command, '', limits).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;
     throw setupError('failed', 'ssh is not installed on this machine.', {

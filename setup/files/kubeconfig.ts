@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { parse, stringify } from 'yaml';
 import { fieldsOf } from '../../domain/people/input.ts';
-import { decoded } from '../../domain/written-text.ts';
+import { decodeText } from '../../domain/written-text.ts';
 import type { Endpoint } from '../cluster/admin.ts';
 
 /** The kubeconfig of the `cpr` service account. */
@@ -73,7 +73,7 @@ function textAt(from: Fields, key: string): string | undefined {
 
 function parsed(bytes: Buffer): unknown {
   try {
-    return parse(decoded(bytes));
+    return parse(decodeText(bytes));
   } catch {
     return undefined;
   }

@@ -1,14 +1,14 @@
 import { dirname, join } from 'node:path';
 
 /** Paths of a cluster's files, next to the inventory. */
-export interface Places {
+export interface ClusterPaths {
   inventory: string;
   kubeconfig: string;
   sshConfig: string;
   knownHosts: string;
 }
 
-export function placesOf(inventory: string, cluster: string): Places {
+export function clusterPaths(inventory: string, cluster: string): ClusterPaths {
   const beside = (ending: string) => join(dirname(inventory), `${cluster}.${ending}`);
   return {
     inventory,

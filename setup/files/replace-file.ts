@@ -23,7 +23,7 @@ export async function changeFile(
   const unfinished = join(dirname(file), `.${basename(file)}.unfinished`);
   const handle = await claim(unfinished, mode);
   try {
-    const content = await change(await readIfThere(file));
+    const content = await change(await readIfExists(file));
     if (content === undefined) return await rm(unfinished, { force: true });
     await handle.writeFile(content);
     await handle.sync();
@@ -38,7 +38,7 @@ export async function changeFile(
   }
 }
 
-export async function readIfThere(file: string): Promise<Buffer | undefined> {
+export async function readIfExists(file: string): Promise<Buffer | undefined> {
   return readFile(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined;
     throw setupError('failed', `Cannot read ${file}: ${error.message}`);

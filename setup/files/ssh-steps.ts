@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import { setupError } from '../error.ts';
 import { done, type Step } from '../step.ts';
 import { collectHostKeys, fingerprint, type HostKey, hostKeysIn, knownHostsText } from './host-keys.ts';
-import type { Places } from './places.ts';
-import { changeFile, readIfThere } from './replace-file.ts';
+import type { ClusterPaths } from './places.ts';
+import { changeFile, readIfExists } from './replace-file.ts';
 import { isOwnSshConfig, settingsIn, sshConfigText } from './ssh-config.ts';
 
 interface SshRequest {
@@ -23,12 +23,12 @@ export interface SshPlan {
 
 /** Plans the worker's SSH access to the masters: a dedicated SSH config and their host keys. */
 export async function sshSteps(
-  places: Places,
+  paths: ClusterPaths,
   masters: Record<string, string>,
   { cluster, signal, workers = {}, ...given }: SshRequest,
 ): Promise<SshPlan> {
-  const { sshConfig, knownHosts } = places;
-  const written = (await readIfThere(sshConfig))?.toString('utf8');
+  const { sshConfig, knownHosts } = paths;
+  const written = (await readIfExists(sshConfig))?.toString('utf8');
   if (written !== undefined && !isOwnSshConfig(written)) {
     throw setupError(
       'refused',
@@ -38,7 +38,7 @@ export async function sshSteps(
       },
     );
   }
-  if (given.identity !== undefined && (await readIfThere(given.identity)) === undefined)
+  if (given.identity !== undefined && (await readIfExists(given.identity)) === undefined)
     throw setupError('refused', `The SSH key ${given.identity} was not found.`, {
       next: 'Specify an existing key with --identity.',
     });
@@ -48,7 +48,7 @@ export async function sshSteps(
     jump: given.jump ?? before.jump,
   };
   const text = sshConfigText(cluster, Object.keys(masters), { ...settings, knownHosts });
-  const recorded = hostKeysIn((await readIfThere(knownHosts))?.toString('utf8') ?? '');
+  const recorded = hostKeysIn((await readIfExists(knownHosts))?.toString('utf8') ?? '');
   // Skip worker nodes with a recorded key: they are replaced often, and a changed key must not block setup.
   const newWorkers = Object.entries(workers).filter(([name]) => !recorded.some((key) => key.name === name));
   const isWorker = ({ name }: { name: string }) => Object.hasOwn(workers, name);
@@ -78,7 +78,7 @@ function knownHostsStep(file: string, recorded: HostKey[], found: HostKey[]): St
     what: file,
     change: recorded.length === 0 ? 'create' : 'change',
     details: [`host keys for ${found.map(({ name }) => name).join(', ')}`],
-    carryOut: () =>
+    apply: () =>
       changeFile(file, (bytes) => {
         const text = bytes?.toString('utf8') ?? '';
         const gap = text === '' || text.endsWith('\n') ? '' : '\n';
@@ -94,6 +94,6 @@ function configStep(file: string, written: string | undefined, text: string): St
     what: file,
     change: written === undefined ? 'create' : 'change',
     details: ['SSH settings for the masters'],
-    carryOut: () => changeFile(file, () => Buffer.from(text)),
+    apply: () => changeFile(file, () => Buffer.from(text)),
   };
 }

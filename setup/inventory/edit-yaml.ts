@@ -21,7 +21,7 @@ type Path = readonly string[];
 type Value = string | { [key: string]: Value };
 type Item = Pair;
 
-const usualIndent = 2;
+const defaultIndent = 2;
 
 /** Sets a value, creating missing parent maps. */
 export function setIn(text: WrittenText, path: Path, value: Value): WrittenText {
@@ -43,7 +43,7 @@ export function setIn(text: WrittenText, path: Path, value: Value): WrittenText 
 }
 
 /** Removes a key with its value and nested comments. */
-export function dropIn(text: WrittenText, path: Path): WrittenText {
+export function deleteIn(text: WrittenText, path: Path): WrittenText {
   const { plain } = text;
   const map = parse(plain).getIn(path.slice(0, -1));
   const pair = isMap(map) ? findPair(map, path.at(-1) ?? '') : undefined;
@@ -162,7 +162,7 @@ function columnOf(plain: string, pair: Item): number {
 
 /** Detects the file's indentation width. */
 function indentIn(plain: string): number {
-  return /^ +(?=[^\s#])/m.exec(plain)?.[0].length ?? usualIndent;
+  return /^ +(?=[^\s#])/m.exec(plain)?.[0].length ?? defaultIndent;
 }
 
 function startOf({ key }: Item): number {

@@ -4,7 +4,7 @@ import { parseDocument } from 'yaml';
 import { fieldsOf } from '../../domain/people/input.ts';
 import { parseInventory } from '../../worker/config/inventory.ts';
 import { setupError } from '../error.ts';
-import { dropIn, setIn } from './edit-yaml.ts';
+import { deleteIn, setIn } from './edit-yaml.ts';
 import { type WrittenText, writtenTextOf } from './written-text.ts';
 
 /** The keys that setup manages in a cluster's entry. All other keys are left untouched. */
@@ -28,10 +28,10 @@ export function withEntry(
   const written = mapAt(before, at);
   const { differing, gone } = differencesOf(written, entry);
   if (written && differing.length + gone.length === 0) return undefined;
-  return changed({ file, before, name, byHand: entryText(name, entry) }, () => {
+  return applyVerifiedEdit({ file, before, name, manualEdit: entryText(name, entry) }, () => {
     if (!written) return setIn(before, at, nestedEntry(entry));
     const set = differing.reduce((now, [path, value]) => setIn(now, [...at, ...path], value), before);
-    const after = gone.reduce((now, path) => dropIn(now, [...at, ...path]), set);
+    const after = gone.reduce((now, path) => deleteIn(now, [...at, ...path]), set);
     const left = differencesOf(mapAt(after, at), entry);
     if (left.differing.length + left.gone.length > 0)
       throw new Error('the edited entry has unexpected values');
@@ -60,7 +60,7 @@ export function withoutEntry(file: string, bytes: Buffer | undefined, name: stri
   const at = ['clusters', name];
   if (!mapAt(before, at)) return undefined;
   const byHand = `remove \`${name}\` from \`clusters\``;
-  return changed({ file, before, name, byHand }, () => dropIn(before, at));
+  return applyVerifiedEdit({ file, before, name, manualEdit: byHand }, () => deleteIn(before, at));
 }
 
 /** Renders the entry as YAML for manual editing. */
@@ -113,12 +113,12 @@ interface Change {
   file: string;
   before: WrittenText;
   name: string;
-  byHand: string;
+  manualEdit: string;
 }
 
 /** Throws unless the edited file is valid and everything outside this entry is unchanged. */
-function changed({ file, before, name, byHand }: Change, edit: () => WrittenText): Buffer {
-  const after = comparing(file, byHand, () => {
+function applyVerifiedEdit({ file, before, name, manualEdit }: Change, edit: () => WrittenText): Buffer {
+  const after = editOrRefuse(file, manualEdit, () => {
     const text = edit();
     if (isDeepStrictEqual(othersIn(before, name), othersIn(text, name))) return text;
     throw new Error('the edit would change other settings');
@@ -134,7 +134,7 @@ function othersIn({ plain }: WrittenText, name: string): unknown {
   return { site, others };
 }
 
-function comparing(file: string, byHand: string, edit: () => WrittenText): WrittenText {
+function editOrRefuse(file: string, byHand: string, edit: () => WrittenText): WrittenText {
   try {
     return edit();
   } catch (error) {

@@ -2,14 +2,14 @@ import { dirname } from 'node:path';
 import { parseDocument } from 'yaml';
 import { fieldsOf } from '../../domain/people/input.ts';
 import { parseInventory, type RealCluster, realClusters } from '../../worker/config/inventory.ts';
-import { type Identity, isAbout } from '../cluster/same-cluster.ts';
+import { type Identity, entryMatchesCluster } from '../cluster/same-cluster.ts';
 import { setupError } from '../error.ts';
-import { readIfThere } from '../files/replace-file.ts';
+import { readIfExists } from '../files/replace-file.ts';
 import { writtenTextOf } from './written-text.ts';
 
 /** Returns the inventory's clusters, or none if the file is missing or empty. Throws `InventoryError` if invalid. */
 export async function readClusters(file: string): Promise<Record<string, RealCluster>> {
-  const bytes = await readIfThere(file);
+  const bytes = await readIfExists(file);
   if (!bytes) return {};
   const { plain } = writtenTextOf(bytes);
   const document = parseDocument(plain);
@@ -31,7 +31,7 @@ export async function findEntry(
 ): Promise<RealCluster | undefined> {
   const clusters = await readClusters(file);
   const entry = clusters[name];
-  if (entry && !(await isAbout(entry, found))) {
+  if (entry && !(await entryMatchesCluster(entry, found))) {
     throw setupError(
       'refused',
       `${name} refers to a different cluster in the inventory: the CA or the masters do not match.`,
@@ -42,7 +42,7 @@ export async function findEntry(
     );
   }
   for (const other of Object.values(clusters)) {
-    if (other.name === name || !(await isAbout(other, found))) continue;
+    if (other.name === name || !(await entryMatchesCluster(other, found))) continue;
     throw setupError('refused', `This cluster is already in the inventory as ${other.name}.`, {
       where: file,
       next: `Run \`cpr setup ${other.name}\` to update it.`,

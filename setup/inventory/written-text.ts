@@ -1,4 +1,4 @@
-import { decoded, plainSpaces } from '../../domain/written-text.ts';
+import { decodeText, normalizeWhitespace } from '../../domain/written-text.ts';
 
 /**
  * File content that supports partial replacement while preserving every other byte, including UTF-16, a byte-order
@@ -33,7 +33,7 @@ const anyBytes: Encoding = {
 };
 
 export function writtenTextOf(bytes: Buffer): WrittenText {
-  const read = decoded(bytes);
+  const read = decodeText(bytes);
   const encoding = [utf8, utf16le, utf16be].find((one) => {
     const text = one.decode(bytes);
     return text.replace(/^\uFEFF/, '') === read && one.encode(text).equals(bytes);
@@ -59,7 +59,7 @@ function plainOf(raw: string): { plain: string; offsets: number[] } {
   const offsets: number[] = [];
   let plain = '';
   for (const { 0: piece, index } of raw.matchAll(/\r\n|[^]/gu)) {
-    const kept = plainSpaces(piece);
+    const kept = normalizeWhitespace(piece);
     for (let unit = 0; unit < kept.length; unit++) offsets.push(index + unit);
     plain += kept;
   }

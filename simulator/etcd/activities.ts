@@ -3,11 +3,11 @@ import { failure } from '../../activities/failure.ts';
 import { isRecoveryOver } from '../../activities/temporal/run-over.ts';
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
 import { quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
-import type { EtcdActInput, EtcdActs } from '../../domain/etcd-recovery/acts.ts';
-import type { EtcdPins } from '../../domain/etcd-recovery/plan/pins.ts';
-import { proveEtcdRecovered } from '../../domain/etcd-recovery/proof.ts';
+import type { EtcdActivityInput, EtcdRecoveryActivities } from '../../domain/etcd-recovery/acts.ts';
+import type { EtcdParameters } from '../../domain/etcd-recovery/plan/pins.ts';
+import { verifyEtcdRecovered } from '../../domain/etcd-recovery/proof.ts';
 import { change, unchanged } from '../acts.ts';
-import { etcdObservationOf, gateOf, hashesOf, isRun } from './observe.ts';
+import { etcdObservationOf, quorumGuardOf, hashesOf, isRun } from './observe.ts';
 import { serving, tick } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
 
@@ -25,12 +25,12 @@ export function simulatedEtcdObserve(load: () => EtcdModel, clock: () => Date): 
       const cluster = load();
       if (!cluster.apiReachable)
         return { latestAvailableRevision: 0, gate: 'unknown', because: 'ECONNREFUSED' };
-      return gateOf(cluster);
+      return quorumGuardOf(cluster);
     },
     awaitEtcd: async (input) => {
       const cluster = load();
       for (let left = Math.floor(input.timeoutMs / tickMs); ; left--) {
-        const { proofs, missing } = stateOf(cluster, input, clock());
+        const { proofs, missing } = checkGoal(cluster, input, clock());
         if (missing.length === 0) return { proofs };
         if (left <= 0)
           throw failure(
@@ -48,7 +48,7 @@ function machineLags(cluster: EtcdModel, { pins, goal }: AwaitEtcdInput): boolea
   return goal !== 'revision' && machine !== address;
 }
 
-function stateOf(
+function checkGoal(
   cluster: EtcdModel,
   { goal, after = 0, pins }: AwaitEtcdInput,
   now: Date,
@@ -57,34 +57,34 @@ function stateOf(
   const { node } = pins.target;
   const master = etcdMasterIn(cluster, node);
   if (goal === 'revision')
-    return proofIf(
+    return conditionResult(
       model.latest > after && (pins.certificates.cure === 'none' || master.inAllCerts === master.address),
       `revision ${model.latest} is newer than ${after}`,
     );
   if (goal === 'rolled-out')
-    return proofIf(
+    return conditionResult(
       master.revision === model.latest && model.revisions[master.revision]?.[node] === master.address,
       `the etcd pod on ${node} is at revision ${model.latest}`,
     );
   const member = serving(cluster, node);
   if (goal === 'voter')
-    return proofIf(member !== undefined && !member.learner, `${node} has a voting member`);
-  return proveEtcdRecovered(etcdObservationOf(cluster, now), hashesOf(cluster), {
+    return conditionResult(member !== undefined && !member.learner, `${node} has a voting member`);
+  return verifyEtcdRecovered(etcdObservationOf(cluster, now), hashesOf(cluster), {
     pins,
     raftGapAtMost: 1_000,
   });
 }
 
-function proofIf(holds: boolean, proof: string): { proofs: string[]; missing: string[] } {
-  return holds ? { proofs: [proof], missing: [] } : { proofs: [], missing: [`waiting until ${proof}`] };
+function conditionResult(holds: boolean, description: string): { proofs: string[]; missing: string[] } {
+  return holds ? { proofs: [description], missing: [] } : { proofs: [], missing: [`waiting until ${description}`] };
 }
 
 /** Simulated EtcdRecovery actions. Like the real ones, they check first, so they are idempotent. */
-export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
+export function simulatedEtcdActions(load: () => EtcdModel): EtcdRecoveryActivities {
   return {
     takeSnapshot: async ({ pins }) => {
       const cluster = load();
-      reachMaster(cluster, pins.executor.node);
+      requireReachable(cluster, pins.executor.node);
       const { snapshots } = cluster.model;
       const taken = {
         path: `${snapshotDirectory(pins.runId)}/snapshot.db`,
@@ -143,7 +143,7 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
     },
     removeMember: async ({ pins }) => {
       const cluster = load();
-      reachMaster(cluster, pins.executor.node);
+      requireReachable(cluster, pins.executor.node);
       const { model } = cluster;
       const id = pins.target.member?.id;
       if (!model.members.some((member) => member.id === id)) return unchanged(`${id} is no longer listed.`);
@@ -152,7 +152,7 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
     },
     updateMember: async ({ pins, to }) => {
       const cluster = load();
-      reachMaster(cluster, pins.executor.node);
+      requireReachable(cluster, pins.executor.node);
       const member = cluster.model.members.find(({ id }) => id === pins.target.member?.id);
       if (!member) throw failure('PreconditionFailed', 'the member is no longer listed');
       const address = new URL(to[0] ?? '').hostname;
@@ -173,27 +173,27 @@ export function simulatedEtcdActs(load: () => EtcdModel): EtcdActs {
 
 async function setPaused(
   cluster: EtcdModel,
-  { remediators, runId }: Pick<EtcdPins, 'remediators' | 'runId'>,
+  { remediators, runId }: Pick<EtcdParameters, 'remediators' | 'runId'>,
   isPaused: boolean,
 ) {
   const mine = cluster.model.paused.filter(({ name }) => remediators.some((one) => one.name === name));
-  const due = [];
+  const toChange = [];
   for (const one of mine) {
     const { by } = one;
-    const isDue = isPaused ? by !== runId && (await isFree(cluster.name, by)) : by === runId;
-    if (isDue) due.push(one);
+    const needsChange = isPaused ? by !== runId && (await isFree(cluster.name, by)) : by === runId;
+    if (needsChange) toChange.push(one);
   }
-  if (due.length === 0)
+  if (toChange.length === 0)
     return unchanged(
       isPaused ? 'The health checks are already paused.' : 'This run has not paused any health checks.',
     );
-  for (const one of due) {
+  for (const one of toChange) {
     if (isPaused) one.by = runId;
     else delete one.by;
   }
-  const names = due.map(({ name }) => name).join(', ');
-  const word = isPaused ? 'pause' : 'resume';
-  return change(cluster, `${word} ${names}`, `${isPaused ? 'Paused' : 'Resumed'} ${names}.`);
+  const names = toChange.map(({ name }) => name).join(', ');
+  const verb = isPaused ? 'pause' : 'resume';
+  return change(cluster, `${verb} ${names}`, `${isPaused ? 'Paused' : 'Resumed'} ${names}.`);
 }
 
 /** Queries the real Temporal server to find out whether the run has finished. */
@@ -201,12 +201,12 @@ async function isFree(cluster: string, by: string | undefined): Promise<boolean>
   return by === undefined || (isRun(by) && (await isRecoveryOver(cluster, by)));
 }
 
-function targetOf(cluster: EtcdModel, { pins }: EtcdActInput) {
+function targetOf(cluster: EtcdModel, { pins }: EtcdActivityInput) {
   const { node } = pins.target;
-  reachMaster(cluster, node);
+  requireReachable(cluster, node);
   return { master: etcdMasterIn(cluster, node), node };
 }
 
-function reachMaster(cluster: EtcdModel, node: string): void {
+function requireReachable(cluster: EtcdModel, node: string): void {
   if (!etcdMasterIn(cluster, node).ssh) throw failure('NodeUnreachable', `ssh ${node}: Connection refused`);
 }

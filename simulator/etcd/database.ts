@@ -15,7 +15,7 @@ export interface SimulatedDatabase {
   defragmenting?: string;
 }
 
-interface Holder {
+interface WithDatabase {
   /** Defaults to a healthy database. */
   database?: SimulatedDatabase;
 }
@@ -30,8 +30,8 @@ const healthy = {
 
 /** Fills the database to its quota on every master and raises NOSPACE. */
 export function fillDatabase(
-  model: Holder & { masters: object; alarms: unknown },
-  inIt: Pick<SimulatedDatabase, 'objects' | 'historyBytes'>,
+  model: WithDatabase & { masters: object; alarms: unknown },
+  contents: Pick<SimulatedDatabase, 'objects' | 'historyBytes'>,
 ): void {
   const quotaBytes = 64 * mebibyte;
   const everywhere = (bytes: number) =>
@@ -39,7 +39,7 @@ export function fillDatabase(
   model.alarms = 'NOSPACE';
   model.database = {
     quotaBytes,
-    ...inIt,
+    ...contents,
     fileBytes: everywhere(quotaBytes),
     freeBytes: everywhere(healthy.freeBytes),
   };
@@ -50,7 +50,7 @@ function objectBytes(objects: readonly KindSize[]): number {
 }
 
 /** Usage as one member reports it. Defaults to a healthy database. */
-export function spaceOn({ database }: Holder, name: string): MemberSpace {
+export function spaceOn({ database }: WithDatabase, name: string): MemberSpace {
   const { quotaBytes, objects, historyBytes } = database ?? healthy;
   return {
     fileBytes: database?.fileBytes[name] ?? healthy.fileBytes,
@@ -61,6 +61,6 @@ export function spaceOn({ database }: Holder, name: string): MemberSpace {
   };
 }
 
-export function kindsIn({ database }: Holder): KindSize[] {
+export function kindsIn({ database }: WithDatabase): KindSize[] {
   return (database ?? healthy).objects;
 }

@@ -1,4 +1,4 @@
-import type { EtcdGate } from '../../activities/etcd/contract.ts';
+import type { QuorumGuardStatus } from '../../activities/etcd/contract.ts';
 import { envSafe } from '../../domain/cluster/etcd/names.ts';
 import type {
   EtcdMaster,
@@ -10,61 +10,61 @@ import type { EtcdOperator, Json } from '../../domain/cluster/etcd/operator.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import type { DataHash } from '../../domain/etcd-recovery/proof.ts';
-import { readLeaseIn } from '../../domain/lease/rules.ts';
+import { readOverrideIn } from '../../domain/lease/rules.ts';
 import {
   certificatesFor,
   condition,
   crashLooping,
   etcdMaster,
   healthyCluster,
-  inside,
+  knownValue,
   podOf,
   replaceCondition,
 } from '../looks/etcd.ts';
 import { kubeletReports } from '../state.ts';
 import { spaceOn } from './database.ts';
-import { hasQuorum, isGateOpen, isMoving, overridesOf, runs, serving } from './operator.ts';
+import { hasQuorum, quorumGuardAllows, isRollingOut, overridesOf, isEtcdRunning, serving } from './operator.ts';
 import type { EtcdModel, SimulatedMaster } from './state.ts';
 
 /** The observation at `at`: a healthy cluster, modified by the model's state. */
 export function etcdObservationOf(cluster: EtcdModel, at: Date, before?: Sighting): EtcdObservation {
   const { model } = cluster;
   const names = Object.keys(model.masters);
-  const seen = healthyCluster(names);
-  Object.assign(seen, { cluster: cluster.name, at: at.toISOString(), ...(before ? { before } : {}) });
-  for (const name of names) describeMaster(seen, cluster, name);
-  describeOperator(inside(seen.operator), cluster);
-  Object.assign(inside(seen.version), {
+  const observation = healthyCluster(names);
+  Object.assign(observation, { cluster: cluster.name, at: at.toISOString(), ...(before ? { before } : {}) });
+  for (const name of names) describeMaster(observation, cluster, name);
+  describeOperator(knownValue(observation.operator), cluster);
+  Object.assign(knownValue(observation.version), {
     version: model.version,
     state: model.upgrading ? 'Partial' : 'Completed',
     progressing: model.upgrading,
   });
-  seen.remediators = remediatorsIn(cluster);
-  if (!cluster.apiReachable) seen.api = unknown('connect ECONNREFUSED', 'GET /version');
-  return seen;
+  observation.remediators = remediatorsIn(cluster);
+  if (!cluster.apiReachable) observation.api = unknown('connect ECONNREFUSED', 'GET /version');
+  return observation;
 }
 
-function describeMaster(seen: EtcdObservation, cluster: EtcdModel, name: string): void {
-  const master = etcdMaster(seen, name);
-  const has = cluster.model.masters[name]!;
-  const { kubelet, ready, ssh, address, secrets, inAllCerts } = has;
-  Object.assign(inside(master.node), {
+function describeMaster(observation: EtcdObservation, cluster: EtcdModel, name: string): void {
+  const master = etcdMaster(observation, name);
+  const simulated = cluster.model.masters[name]!;
+  const { kubelet, ready, ssh, address, secrets, inAllCerts } = simulated;
+  Object.assign(knownValue(master.node), {
     internalIps: [address],
     ready: ready && kubeletReports(cluster, name) ? 'True' : 'Unknown',
   });
-  const machine = inside(master.machine);
-  if (machine.state === 'present') machine.addresses = [has.machine];
-  describePod(seen, cluster, name, has);
-  inside(master.kubelet).authenticates = kubelet === 'well';
+  const machine = knownValue(master.machine);
+  if (machine.state === 'present') machine.addresses = [simulated.machine];
+  describePod(observation, cluster, name, simulated);
+  knownValue(master.kubelet).authenticates = kubelet === 'well';
   master.certificates = known(
     {
-      secrets: secrets === '' ? missing(name) : certificatesFor(name, [secrets], new Date(seen.at)),
-      inAllCerts: inAllCerts === '' ? missing(name) : certificatesFor(name, [inAllCerts], new Date(seen.at)),
+      secrets: secrets === '' ? missing(name) : certificatesFor(name, [secrets], new Date(observation.at)),
+      inAllCerts: inAllCerts === '' ? missing(name) : certificatesFor(name, [inAllCerts], new Date(observation.at)),
     },
     'GET secrets in openshift-etcd',
   );
-  describeHost(master, has);
-  if (cluster.model.revisions[has.revision]?.[name] !== address) inside(master.host).log.addressRefused = 4;
+  describeHost(master, simulated);
+  if (cluster.model.revisions[simulated.revision]?.[name] !== address) knownValue(master.host).log.addressRefused = 4;
   if (!ssh) master.host = unknown('ssh: connect: Connection refused', master.host.source);
   master.view = viewOf(cluster, name);
 }
@@ -74,13 +74,13 @@ function missing(node: string) {
 }
 
 function describePod(
-  seen: EtcdObservation,
+  observation: EtcdObservation,
   cluster: EtcdModel,
   name: string,
   { address, revision, restarting }: SimulatedMaster,
 ): void {
   const addresses = cluster.model.revisions[revision] ?? {};
-  const pod = podOf(seen, name);
+  const pod = podOf(observation, name);
   const endpoints = Object.values(addresses).map((one) => `https://${one}:2379`);
   pod.env = { ALL_ETCD_ENDPOINTS: endpoints.join(',') };
   for (const [one, at] of Object.entries(addresses)) {
@@ -88,11 +88,11 @@ function describePod(
     pod.env[`NODE_${envSafe(one)}_ETCD_URL_HOST`] = at;
   }
   Object.assign(pod, { revision, podIps: [address] });
-  if (!serving(cluster, name) && !restarting) crashLooping(seen, name);
+  if (!serving(cluster, name) && !restarting) crashLooping(observation, name);
 }
 
 function describeHost(master: EtcdMaster, { data, files, manifest }: SimulatedMaster): void {
-  const host = inside(master.host);
+  const host = knownValue(master.host);
   if (data === 'lost' || data === 'aside') Object.assign(host.data, { state: 'empty' });
   if (data === 'lost' || data === 'aside') host.log.dataDestroyed = 4;
   if (data === 'corrupt') {
@@ -111,7 +111,7 @@ export function viewOf(cluster: EtcdModel, name: string): MemberView {
   const source = `etcdctl on ${name}`;
   const { model } = cluster;
   const own = serving(cluster, name);
-  const why = runs(cluster, name) ? 'context deadline exceeded' : 'connection refused';
+  const why = isEtcdRunning(cluster, name) ? 'context deadline exceeded' : 'connection refused';
   const nothing = unknown(why, source);
   if (!own || !hasQuorum(cluster)) {
     const read = known({ healthy: false, detail: why }, source);
@@ -143,7 +143,7 @@ export function viewOf(cluster: EtcdModel, name: string): MemberView {
     read: known({ healthy: true, detail: 'took 2 ms' }, source),
     reach: known(
       model.members.map(({ id }) => {
-        const healthy = answers(cluster, id);
+        const healthy = isResponsive(cluster, id);
         return { memberId: id, healthy, detail: healthy ? 'took 3 ms' : 'connection refused' };
       }),
       source,
@@ -154,10 +154,10 @@ export function viewOf(cluster: EtcdModel, name: string): MemberView {
 
 /** The first responsive member. */
 export function leaderOf(cluster: EtcdModel): EtcdModel['model']['members'][number] | undefined {
-  return cluster.model.members.find(({ id }) => answers(cluster, id));
+  return cluster.model.members.find(({ id }) => isResponsive(cluster, id));
 }
 
-function answers(cluster: EtcdModel, id: string): boolean {
+function isResponsive(cluster: EtcdModel, id: string): boolean {
   return Object.keys(cluster.model.masters).some((name) => serving(cluster, name)?.id === id);
 }
 
@@ -176,7 +176,7 @@ function describeOperator(operator: EtcdOperator, cluster: EtcdModel): void {
   const overrides = overridesOf(cluster);
   Object.assign(operator, {
     managementState: model.managed ? 'Managed' : 'Unmanaged',
-    lease: readLeaseIn(etcdObject, 'etcd-unsafe-override'),
+    lease: readOverrideIn(etcdObject, 'etcd-unsafe-override'),
     forceRedeploymentReason: model.forceReason,
     latestAvailableRevision: model.latest,
     nodeStatuses: Object.entries(model.masters).map(([nodeName, { revision }]) => ({
@@ -187,25 +187,25 @@ function describeOperator(operator: EtcdOperator, cluster: EtcdModel): void {
     })),
     ...(overrides === undefined ? {} : { overrides: overrides as Json }),
   });
-  const moving = isMoving(cluster);
+  const moving = isRollingOut(cluster);
   replaceCondition(operator, condition('NodeInstallerProgressing', moving ? 'True' : 'False', '', ''));
-  if (isGateOpen(cluster)) return;
+  if (quorumGuardAllows(cluster)) return;
   const type = model.kind === 'revision-gated' ? 'RevisionControllerDegraded' : 'EtcdEndpointsDegraded';
-  replaceCondition(operator, condition(type, 'True', 'SyncError', shutText(cluster)));
+  replaceCondition(operator, condition(type, 'True', 'SyncError', quorumGuardMessage(cluster)));
 }
 
-function shutText({ model }: EtcdModel): string {
+function quorumGuardMessage({ model }: EtcdModel): string {
   return model.kind !== 'revision-gated'
     ? "EtcdEndpointsController can't evaluate whether quorum is safe: etcd cluster has quorum of 2 and 2 healthy members which is not fault tolerant"
     : 'CheckSafeToScaleCluster found 2 healthy member(s) out of the 3 required by the HAScalingStrategy';
 }
 
-export function gateOf(cluster: EtcdModel): EtcdGate {
-  const isOpen = isGateOpen(cluster);
+export function quorumGuardOf(cluster: EtcdModel): QuorumGuardStatus {
+  const isOpen = quorumGuardAllows(cluster);
   return {
     latestAvailableRevision: cluster.model.latest,
     gate: isOpen ? 'open' : 'shut',
-    because: isOpen ? 'no operator condition blocks a new revision' : shutText(cluster),
+    because: isOpen ? 'no operator condition blocks a new revision' : quorumGuardMessage(cluster),
   };
 }
 
@@ -221,7 +221,7 @@ export function hashesOf({ model }: EtcdModel): DataHash[] {
 
 export function remediatorsIn({ model }: EtcdModel): EtcdObservation['remediators'] {
   const { remediators } = healthyCluster();
-  for (const one of inside(remediators)) {
+  for (const one of knownValue(remediators)) {
     const by = model.paused.find(({ name }) => name === one.name)?.by;
     one.paused = by !== undefined && !isRun(by);
     if (by !== undefined && isRun(by)) one.pausedBy = [by];

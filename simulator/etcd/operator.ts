@@ -1,10 +1,10 @@
 import { quorumOf } from '../../domain/cluster/etcd/assessment/quorum.ts';
-import { leaseTargets } from '../../domain/lease/lease.ts';
+import { overrideTargets } from '../../domain/lease/lease.ts';
 import { kubeletReports } from '../state.ts';
 import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
 
 /** Whether etcd runs on this master. Its pod starts only if it is configured with the master's own address. */
-export function runs({ model }: EtcdModel, name: string): boolean {
+export function isEtcdRunning({ model }: EtcdModel, name: string): boolean {
   const master = model.masters[name];
   if (!master || master.stopped || master.files !== 'usable' || master.manifest !== 'present') return false;
   return model.revisions[master.revision]?.[name] === master.address;
@@ -14,7 +14,7 @@ export function runs({ model }: EtcdModel, name: string): boolean {
 export function serving(cluster: EtcdModel, name: string): SimulatedMember | undefined {
   const { model } = cluster;
   const master = model.masters[name];
-  if (!master || master.data !== 'sound' || !runs(cluster, name)) return undefined;
+  if (!master || master.data !== 'sound' || !isEtcdRunning(cluster, name)) return undefined;
   const member = model.members.find(({ id }) => id === master.memberId);
   const isReached = member?.address === master.address && master.inAllCerts === master.address;
   return member?.started === true && isReached ? member : undefined;
@@ -33,13 +33,13 @@ export function hasQuorum(cluster: EtcdModel): boolean {
   );
 }
 
-export function isMoving({ model: { masters, latest } }: EtcdModel): boolean {
+export function isRollingOut({ model: { masters, latest } }: EtcdModel): boolean {
   return Object.values(masters).some(({ revision }) => revision !== latest);
 }
 
 /** Checks in the same order as the operator. */
-export function isGateOpen(cluster: EtcdModel): boolean {
-  if (isMoving(cluster) || isOverridden(cluster)) return true;
+export function quorumGuardAllows(cluster: EtcdModel): boolean {
+  if (isRollingOut(cluster) || isOverridden(cluster)) return true;
   const healthy = healthyVoters(cluster).length;
   const quorum = Math.floor(cluster.model.members.length / 2) + 1;
   return healthy >= 3 && healthy - quorum >= 1;
@@ -51,34 +51,34 @@ export function overridesOf({ etcdObject }: EtcdModel): unknown {
 
 function isOverridden(cluster: EtcdModel): boolean {
   const overrides = overridesOf(cluster) as Record<string, unknown> | undefined;
-  return overrides?.[leaseTargets['etcd-unsafe-override'].key] === true;
+  return overrides?.[overrideTargets['etcd-unsafe-override'].key] === true;
 }
 
 /** Simulates about five seconds of platform activity: Machine, certificates, revision, installer and membership. */
 export function tick(cluster: EtcdModel): void {
-  follow(cluster);
-  sign(cluster);
-  want(cluster);
-  revise(cluster);
+  syncMachines(cluster);
+  renewCertificates(cluster);
+  requestRevision(cluster);
+  createRevision(cluster);
   install(cluster);
   removeStale(cluster);
   join(cluster);
 }
 
 /** True once `what` has waited for more than `after` ticks. */
-function isDue({ model }: EtcdModel, what: string, after: number | 'never'): boolean {
+function hasWaited({ model }: EtcdModel, what: string, after: number | 'never'): boolean {
   const count = (model.counters[what] = (model.counters[what] ?? 0) + 1);
   return after !== 'never' && count > after;
 }
 
-function forget({ model }: EtcdModel, what: string): void {
+function resetCounter({ model }: EtcdModel, what: string): void {
   delete model.counters[what];
 }
 
-function follow(cluster: EtcdModel): void {
+function syncMachines(cluster: EtcdModel): void {
   for (const [name, master] of Object.entries(cluster.model.masters)) {
-    if (master.machine === master.address) forget(cluster, `machine ${name}`);
-    else if (isDue(cluster, `machine ${name}`, cluster.model.lag.machine)) master.machine = master.address;
+    if (master.machine === master.address) resetCounter(cluster, `machine ${name}`);
+    else if (hasWaited(cluster, `machine ${name}`, cluster.model.lag.machine)) master.machine = master.address;
   }
 }
 
@@ -86,30 +86,30 @@ function follow(cluster: EtcdModel): void {
  * During a rollout, the operator from the main branch renews certificates only if `etcd-all-certs` has lost its key.
  * The 4.17 operator does the same while its quorum guard blocks, whereas 4.16 then renews none.
  */
-function sign(cluster: EtcdModel): void {
+function renewCertificates(cluster: EtcdModel): void {
   const { kind } = cluster.model;
-  const signs = kind === 'revision-gated' ? !isMoving(cluster) : isGateOpen(cluster);
+  const signs = kind === 'revision-gated' ? !isRollingOut(cluster) : quorumGuardAllows(cluster);
   for (const master of Object.values(cluster.model.masters)) {
-    const isAsked = master.secrets === '' || master.inAllCerts === '';
-    if (!signs && !(isAsked && kind !== 'all-gated')) continue;
+    const isRequested = master.secrets === '' || master.inAllCerts === '';
+    if (!signs && !(isRequested && kind !== 'all-gated')) continue;
     master.secrets = master.address;
     master.inAllCerts = master.address;
   }
 }
 
-function want(cluster: EtcdModel): void {
+function requestRevision(cluster: EtcdModel): void {
   const { model } = cluster;
-  if (model.kind !== 'revision-gated' && !isGateOpen(cluster)) return;
+  if (model.kind !== 'revision-gated' && !quorumGuardAllows(cluster)) return;
   const now = Object.fromEntries(Object.entries(model.masters).map(([name, { address }]) => [name, address]));
   const newest = model.wanted ?? model.revisions[model.latest] ?? {};
   if (Object.keys(now).some((name) => now[name] !== newest[name])) model.wanted = now;
 }
 
-function revise(cluster: EtcdModel): void {
+function createRevision(cluster: EtcdModel): void {
   const { model } = cluster;
-  if (!model.managed || !model.wanted || !isGateOpen(cluster)) return;
-  if (!isDue(cluster, 'revision', model.lag.revision)) return;
-  forget(cluster, 'revision');
+  if (!model.managed || !model.wanted || !quorumGuardAllows(cluster)) return;
+  if (!hasWaited(cluster, 'revision', model.lag.revision)) return;
+  resetCounter(cluster, 'revision');
   model.latest += 1;
   model.revisions[model.latest] = model.wanted;
   delete model.wanted;
@@ -123,8 +123,8 @@ function install(cluster: EtcdModel): void {
   const next = behind.find((name) => !serving(cluster, name)) ?? behind[0];
   const master = next === undefined ? undefined : model.masters[next];
   if (next === undefined || !master?.ready || !kubeletReports(cluster, next)) return;
-  if (!isDue(cluster, `installer ${next}`, model.lag.installer)) return;
-  forget(cluster, `installer ${next}`);
+  if (!hasWaited(cluster, `installer ${next}`, model.lag.installer)) return;
+  resetCounter(cluster, `installer ${next}`);
   Object.assign(master, { revision: model.latest, files: 'usable', manifest: 'present' });
 }
 
@@ -132,10 +132,10 @@ function install(cluster: EtcdModel): void {
 function removeStale(cluster: EtcdModel): void {
   const { model } = cluster;
   const { removesAfter = 'never' } = model;
-  if (isMoving(cluster)) return;
-  const places = Object.values(model.masters).flatMap(({ address, machine }) => [address, machine]);
-  const stale = model.members.find(({ address }) => !places.includes(address));
-  if (!stale || !isDue(cluster, 'removal', removesAfter)) return;
+  if (isRollingOut(cluster)) return;
+  const knownAddresses = Object.values(model.masters).flatMap(({ address, machine }) => [address, machine]);
+  const stale = model.members.find(({ address }) => !knownAddresses.includes(address));
+  if (!stale || !hasWaited(cluster, 'removal', removesAfter)) return;
   model.members = model.members.filter((one) => one !== stale);
   cluster.effects.push(`operator: remove ${stale.id}`);
 }
@@ -150,7 +150,7 @@ function join(cluster: EtcdModel): void {
   if (healthyVoters(cluster).length < model.members.length) return;
   for (const [name, master] of Object.entries(model.masters)) {
     if (model.members.some(({ address }) => address === master.address)) continue;
-    if (!mayJoin(cluster, name, master) || !isDue(cluster, `join ${name}`, model.lag.join)) continue;
+    if (!mayJoin(cluster, name, master) || !hasWaited(cluster, `join ${name}`, model.lag.join)) continue;
     const id = `a${String(model.nextId++).padStart(15, '0')}`;
     model.members.push({ id, name: '', address: master.address, learner: true, started: false });
     cluster.effects.push(`operator: add ${id}`);
@@ -161,7 +161,7 @@ function join(cluster: EtcdModel): void {
 /** The pod waits to be added. It archives old data itself, unless that data is unreadable. */
 function mayJoin(cluster: EtcdModel, name: string, master: SimulatedMaster): boolean {
   return (
-    runs(cluster, name) &&
+    isEtcdRunning(cluster, name) &&
     kubeletReports(cluster, name) &&
     master.machine === master.address &&
     master.data !== 'corrupt'
@@ -175,7 +175,7 @@ function promote(cluster: EtcdModel, learner: SimulatedMember): void {
   const [name, master] = found;
   if (!learner.started) {
     // Peers reject a certificate for another address.
-    if (!runs(cluster, name) || master.inAllCerts !== master.address) return;
+    if (!isEtcdRunning(cluster, name) || master.inAllCerts !== master.address) return;
     Object.assign(learner, { started: true, name });
     Object.assign(master, { memberId: learner.id, data: 'sound' });
     return;

@@ -1,24 +1,24 @@
 import { failure } from '../../activities/failure.ts';
 import { heartbeating, pause } from '../../activities/heartbeat.ts';
-import type { Admission, QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
-import { objectionToFence, objectionToStart } from '../../domain/etcd-quorum-restore/guards/before-act.ts';
-import { membersAtEnd, type QuorumPins } from '../../domain/etcd-quorum-restore/plan/pins.ts';
-import { proveSettled } from '../../domain/etcd-quorum-restore/proof.ts';
-import type { ActResult } from '../../domain/run/acts.ts';
+import type { Admission, QuorumActivities } from '../../domain/etcd-quorum-restore/acts.ts';
+import { checkBeforeFence, checkBeforeStart } from '../../domain/etcd-quorum-restore/guards/before-act.ts';
+import { membersAtEnd, type QuorumParameters } from '../../domain/etcd-quorum-restore/plan/pins.ts';
+import { verifyOperatorsSettled } from '../../domain/etcd-quorum-restore/proof.ts';
+import type { ActivityResult } from '../../domain/run/acts.ts';
 import { change, unchanged } from '../acts.ts';
 import { observationOf } from '../observe.ts';
 import { kubeletReports } from '../state.ts';
 import { hasQuorum, serving, tick } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
-import { surveyOf } from './survey.ts';
+import { inspectionOf } from './survey.ts';
 
-const ticksOfRound = 12;
+const ticksPerRound = 12;
 
 /** Simulated EtcdQuorumRestore actions. Like the real ones, they check first, so they are idempotent. */
-export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): QuorumActs {
+export function simulatedQuorumActions(load: () => EtcdModel, clock: () => Date): QuorumActivities {
   const restores = () => (load().model.restores ??= {});
-  const lookAgain = (objectionTo: typeof objectionToFence, pins: QuorumPins) => {
-    const because = objectionTo(surveyOf(load(), clock()), pins);
+  const recheckPreconditions = (preflightCheck: typeof checkBeforeFence, pins: QuorumParameters) => {
+    const because = preflightCheck(inspectionOf(load(), clock()), pins);
     if (because !== undefined) throw failure('PreconditionFailed', because, { unbegun: true });
   };
   return {
@@ -34,7 +34,7 @@ export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): Q
     }),
     fenceMasters: async ({ pins }) => {
       if (restores()[pins.runId] === 'started') return unchanged('This run has already started etcd.');
-      lookAgain(objectionToFence, pins);
+      recheckPreconditions(checkBeforeFence, pins);
       for (const node of pins.fenced) fence(load(), node, pins.runId);
       return { changed: true, sentence: 'The old data is in quarantine.' };
     },
@@ -47,7 +47,7 @@ export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): Q
     },
     startQuorum: async ({ pins }) => {
       if (restores()[pins.runId] === 'started') return unchanged('This run has already started etcd.');
-      lookAgain(objectionToStart, pins);
+      recheckPreconditions(checkBeforeStart, pins);
       restores()[pins.runId] = 'started';
       return start(load(), pins);
     },
@@ -62,10 +62,10 @@ export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): Q
         await heartbeating((signal) => pause(1000, signal));
       return admit(load(), nodes);
     },
-    proveQuorumServes: async ({ pins }) => proveVoters(load(), membersAtEnd(pins)),
-    proveEtcdWhole: async ({ pins }) => proveVoters(load(), Object.keys(pins.hosts)),
+    proveQuorumServes: async ({ pins }) => verifyVoters(load(), membersAtEnd(pins)),
+    proveEtcdWhole: async ({ pins }) => verifyVoters(load(), Object.keys(pins.hosts)),
     provePlatformRestored: async () => {
-      const { missing, ...settled } = proveSettled(observationOf(load(), clock()));
+      const { missing, ...settled } = verifyOperatorsSettled(observationOf(load(), clock()));
       if (missing.length > 0) throw failure('NotYetHealthy', missing.join('; '));
       return settled;
     },
@@ -79,7 +79,7 @@ export function simulatedQuorumActs(load: () => EtcdModel, clock: () => Date): Q
   };
 }
 
-function fence(cluster: EtcdModel, node: string, runId: string): ActResult {
+function fence(cluster: EtcdModel, node: string, runId: string): ActivityResult {
   const master = etcdMasterIn(cluster, node);
   if (master.quarantine[runId]) return unchanged(`${node} is already fenced.`);
   master.quarantine[runId] = master.data === 'aside' ? 'lost' : master.data;
@@ -95,7 +95,7 @@ function unfence(cluster: EtcdModel, node: string, runId: string): void {
   cluster.effects.push(`unfence ${node}`);
 }
 
-function start(cluster: EtcdModel, pins: QuorumPins): ActResult {
+function start(cluster: EtcdModel, pins: QuorumParameters): ActivityResult {
   const { restore, first, runId } = pins;
   const nodes = restore ? [first] : membersAtEnd(pins);
   for (const node of nodes)
@@ -120,12 +120,12 @@ function admit(cluster: EtcdModel, nodes: string[]): Admission {
   const master = etcdMasterIn(cluster, node);
   if (master.stopped) cluster.effects.push(`release ${node}`);
   master.stopped = false;
-  for (let ticks = 0; ticks < ticksOfRound; ticks++) tick(cluster);
+  for (let ticks = 0; ticks < ticksPerRound; ticks++) tick(cluster);
   const waiting = waitingAmong(cluster, nodes);
   return { waiting, turn: { node, state: waiting.includes(node) ? 'not-added' : 'joined' } };
 }
 
-function proveVoters(cluster: EtcdModel, nodes: string[]): { proofs: string[] } {
+function verifyVoters(cluster: EtcdModel, nodes: string[]): { proofs: string[] } {
   const [missing] = waitingAmong(cluster, nodes);
   if (missing !== undefined) throw failure('NotYetHealthy', `${missing} has no voting member`);
   return { proofs: nodes.map((node) => `${node} has a voting member`) };

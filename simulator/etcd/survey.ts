@@ -4,10 +4,10 @@ import {
   type Contents,
   dataDirectory,
   type Directory,
-  type Remains,
-  type Survey,
+  type EtcdNodeState,
+  type Inspection,
 } from '../../domain/etcd-quorum-restore/survey.ts';
-import { etcdMaster, inside } from '../looks/etcd.ts';
+import { etcdMaster, knownValue } from '../looks/etcd.ts';
 import { etcdObservationOf } from './observe.ts';
 import { hasQuorum, serving } from './operator.ts';
 import { etcdMasterIn, type EtcdModel, type SimulatedMaster } from './state.ts';
@@ -17,11 +17,11 @@ const revision = 80_044;
 const bytes = 110_000_000;
 
 /** The simulated etcd state on each master. A master without SSH and with etcd stopped counts as powered off. */
-export function surveyOf(cluster: EtcdModel, at: Date): Survey {
+export function inspectionOf(cluster: EtcdModel, at: Date): Inspection {
   const masters = Object.entries(cluster.model.masters).map(([name, { ssh }]) => {
     const source = `${name}: survey-etcd.sh`;
-    const silence = unknown(`${name} is unreachable via ssh: No route to host`, source, 'NodeUnreachable');
-    return { name, seen: ssh ? known(remainsOn(cluster, name, at), source) : silence };
+    const unreachable = unknown(`${name} is unreachable via ssh: No route to host`, source, 'NodeUnreachable');
+    return { name, seen: ssh ? known(nodeStateOf(cluster, name, at), source) : unreachable };
   });
   return {
     cluster: cluster.name,
@@ -31,14 +31,14 @@ export function surveyOf(cluster: EtcdModel, at: Date): Survey {
   };
 }
 
-function remainsOn(cluster: EtcdModel, name: string, at: Date): Remains {
+function nodeStateOf(cluster: EtcdModel, name: string, at: Date): EtcdNodeState {
   const { clusterId, masters } = cluster.model;
   const master = etcdMasterIn(cluster, name);
   const listening = serving(cluster, name) !== undefined;
   const kubelet = cluster.nodes[name];
-  const host = inside(etcdMaster(etcdObservationOf(cluster, at), name).host);
+  const host = knownValue(etcdMaster(etcdObservationOf(cluster, at), name).host);
   const quarantineBeside = canQuarantineBeside(host) ? [name] : [];
-  const aside = Object.entries(master.quarantine).map(
+  const quarantined = Object.entries(master.quarantine).map(
     ([runId, data]) => [`${quarantineDirectory({ runId, quarantineBeside }, name)}/member`, data] as const,
   );
   return {
@@ -67,7 +67,7 @@ function remainsOn(cluster: EtcdModel, name: string, at: Date): Remains {
       host: address,
       port: serving(cluster, node) ? 'open' : 'silent',
     })),
-    directories: [[dataDirectory, master.data] as const, ...aside].flatMap(([path, data]) =>
+    directories: [[dataDirectory, master.data] as const, ...quarantined].flatMap(([path, data]) =>
       directoryOf(cluster, { ...master, data }, path),
     ),
     snapshots: [],

@@ -18,7 +18,7 @@ export { bootstrapper, clientFile, observedAt, secondsAfter, server } from './ku
  * build other control plane states.
  */
 export const masters = ['master-0', 'master-1', 'master-2'];
-const ourName = 'system:serviceaccount:control-plane-recovery:cpr';
+const cprUsername = 'system:serviceaccount:control-plane-recovery:cpr';
 
 export function healthyObservation(): Observation {
   return {
@@ -41,7 +41,7 @@ export function healthyObservation(): Observation {
       'GET secrets/node-bootstrapper-token',
     ),
     powers: known(
-      { username: ourName, mintBootstrapToken: true, fileRequests: true, approveRequests: true },
+      { username: cprUsername, mintBootstrapToken: true, fileRequests: true, approveRequests: true },
       'POST selfsubjectaccessreviews',
     ),
     platform: {
@@ -68,7 +68,7 @@ export function healthyObservation(): Observation {
 /** The incident: no client certificate, a rejected bootstrap credential, mirror pods gone, Node Unknown. */
 export function incidentOn(node: string, observation: Observation = healthyObservation()): Observation {
   const master = masterOf(observation, node);
-  master.node = known(silentNode(), `GET nodes/${node}`);
+  master.node = known(unresponsiveNode(), `GET nodes/${node}`);
   master.mirrorPods = known([], `GET pods on ${node}`);
   const kubelet = kubeletOf(observation, node);
   kubelet.clientCertificate = { state: 'missing' };
@@ -164,7 +164,7 @@ export function kubeletCsr(node: string, change: Partial<ClientCsr> = {}): Clien
   };
 }
 
-export function silentNode(): NodeStatus {
+export function unresponsiveNode(): NodeStatus {
   return {
     uid: 'uid-node',
     isMaster: true,

@@ -11,7 +11,7 @@ import type { EtcdOperator, OperatorCondition } from '../../domain/cluster/etcd/
 import { known, type Reading } from '../../domain/cluster/reading.ts';
 
 /** An observation of three healthy members and a settled 4.23 operator. Each call returns a new, modifiable object. */
-export const lookedAt = '2026-11-22T12:10:00.000Z';
+export const etcdObservedAt = '2026-11-22T12:10:00.000Z';
 export const clusterId = 'cdf818194e3a8c32';
 /** Full-length IDs. The first three are equal when rounded to a JavaScript number. */
 export const memberIds = [
@@ -27,7 +27,7 @@ export function healthyCluster(names: string[] = ['master-0', 'master-1', 'maste
   const members = names.map((name, index) => memberOf(name, memberIds[index] ?? '', addresses[index] ?? ''));
   return {
     cluster: 'lab',
-    at: lookedAt,
+    at: etcdObservedAt,
     api: known({ server: 'https://10.78.0.14:6443', version: 'v1.34.4' }, 'GET /version'),
     masters: names.map((name, index) =>
       healthyMaster(name, addresses[index] ?? '', { names, addresses, members }),
@@ -59,7 +59,7 @@ export function healthyCluster(names: string[] = ['master-0', 'master-1', 'maste
   };
 }
 
-interface Whole {
+interface ClusterLayout {
   names: string[];
   addresses: string[];
   members: EtcdMember[];
@@ -81,8 +81,8 @@ export function memberOf(name: string, id: string, address: string): EtcdMember 
   };
 }
 
-function healthyMaster(name: string, address: string, whole: Whole): EtcdMaster {
-  const index = whole.names.indexOf(name);
+function healthyMaster(name: string, address: string, layout: ClusterLayout): EtcdMaster {
+  const index = layout.names.indexOf(name);
   return {
     name,
     node: known(
@@ -105,7 +105,7 @@ function healthyMaster(name: string, address: string, whole: Whole): EtcdMaster 
         state: 'present',
         uid: `uid-pod-${name}`,
         revision: 2,
-        env: environment(whole),
+        env: environment(layout),
         podIps: [address],
         containers: [
           {
@@ -126,7 +126,7 @@ function healthyMaster(name: string, address: string, whole: Whole): EtcdMaster 
       `ssh ${name}: observe-kubelet.sh`,
     ),
     host: known(healthyHost(), `ssh ${name}: observe-etcd.sh`),
-    view: healthyView(name, index, whole.members),
+    view: healthyView(name, index, layout.members),
     certificates: known(
       { secrets: certificatesFor(name, [address]), inAllCerts: certificatesFor(name, [address]) },
       'GET secrets in openshift-etcd',
@@ -135,7 +135,7 @@ function healthyMaster(name: string, address: string, whole: Whole): EtcdMaster 
   };
 }
 
-function environment({ names, addresses }: Whole): Record<string, string> {
+function environment({ names, addresses }: ClusterLayout): Record<string, string> {
   return Object.fromEntries([
     ['ALL_ETCD_ENDPOINTS', addresses.map((address) => `https://${address}:2379`).join(',')],
     ...names.flatMap((name, index) => [
@@ -199,7 +199,7 @@ export function yearsAfter(now: Date, years: number): string {
 export function certificatesFor(
   node: string,
   addresses: string[],
-  now = new Date(lookedAt),
+  now = new Date(etcdObservedAt),
 ): CertificateFacts[] {
   return certificateSecrets(node).map((name) => ({
     name,
@@ -242,7 +242,7 @@ export function condition(
 }
 
 /** The value of a reading that must be known. */
-export function inside<T>(reading: Reading<T>): T {
+export function knownValue<T>(reading: Reading<T>): T {
   if (!reading.known) throw new Error(`unknown in this observation: ${reading.source}`);
   return reading.value;
 }
@@ -254,7 +254,7 @@ export function etcdMaster(observation: EtcdObservation, name: string): EtcdMast
 }
 
 export function podOf(observation: EtcdObservation, name: string) {
-  const pod = inside(etcdMaster(observation, name).pod);
+  const pod = knownValue(etcdMaster(observation, name).pod);
   if (pod.state === 'absent') throw new Error(`no pod on ${name} in this observation`);
   return pod;
 }

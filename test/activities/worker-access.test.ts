@@ -5,7 +5,7 @@ import { DefaultLogger } from '@temporalio/worker';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { sshArguments } from '../../activities/connections/node/ssh-arguments.ts';
 import { failure } from '../../activities/failure.ts';
-import { reachNode } from '../../activities/worker-access.ts';
+import { withNode } from '../../activities/worker-access.ts';
 import { fails } from './support/failures.ts';
 import { fakeApi } from './support/fakes/api.ts';
 import { clusterWith } from './support/fakes/node.ts';
@@ -47,7 +47,7 @@ async function reached(
   const ran: { masters: object; node: string; approved: object | undefined; ssh: string[] }[] = [];
   const access = {
     inventory: () => cluster,
-    laneOf: (of: ClusterConnection) =>
+    transportOf: (of: ClusterConnection) =>
       stubLane((call) => {
         const { address } = of.masters[call.node]!;
         const ssh = sshArguments(of, { name: call.node, address }, 'socket', { command: 'true' });
@@ -57,8 +57,8 @@ async function reached(
   };
   const scripts = { 'observe-kubelet.sh': 'a'.repeat(64) };
   await new MockActivityEnvironment({}, { logger: new DefaultLogger('ERROR') }).run(() =>
-    reachNode(access, { cluster: 'fake', node: name, scripts }, ({ lane }) =>
-      lane.run({ node: name, script: 'observe-kubelet.sh', runId: 'run-1' }),
+    withNode(access, { cluster: 'fake', node: name, scripts }, ({ transport }) =>
+      transport.run({ node: name, script: 'observe-kubelet.sh', runId: 'run-1' }),
     ),
   );
   return { ran, calls: api.calls };

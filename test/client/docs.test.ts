@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import type { Argument, Command } from 'commander';
 import { renderHealth } from '../../client/commands/diagnose/render.ts';
 import { exitCodeMeanings } from '../../client/exit-codes.ts';
-import { renderGrave } from '../../client/render/plan.ts';
+import { renderDangerousSteps } from '../../client/render/plan.ts';
 import { renderEnd } from '../../client/render/run-end.ts';
 import { plain } from '../../client/render/text.ts';
 import { known } from '../../domain/cluster/reading.ts';
@@ -69,7 +69,7 @@ function screens(): Record<string, string> {
   return {
     'the diagnosis': renderHealth({ ...healthCheck(findings), cluster }, view),
     'the plan': renderEnd(waiting, view),
-    'what cannot be undone': renderGrave(waiting, view),
+    'what cannot be undone': renderDangerousSteps(waiting, view),
     'a step that failed': renderEnd({ ...blockedRun(), cluster }, view),
   };
 }

@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { createNodeCertificateActivities } from '../../activities/node-certificates/activities.ts';
-import { sideBySide } from '../../activities/side-by-side.ts';
+import { forEachConcurrently } from '../../activities/side-by-side.ts';
 import { listCsrs } from '../../lab/cluster/api/signing-requests.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
@@ -77,14 +77,14 @@ test('200 nodes among 2,000 stale requests get their certificates, and other cli
     const kubelets = await hollowKubelets(lab);
     const nodes = Array.from({ length: 200 }, (_, index) => `gone-${String(index).padStart(3, '0')}`);
     // Those of every tenth node ran already when the others were made, and cannot tell their own from them.
-    await sideBySide(nodes, 8, (node) =>
+    await forEachConcurrently(nodes, 8, (node) =>
       node.endsWith('0') ? kubelets.start(node, 1, Date.now() - 3_600_000) : kubelets.start(node),
     );
     const alone = await latencies(lab.api, (over) => setTimeout(over, 10_000));
     const clusters = realClusters(await loadInventory(lab.inventory));
     const activities = createNodeCertificateActivities({
       inventory: (name) => clusters[name],
-      laneOf: () => kubelets.lane,
+      transportOf: () => kubelets.transport,
     });
     const input = { cluster: lab.name, runId: 'many-nodes', nodes, atOnce: 10, attempt: 1 };
     const began = Date.now();

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { createNodeLane } from '../../activities/connections/node/node-lane.ts';
+import { createSshTransport } from '../../activities/connections/node/node-lane.ts';
 import { verifyKubeletRecovery } from '../../activities/kubelet/verify-recovery.ts';
 import { apiIntName } from '../../lab/settings.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
@@ -99,7 +99,7 @@ async function productSays(restartedAt: number): Promise<string> {
   };
   const { signal } = new AbortController();
   try {
-    await verifyKubeletRecovery(cluster, createNodeLane(cluster), input, signal);
+    await verifyKubeletRecovery(cluster, createSshTransport(cluster), input, signal);
     return 'proved';
   } catch (error) {
     return (error as Error).message;

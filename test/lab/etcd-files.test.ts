@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { surveyMaster } from '../../activities/etcd-quorum/survey.ts';
+import { inspectMaster } from '../../activities/etcd-quorum/survey.ts';
 import { parseStatus } from '../../activities/etcd/parse/etcdctl.ts';
-import { laneTo } from '../../activities/index.ts';
+import { transportTo } from '../../activities/index.ts';
 import { on } from '../../lab/faults/shared/node-health.ts';
 import { openLab } from '../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
@@ -19,8 +19,8 @@ test('what a survey reads in the files of a real etcd is what etcd itself says',
 
   const before = await ask();
   await lab.etcdctl(node, ['snapshot', 'save', snapshot]);
-  const reach = { cluster, lane: laneTo(cluster), signal: t.signal };
-  const { directories, snapshots } = await surveyMaster(reach, node, {
+  const reach = { cluster, transport: transportTo(cluster), signal: t.signal };
+  const { directories, snapshots } = await inspectMaster(reach, node, {
     scope: 'all',
     runId: 'observe',
     snapshot,

@@ -3,7 +3,7 @@ import { afterEach, test } from 'node:test';
 import { mirrorPods } from '../../lab/cluster/api/health.ts';
 import { listCsrs } from '../../lab/cluster/api/signing-requests.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
-import { fileRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
+import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
 import { run } from '../../lab/host/run.ts';
 import { openLab } from '../../lab/lab.ts';
@@ -70,7 +70,7 @@ test('ssh-closed: ssh ends with 255, also over a connection that was shared befo
 
 test('rival-csr: a second request like the kubelet’s own is pending, at any moment', async () => {
   toHeal = 'rival-csr';
-  const { uid } = await fileRivalCsr(lab, node);
+  const { uid } = await submitRivalCsr(lab, node);
   await breakWith('rival-csr');
   const pending = (await listCsrs(lab.api)).filter((csr) => csr.pending && csr.node === node);
   assert.equal(pending.length, 2);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { faultNamed } from '../../lab/faults/index.ts';
-import { fileRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
+import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
 import { abortUpdate, resolveStepUpdate } from '../../workflows/messages.ts';
 import { refusalOf, untilState } from '../temporal/support/recoveries.ts';
@@ -57,7 +57,7 @@ test('after the restart an abort is refused; a rival request blocks the step, an
     await reached(shim, recovery);
     const abort = recovery.executeUpdate(abortUpdate, { args: [{ by: 'ada', reason: 'too late' }] });
     assert.equal((await refusalOf(abort)).type, 'PastPointOfNoReturn', 'the way out is forward');
-    const rival = await fileRivalCsr(lab, node);
+    const rival = await submitRivalCsr(lab, node);
     shim.release();
 
     try {

@@ -9,7 +9,7 @@ import { mirrorPods } from '../../lab/cluster/api/health.ts';
 import { approvePending, listCsrs } from '../../lab/cluster/api/signing-requests.ts';
 import { CPR_USER } from '../../lab/cluster/cpr-identity.ts';
 import { faultNamed } from '../../lab/faults/index.ts';
-import { fileRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
+import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
 import { silentProgress } from '../../lab/host/progress.ts';
 import { type Lab, labUp, openLab } from '../../lab/lab.ts';
 
@@ -77,7 +77,7 @@ test("reached by a master's address, the API shows a certificate that does not n
 });
 
 test('nobody approves by itself what an existing node asks for', async () => {
-  const { name, uid } = await fileRivalCsr(lab, 'master-2');
+  const { name, uid } = await submitRivalCsr(lab, 'master-2');
   try {
     assert.deepEqual(await approvePending(lab.api, { clientsOf: [] }), []);
     assert.deepEqual(await approvePending(lab.api, { clientsOf: ['master-1'] }), []);

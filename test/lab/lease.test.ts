@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { leaseTargets } from '../../domain/lease/lease.ts';
-import { leaseAnnotation } from '../../domain/lease/note.ts';
+import { overrideTargets } from '../../domain/lease/lease.ts';
+import { overrideAnnotation } from '../../domain/lease/note.ts';
 import { remove } from '../../lab/cluster/api/client.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import { operatorKinds } from '../../lab/platform/crds/operator.ts';
@@ -14,7 +14,7 @@ import { writesByCpr } from './support/proof/audit.ts';
 import { openStage, type Stage } from './support/stage.ts';
 
 /** The resource of the etcd operator on a lab that has no such operator: the object, and the rights of cpr, are the real ones. */
-const { object: path, key } = leaseTargets['etcd-unsafe-override'];
+const { object: path, key } = overrideTargets['etcd-unsafe-override'];
 const [collection = '', name = ''] = path.split(/\/(?=[^/]*$)/);
 const etcds = definition(operatorKinds.find(({ kind }) => kind === 'Etcd')!);
 
@@ -49,7 +49,7 @@ test('a lease is set and taken back, and what others keep in the object is not t
   const found = await contents();
   const run = await take('until-told');
   await untilHeld();
-  assert.match((await contents()).annotations[leaseAnnotation] ?? '', /"before":\{"value":\{"more":"b\\n"/);
+  assert.match((await contents()).annotations[overrideAnnotation] ?? '', /"before":\{"value":\{"more":"b\\n"/);
   await stage.lab.api.send('PATCH', path, overriding({ theirs: 'changed', new: 'd' }));
   await run.signal(workDone);
   assert.equal((await run.result()).end.outcome, 'restored');

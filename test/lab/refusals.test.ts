@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { fileRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
+import { submitRivalCsr } from '../../lab/faults/kubelet/rival-csr.ts';
 import { requireHealthy, whileAlso, whileBroken } from './support/broken.ts';
 import { requestsByCpr, writesByCpr } from './support/proof/audit.ts';
 import { fingerprint } from './support/proof/fingerprint.ts';
@@ -36,7 +36,7 @@ test('on a node whose kubelet is anonymous', (t) =>
     );
     await t.test('nothing is chosen between two requests that match', () =>
       whileAlso(stage.lab, 'rival-csr', node, async () => {
-        await fileRivalCsr(stage.lab, node);
+        await submitRivalCsr(stage.lab, node);
         await assertRefused('TwoMatchingCsrs');
       }),
     );

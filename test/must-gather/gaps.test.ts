@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 import { gapsIn } from '../../must-gather/gaps.ts';
-import { masterOf, masters, silentNode, unreachableBySsh } from '../support/observations.ts';
+import { masterOf, masters, unresponsiveNode, unreachableBySsh } from '../support/observations.ts';
 import { healthyLook } from './support/archives.ts';
 
 const readySince = '2026-11-22T11:50:00.000Z';
@@ -15,7 +15,7 @@ function missingWith(...silent: string[]): string[] {
   observation.signer = unknown('not gathered', 'leases');
   for (const name of masters) unreachableBySsh(observation, name);
   for (const name of silent)
-    masterOf(observation, name).node = known({ ...silentNode(), readySince }, 'node.yaml');
+    masterOf(observation, name).node = known({ ...unresponsiveNode(), readySince }, 'node.yaml');
   return gapsIn({ observation, open }, diagnose(observation, open)).map(({ what }) => what);
 }
 

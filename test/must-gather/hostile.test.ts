@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import { lookFile } from '../../must-gather/gathered-look.ts';
+import { observationFile } from '../../must-gather/gathered-look.ts';
 import { filesOf } from '../../must-gather/write/write.ts';
 import { seeded } from '../support/seeded.ts';
 import { type Files, healthyLook, inDirectory, look, standardFiles } from './support/archives.ts';
@@ -22,7 +22,7 @@ test('a look of cpr that it does not understand is passed over, and the other fi
     const random = seeded(seed);
     const files = filesOf(healthyLook()).map(([path, text]): Files[0] => [
       path,
-      path === lookFile ? JSON.stringify(spoilt(JSON.parse(text), random)) : text,
+      path === observationFile ? JSON.stringify(spoilt(JSON.parse(text), random)) : text,
     ]);
     const { observation, open, etcd } = await look(inDirectory(t, files));
     assert.ok(Array.isArray(diagnose(observation, open, etcd)), `seed ${seed}`);

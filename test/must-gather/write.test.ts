@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { known, valueOf } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import type { GatheredLook } from '../../must-gather/gathered-look.ts';
+import type { GatheredObservation } from '../../must-gather/gathered-look.ts';
 import { writeMustGather } from '../../must-gather/write/write.ts';
 import { addressChanged, memberDown } from '../support/etcd/faults.ts';
 import { healthyCluster } from '../support/etcd/observations.ts';
@@ -13,7 +13,7 @@ import { apiUnreachable, incidentOn, kubeletCsr } from '../support/observations.
 import { healthyLook, inDirectory, look, standardFiles, temporaryDirectory } from './support/archives.ts';
 
 describe('what cpr gather writes', () => {
-  const looks: Record<string, GatheredLook> = {
+  const looks: Record<string, GatheredObservation> = {
     'a healthy cluster': healthyLook(),
     'the incident': { ...healthyLook(), observation: incidentOn('master-1') },
     'a member of etcd that is down': { ...healthyLook(), etcd: memberDown(healthyCluster(), 'master-2') },

@@ -3,7 +3,7 @@ import { chmod, lstat, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { writtenText } from '../../domain/written-text.ts';
+import { decodeTextFile } from '../../domain/written-text.ts';
 import { changeFile } from '../../setup/files/replace-file.ts';
 import { type Entry, withEntry, withoutEntry } from '../../setup/inventory/entry.ts';
 import { parseInventory } from '../../worker/config/inventory.ts';
@@ -48,7 +48,7 @@ const forms: Record<string, string> = {
   'an anchor': `clusters:\n  old: &old\n    api: { kubeconfig: a }\n    masters: { m: { address: 10.0.0.9 } }\n    policy: &patient { soak: 5m }\n  older:\n    api: { kubeconfig: b }\n    masters: { m: { address: 10.0.0.8 } }\n    policy: *patient\n`,
 };
 
-const read = (bytes: Buffer) => parseInventory(writtenText(bytes), { file, baseDir: '/etc/cpr' });
+const read = (bytes: Buffer) => parseInventory(decodeTextFile(bytes), { file, baseDir: '/etc/cpr' });
 
 const refused = (next: RegExp) => (error: { kind: string; next: string }) =>
   error.kind === 'refused' && next.test(error.next);

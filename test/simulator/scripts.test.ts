@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '../../activities/failure.ts';
 import { scriptHashes } from '../../activities/node-scripts/scripts.ts';
-import { simulatedActs } from '../../simulator/acts.ts';
+import { simulatedKubeletActions } from '../../simulator/acts.ts';
 import { healthyCluster } from '../../simulator/state.ts';
 
 test('an upgraded worker acts with the approved scripts that it has kept, and with no others', async () => {
   const cluster = healthyCluster('simulated-a', { 'back-up-kubelet.sh': 'of the next release' });
-  const { backUpKubelet } = simulatedActs(cluster, () => new Date());
+  const { backUpKubelet } = simulatedKubeletActions(cluster, () => new Date());
   const run = { cluster: cluster.name, node: 'master-1', runId: 'a1b2c3d4e5f6' };
   const unknown = { ...scriptHashes(), 'restart-kubelet.sh': '00'.repeat(32) };
   await assert.rejects(backUpKubelet({ ...run, scripts: unknown }), (error) =>

@@ -7,7 +7,7 @@ import type { EtcdSpacePlan } from '../../domain/etcd-space/pins.ts';
 import { spaceScripts } from '../../domain/etcd-space/scripts.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
-import { inside } from './etcd/observations.ts';
+import { knownValue } from './etcd/observations.ts';
 import { healthyObservation, masterOf, masters } from './observations.ts';
 
 /** As the worker would name them. */
@@ -26,7 +26,7 @@ export interface FullCluster {
 export function fullCluster(): FullCluster {
   const observation = healthyObservation();
   for (const { member } of observation.masters)
-    inside(member!.alarms).push({ memberId: inside(member!.self).memberId, type: 'NOSPACE' });
+    knownValue(member!.alarms).push({ memberId: knownValue(member!.self).memberId, type: 'NOSPACE' });
   const space: MemberSpace = {
     fileBytes: 64 * mebibyte,
     inUseBytes: 63 * mebibyte,
@@ -47,7 +47,7 @@ export function viewOf({ observation }: FullCluster, node: string) {
 }
 
 export function spaceOf({ closer }: FullCluster, node: string): MemberSpace {
-  return inside(closer.members.find((one) => one.node === node)!.space);
+  return knownValue(closer.members.find((one) => one.node === node)!.space);
 }
 
 export function decideSpace(full: FullCluster, change: Partial<SpaceDecision> = {}): Verdict<EtcdSpacePlan> {

@@ -1,10 +1,10 @@
-import type { CastVote, Gate, Vote } from '../../domain/people/gate.ts';
+import type { RecordedResponse, ApprovalRequest, ApprovalResponse } from '../../domain/people/gate.ts';
 
 /** When the votes of these tests arrive. */
 export const now = '2026-11-22T12:00:00.000Z';
 
 /** Gate `plan-2`, open, with no vote yet. */
-export function gate(change: Partial<Gate> = {}): Gate {
+export function gate(change: Partial<ApprovalRequest> = {}): ApprovalRequest {
   return {
     id: 'plan-2',
     nonce: '6f1c0c1e',
@@ -28,18 +28,18 @@ export function gate(change: Partial<Gate> = {}): Gate {
   };
 }
 
-export const vote: Vote = {
+export const vote: ApprovalResponse = {
   gate: 'plan-2',
   nonce: '6f1c0c1e',
   decision: 'approve',
   by: 'Anna',
   reason: 'mirror pods are gone',
 };
-export const cast: CastVote = { ...vote, at: '2026-11-22T11:55:00.000Z' };
-const takenBack: CastVote = {
+export const cast: RecordedResponse = { ...vote, at: '2026-11-22T11:55:00.000Z' };
+const takenBack: RecordedResponse = {
   ...cast,
   decision: 'withdraw',
   reason: 'wrong node',
   at: '2026-11-22T11:56:00.000Z',
 };
-export const withdrawn: CastVote[] = [{ ...cast, withdrawnAt: takenBack.at }, takenBack];
+export const withdrawn: RecordedResponse[] = [{ ...cast, withdrawnAt: takenBack.at }, takenBack];

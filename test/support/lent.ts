@@ -1,10 +1,10 @@
-import { type KeptOfEtcd, type Observation } from '../../domain/cluster/observation.ts';
+import { type RetainedEtcdData, type Observation } from '../../domain/cluster/observation.ts';
 import { known } from '../../domain/cluster/reading.ts';
-import type { Lease } from '../../domain/lease/lease.ts';
-import type { LeaseReading } from '../../domain/lease/rules.ts';
+import type { Override } from '../../domain/lease/lease.ts';
+import type { OverrideReading } from '../../domain/lease/rules.ts';
 import { observedAt, secondsAfter } from './observations.ts';
 
-export const leftLease: Lease = {
+export const leftLease: Override = {
   target: 'etcd-unsafe-override',
   id: 'lease-1',
   owner: { workflow: 'recovery/lab', run: 'run-1' },
@@ -16,7 +16,7 @@ export function lend(observation: Observation, back = 'the key is removed, and i
   leaseReads(observation, { state: 'held', lease: leftLease, back });
 }
 
-export function leaseReads(observation: Observation, reading: LeaseReading): void {
+export function leaseReads(observation: Observation, reading: OverrideReading): void {
   observation.lentSettings = [{ target: leftLease.target, lease: known(reading, 'GET etcds/cluster') }];
 }
 
@@ -35,7 +35,7 @@ export function leavePaused({ platform }: Observation, ...pausedBy: string[]): v
   );
 }
 
-export function keptOfEtcd(change: Partial<KeptOfEtcd> = {}): KeptOfEtcd {
+export function keptOfEtcd(change: Partial<RetainedEtcdData> = {}): RetainedEtcdData {
   return {
     kind: 'snapshot',
     runId: '0b1c2d3e4f50',

@@ -1,4 +1,4 @@
-import type { Gate } from '../../domain/people/gate.ts';
+import type { ApprovalRequest } from '../../domain/people/gate.ts';
 import type { BlockedStep, RunState, StepState } from '../../domain/run/run.ts';
 import { decide } from './decisions.ts';
 import { incidentOn, observedAt, secondsAfter } from './observations.ts';
@@ -28,7 +28,7 @@ export function waitingRun(change: Partial<RunState> = {}): RunState {
   const verdict = decide(incidentOn('master-1'));
   if (verdict.kind !== 'proceed') throw new Error(verdict.because);
   const { plan, digest } = verdict;
-  const gate: Gate = {
+  const gate: ApprovalRequest = {
     id: 'plan-1',
     nonce: '0f9a5c0e-8f1b-4a51-9a55-6a8d1d5f8e11',
     digest,

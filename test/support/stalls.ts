@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { digestOf } from '../../activities/decide/index.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { decideKubeletRestart, type KubeletRestartDecision } from '../../domain/kubelet-restart/decide.ts';
-import type { ExaminedNode, KubeletExamined, KubeletsExamined } from '../../domain/kubelet-restart/look.ts';
+import type { InspectedNode, InspectedKubelet, KubeletsInspection } from '../../domain/kubelet-restart/look.ts';
 import type { KubeletRestartPlan } from '../../domain/kubelet-restart/stage.ts';
 import { planOf } from '../../domain/run/plan.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
@@ -34,11 +34,11 @@ const clock = () => new Date(observedAt);
 
 export interface Asked {
   observation: Observation;
-  closer: KubeletsExamined;
+  closer: KubeletsInspection;
   decision: KubeletRestartDecision;
   /** What was examined on this node; for a healthy worker only if it was named. */
-  on: (node: string) => KubeletExamined;
-  node: (node: string) => ExaminedNode;
+  on: (node: string) => InspectedKubelet;
+  node: (node: string) => InspectedNode;
 }
 
 /** What KubeletRestart decides about a cluster whose nodes are broken so, after one change of what was seen or asked. */

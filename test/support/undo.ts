@@ -10,8 +10,8 @@ export function assertUndoAsTold({ runbook, steps }: Plan): void {
   const pointOfNoReturn = steps.findIndex((step) => step.pointOfNoReturn);
   for (const [at, { id, undo }] of steps.entries()) {
     const { step } = findStep(runbookNamed(runbook)?.steps ?? [], id) ?? assert.fail(`no step ${id}`);
-    const canAbort = pointOfNoReturn === -1 || at < pointOfNoReturn || step.undoAfterReturn === true;
+    const canAbort = pointOfNoReturn === -1 || at < pointOfNoReturn || step.alwaysRollBack === true;
     const saysSo = undo !== undefined && !nothingIsUndone.test(undo);
-    assert.equal(saysSo, canAbort && step.undo !== undefined, `${id}: ${undo}`);
+    assert.equal(saysSo, canAbort && step.rollback !== undefined, `${id}: ${undo}`);
   }
 }

@@ -5,7 +5,7 @@ import type { Client } from '@temporalio/client';
 import { ApplicationFailure, CancelledFailure, WorkflowNotFoundError } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import { obeysBrake } from '../../worker/braked-activities.ts';
+import { isBlockedByPause } from '../../worker/braked-activities.ts';
 import { guardCluster, guardPayloads, guards } from '../../worker/guards.ts';
 
 const act = { activityType: 'restartKubelet', attempt: 1 };
@@ -83,12 +83,12 @@ describe('the guards of a queue', () => {
 describe('while the brake is on', () => {
   it('what only reads goes on, and what ends our own pauses and leases', () => {
     const names = ['observeControlPlane', 'awaitEtcd', 'recordCsrs', 'resumeRemediators', 'restoreLease'];
-    assert.deepEqual(names.filter(obeysBrake), []);
+    assert.deepEqual(names.filter(isBlockedByPause), []);
   });
 
   it('no act begins, not even one that nobody has listed', () => {
     const names = ['restartKubelet', 'removeMember', 'setLease', 'pauseRemediators', 'an act of tomorrow'];
-    assert.deepEqual(names.filter(obeysBrake), names);
+    assert.deepEqual(names.filter(isBlockedByPause), names);
   });
 });
 

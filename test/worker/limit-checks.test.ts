@@ -3,13 +3,13 @@ import { describe, it } from 'node:test';
 import { CancelledFailure } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import { createPlaces, limitChecks } from '../../worker/limit-checks.ts';
+import { createSemaphore, limitChecks } from '../../worker/limit-checks.ts';
 
 const logger = new DefaultLogger('ERROR');
 
 /** A worker with room for two looks; each look lasts until it is told to end. */
 function worker() {
-  const places = createPlaces(2);
+  const places = createSemaphore(2);
   const begun: string[] = [];
   return {
     begun,

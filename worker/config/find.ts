@@ -25,8 +25,8 @@ export async function findInventory(search: InventorySearch = {}): Promise<Inven
  */
 export async function findInventoryFile(search: InventorySearch = {}): Promise<string> {
   const { env = process.env, cwd = process.cwd() } = search;
-  if (search.config !== undefined) return named(resolve(cwd, search.config), '--config');
-  if (env['CPR_CONFIG']) return named(resolve(cwd, env['CPR_CONFIG']), 'CPR_CONFIG');
+  if (search.config !== undefined) return requireFile(resolve(cwd, search.config), '--config');
+  if (env['CPR_CONFIG']) return requireFile(resolve(cwd, env['CPR_CONFIG']), 'CPR_CONFIG');
   const places = [join(cwd, 'clusters.yaml'), userInventory(env)];
   for (const place of places) if (await exists(place)) return place;
   const labs = chosenAmong((await search.labInventories?.()) ?? [], env);
@@ -65,7 +65,7 @@ function userInventory(env: NodeJS.ProcessEnv): string {
   return join(config, 'control-plane-recovery', 'clusters.yaml');
 }
 
-async function named(file: string, by: string): Promise<string> {
+async function requireFile(file: string, by: string): Promise<string> {
   if (await exists(file)) return file;
   throw inventoryError(file, [], `${file}: there is no such file (set by ${by})`);
 }

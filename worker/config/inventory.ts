@@ -4,9 +4,9 @@ import { LineCounter, parseDocument } from 'yaml';
 import type { Approvers, ClusterConnection } from '../../activities/connections/cluster.ts';
 import type { EtcdPolicy } from '../../domain/etcd-recovery/policy.ts';
 import type { Policy } from '../../domain/run/policy.ts';
-import { writtenText } from '../../domain/written-text.ts';
+import { decodeTextFile } from '../../domain/written-text.ts';
 import { masters } from '../../simulator/looks/control-plane.ts';
-import { oddValues } from './odd-values.ts';
+import { findMangledValues } from './odd-values.ts';
 import { describeIssues, inventoryError } from './problems.ts';
 import { inventorySchema, type WrittenCluster } from './schema.ts';
 import { type Site, toSite } from './site.ts';
@@ -19,21 +19,21 @@ export interface Inventory extends Site {
 
 export type ClusterConfig = RealCluster | SimulatedCluster;
 
-export interface RealCluster extends ClusterConnection, Calls {
+export interface RealCluster extends ClusterConnection, TriggerSelectors {
   simulated?: undefined;
 }
 
 /** How incoming triggers identify the cluster. */
-interface Calls {
+interface TriggerSelectors {
   /** Labels that match this cluster's alerts. */
   alerts?: Record<string, string>;
   azure?: { resourceId: string; location: string };
 }
 
 /** Settings that apply to real and simulated clusters alike. */
-type People = Pick<ClusterConnection, 'name' | 'policy' | 'etcd' | 'approvers'> & Calls;
+type CommonSettings = Pick<ClusterConnection, 'name' | 'policy' | 'etcd' | 'approvers'> & TriggerSelectors;
 
-export interface SimulatedCluster extends People {
+export interface SimulatedCluster extends CommonSettings {
   /** Path of the simulator's state file. */
   simulated: string;
   masters: Record<string, object>;
@@ -57,7 +57,7 @@ export async function loadInventory(file: string): Promise<Inventory> {
   const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
     throw inventoryError(file, [], `${file}: cannot be read: ${readFailure(error)}`);
   });
-  return { file: path, ...parseInventory(writtenText(bytes), { file, baseDir: dirname(path) }) };
+  return { file: path, ...parseInventory(decodeTextFile(bytes), { file, baseDir: dirname(path) }) };
 }
 
 /** `file` is used only in error messages. */
@@ -73,7 +73,7 @@ export function parseInventory(
     });
     throw inventoryError(file, problems);
   }
-  const odd = oddValues(document, lines);
+  const odd = findMangledValues(document, lines);
   if (odd.length > 0) throw inventoryError(file, odd);
   const checked = inventorySchema.safeParse(document.toJS());
   if (!checked.success) throw inventoryError(file, describeIssues(checked.error, document, lines));
@@ -86,11 +86,11 @@ export function parseInventory(
 
 function toCluster(name: string, written: WrittenCluster, site: Site, baseDir: string): ClusterConfig {
   const { alerts, azure } = written;
-  const people = toPeople(written, baseDir);
+  const approvalSettings = toApprovalSettings(written, baseDir);
   const common = {
     name,
-    ...people,
-    policy: { ...people.policy, ...toAftermath(written, site) },
+    ...approvalSettings,
+    policy: { ...approvalSettings.policy, ...toReportingPolicy(written, site) },
     etcd: toEtcdPolicy(written.policy.etcd),
     ...(alerts && { alerts }),
     ...(azure && { azure }),
@@ -99,7 +99,7 @@ function toCluster(name: string, written: WrittenCluster, site: Site, baseDir: s
     const nodes = Object.fromEntries(masters.map((master) => [master, {}]));
     return { ...common, simulated: resolve(baseDir, written.simulated), masters: nodes };
   }
-  return { ...common, ...toReach(written as ReachableCluster, baseDir) };
+  return { ...common, ...toClusterAccess(written as ReachableCluster, baseDir) };
 }
 
 /** The schema requires these keys for a real cluster. */
@@ -107,7 +107,7 @@ type ReachableCluster = WrittenCluster & {
   [Key in 'api' | 'masters']: NonNullable<WrittenCluster[Key]>;
 };
 
-function toReach(written: ReachableCluster, baseDir: string): Omit<RealCluster, keyof People> {
+function toClusterAccess(written: ReachableCluster, baseDir: string): Omit<RealCluster, keyof CommonSettings> {
   const { api, ssh = { user: 'core' }, snapshots, nodeAccess, nodePod } = written;
   return {
     api: {
@@ -122,10 +122,10 @@ function toReach(written: ReachableCluster, baseDir: string): Omit<RealCluster, 
   };
 }
 
-function toPeople(
+function toApprovalSettings(
   { approvals, approvers, policy }: WrittenCluster,
   baseDir: string,
-): Pick<People, 'approvers' | 'policy'> {
+): Pick<CommonSettings, 'approvers' | 'policy'> {
   return {
     ...(approvers === undefined ? {} : { approvers: toApprovers(approvers, baseDir) }),
     policy: {
@@ -141,7 +141,7 @@ function toPeople(
 }
 
 /** Which notifiers a run uses, and whether its report is archived. */
-function toAftermath(
+function toReportingPolicy(
   { notify }: WrittenCluster,
   { notify: all = {}, reports }: Site,
 ): Pick<Policy, 'notify' | 'keepReports'> {

@@ -3,11 +3,11 @@ import { curlyQuote } from '../../domain/written-text.ts';
 import type { Problem } from './problems.ts';
 
 /** Finds values mangled by an editor (curly quotes, wrong encoding). Such a path would never resolve. */
-export function oddValues(document: Document, lines: LineCounter): Problem[] {
+export function findMangledValues(document: Document, lines: LineCounter): Problem[] {
   const problems: Problem[] = [];
   visit(document, {
     Scalar: (_, { value, range }, parents) => {
-      const sentence = typeof value === 'string' ? oddity(value) : undefined;
+      const sentence = typeof value === 'string' ? describeMangling(value) : undefined;
       if (sentence === undefined) return;
       const keys = parents.flatMap((parent) =>
         'key' in parent && isScalar(parent.key) ? [String(parent.key.value)] : [],
@@ -18,7 +18,7 @@ export function oddValues(document: Document, lines: LineCounter): Problem[] {
   return problems;
 }
 
-function oddity(value: string): string | undefined {
+function describeMangling(value: string): string | undefined {
   const got = `got '${value.slice(0, 24)}'`;
   if (value.includes('\uFFFD')) return `expected UTF-8, ${got}: save the file as UTF-8`;
   if (curlyQuote.test(value.charAt(0))) return `expected straight quotes or none, ${got}`;

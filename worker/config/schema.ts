@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { defaultEtcdPolicy, type SnapshotRetention } from '../../domain/etcd-recovery/policy.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import { durationExamples, parseDuration } from './duration.ts';
-import { refuseUnclear, siteKeys, siteKeysOfCluster } from './site-schema.ts';
+import { validateReferences, siteKeys, siteKeysOfCluster } from './site-schema.ts';
 
 /**
  * The inventory file schema. A test checks that docs/configuration.md covers every key. Messages state only what was
@@ -37,16 +37,16 @@ function duration({ min, max }: { min: string; max: string }) {
   });
 }
 
-const voteCount = z
+const approverCount = z
   .number('expected a number of approvers')
   .int('expected a whole number of approvers')
   .min(1, 'expected at least 1: every plan needs an approval')
   .max(9, 'expected at most 9');
 
 const votes = z.strictObject({
-  reversible: voteCount.default(defaultPolicy.votes.reversible),
-  irreversible: voteCount.default(defaultPolicy.votes.irreversible),
-  breakGlass: voteCount.default(defaultPolicy.votes.breakGlass),
+  reversible: approverCount.default(defaultPolicy.votes.reversible),
+  irreversible: approverCount.default(defaultPolicy.votes.irreversible),
+  breakGlass: approverCount.default(defaultPolicy.votes.breakGlass),
 });
 
 const etcd = z.strictObject({
@@ -84,7 +84,7 @@ const keepExamples = 'a number of copies from 1 to 1000, or a duration from 1h t
 
 /** `5` keeps five copies, `30d` all copies of the last 30 days. */
 const keep = z.union([z.number(), z.string()], `expected ${keepExamples}`).transform((written, context) => {
-  const kept = keptBy(written);
+  const kept = parseRetention(written);
   if (kept === undefined) context.addIssue(`expected ${keepExamples}`);
   return kept ?? { copies: 1 };
 });
@@ -135,7 +135,7 @@ const cluster = z
   })
   .refine(...neededUnlessSimulated('api'))
   .refine(...neededUnlessSimulated('masters'))
-  .superRefine(refuseReachWhenSimulated)
+  .superRefine(refuseAccessWhenSimulated)
   .superRefine(requireApproversWhenSigned);
 
 export const inventorySchema = z
@@ -143,7 +143,7 @@ export const inventorySchema = z
     clusters: atLeastOne(z.record(clusterName, cluster), 'cluster').superRefine(requireSimulatedPrefix),
     ...siteKeys,
   })
-  .superRefine(refuseUnclear);
+  .superRefine(validateReferences);
 
 export type WrittenCluster = z.output<typeof cluster>;
 
@@ -180,7 +180,7 @@ function isMap({ value }: { value: unknown }): boolean {
   return typeof value === 'object' && value !== null;
 }
 
-function refuseReachWhenSimulated(written: Keys, context: z.RefinementCtx): void {
+function refuseAccessWhenSimulated(written: Keys, context: z.RefinementCtx): void {
   if (written['simulated'] === undefined) return;
   const message = 'not allowed with `simulated` (cpr never connects to a simulated cluster)';
   for (const key of ['api', 'ssh', 'nodeAccess', 'nodePod', 'masters', 'snapshots'])
@@ -232,7 +232,7 @@ function isAgeRecipient(key: string): boolean {
   return isLowerCase && bech32.fromWordsUnsafe(words)?.length === recipientBytes[prefix];
 }
 
-function keptBy(written: number | string): SnapshotRetention | undefined {
+function parseRetention(written: number | string): SnapshotRetention | undefined {
   if (typeof written === 'number')
     return Number.isInteger(written) && written >= 1 && written <= 1000 ? { copies: written } : undefined;
   const forMs = parseDuration(written);

@@ -10,7 +10,7 @@ const text = z.string('expected a string').trim().min(1, 'expected a non-empty s
 const file = z.string('expected a file path').min(1, 'expected a file path');
 const flag = z.boolean('expected true or false');
 
-const webAddress = z
+const httpUrl = z
   .string('expected a URL that starts with https:// or http://')
   .refine(
     (written) => /^https?:\/\/[^\s/]/.test(written) && URL.canParse(written),
@@ -22,7 +22,7 @@ const shortName = z
   .string()
   .regex(/^[a-z0-9][a-z0-9.-]{0,62}$/, 'expected a name of lowercase letters, digits, dots and dashes');
 
-const temporal = z.strictObject({ profile: text.optional(), webUi: webAddress.optional() });
+const temporal = z.strictObject({ profile: text.optional(), webUi: httpUrl.optional() });
 
 const notifier = z
   .strictObject({
@@ -30,7 +30,7 @@ const notifier = z
     teams: file.optional(),
     pagerduty: file.optional(),
     json: file.optional(),
-    address: webAddress.optional(),
+    address: httpUrl.optional(),
   })
   .refine((written) => notifierKinds.filter((kind) => written[kind] !== undefined).length === 1, {
     error: `expected exactly one of ${notifierKinds.join(', ')}, set to the file that contains its secret`,
@@ -60,8 +60,8 @@ const triggers = z
     fromThisHost: flag.default(false),
   })
   .superRefine(({ callers, clientAuthorities }, context) => {
-    const isProved = Object.values(callers).some(({ certificate }) => certificate !== undefined);
-    if (!isProved || clientAuthorities !== undefined) return;
+    const usesClientCertificates = Object.values(callers).some(({ certificate }) => certificate !== undefined);
+    if (!usesClientCertificates || clientAuthorities !== undefined) return;
     const message = 'expected the path of the CA bundle that signs client certificates';
     context.addIssue({ code: 'custom', path: ['clientAuthorities'], message });
   });
@@ -102,7 +102,7 @@ type WrittenSite = z.output<z.ZodObject<typeof siteKeys>>;
 type WrittenOfCluster = z.output<z.ZodObject<typeof siteKeysOfCluster>>;
 
 /** Validates cross-references, and values that must be unique across clusters. */
-export function refuseUnclear(
+export function validateReferences(
   { notify = {}, clusters }: WrittenSite & { clusters: Record<string, WrittenOfCluster> },
   context: z.RefinementCtx,
 ): void {

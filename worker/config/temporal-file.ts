@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { parse, TomlError } from 'smol-toml';
 import { fieldsOf } from '../../domain/people/input.ts';
-import { curlyQuote, writtenText } from '../../domain/written-text.ts';
+import { curlyQuote, decodeTextFile } from '../../domain/written-text.ts';
 
 /** A profile as written in `temporal.toml`. */
 export interface WrittenProfile {
@@ -23,7 +23,7 @@ export interface ProfileSearch {
   /** The server address, if given on the command line. */
   address?: string | undefined;
   /** The profile set in the inventory. A profile selected by the user takes precedence. */
-  ofInventory?: string | undefined;
+  inventoryProfile?: string | undefined;
   env: NodeJS.ProcessEnv;
 }
 
@@ -32,23 +32,23 @@ export interface ProfileSearch {
  * selected profile, or the one in `TEMPORAL_CONFIG_FILE`, is missing: the wrong server would report no recoveries.
  */
 export function findProfile(search: ProfileSearch): WrittenProfile | NoProfile | undefined {
-  const { address, ofInventory, env } = search;
-  const isPlaceKnown = Boolean(address || env['TEMPORAL_ADDRESS']);
-  const own = ownChoice(search);
+  const { address, inventoryProfile, env } = search;
+  const hasAddress = Boolean(address || env['TEMPORAL_ADDRESS']);
+  const own = selectedProfile(search);
   const named = env['TEMPORAL_CONFIG_FILE'];
-  const found = profileIn(named || usualPath(env), own || ofInventory || 'default');
+  const found = profileIn(named || defaultConfigPath(env), own || inventoryProfile || 'default');
   if ('settings' in found) return found;
   if (own) throw new Error(found.why);
   // An explicit server address, such as a practice server, does not need the inventory's profile.
-  if (isPlaceKnown) return undefined;
-  if (ofInventory || named) throw new Error(found.why);
+  if (hasAddress) return undefined;
+  if (inventoryProfile || named) throw new Error(found.why);
   return found.isFile
     ? { assumed: `no profile was selected, and "default" was not found: ${found.why}` }
     : undefined;
 }
 
 /** The profile that the user selected for this command or shell. */
-export function ownChoice({ profile, env }: ProfileSearch): string | undefined {
+export function selectedProfile({ profile, env }: ProfileSearch): string | undefined {
   return profile || env['TEMPORAL_PROFILE'];
 }
 
@@ -70,7 +70,7 @@ function profileIn(
 
 function readText(path: string): string | undefined {
   try {
-    return writtenText(readFileSync(path));
+    return decodeTextFile(readFileSync(path));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
@@ -88,7 +88,7 @@ function profilesIn(path: string, text: string): Record<string, unknown> {
   }
 }
 
-function usualPath({ HOME: home, XDG_CONFIG_HOME: config }: NodeJS.ProcessEnv): string | undefined {
+function defaultConfigPath({ HOME: home, XDG_CONFIG_HOME: config }: NodeJS.ProcessEnv): string | undefined {
   const isMac = process.platform === 'darwin';
   const usual = home && join(home, isMac ? 'Library/Application Support' : '.config');
   const directory = !isMac && config && isAbsolute(config) ? config : usual;

@@ -1,7 +1,7 @@
 import { type ClientConnectConfig, loadClientConnectConfig } from '@temporalio/envconfig';
 import { fieldsOf } from '../../domain/people/input.ts';
 import { didYouMean } from './did-you-mean.ts';
-import { findProfile, ownChoice, type ProfileSearch, type WrittenProfile } from './temporal-file.ts';
+import { findProfile, selectedProfile, type ProfileSearch, type WrittenProfile } from './temporal-file.ts';
 
 export interface TemporalProfile extends ClientConnectConfig {
   name: string;
@@ -21,7 +21,7 @@ export function readTemporalProfile(search: ProfileSearch): TemporalProfile {
   const found = findProfile(search);
   const written = found && 'settings' in found ? found : undefined;
   // With an explicit server address, the inventory's profile need not exist.
-  const used = written ? search : { ...search, ofInventory: undefined };
+  const used = written ? search : { ...search, inventoryProfile: undefined };
   const name = profileName(used);
   const { connectionOptions, namespace } = loadClientConnectConfig({
     ...sourceOf(name, written),
@@ -50,8 +50,8 @@ function sourceOf(name: string, written: WrittenProfile | undefined) {
 }
 
 /** The `temporal` CLI reads the same file and environment variables. */
-function cliFor({ profile, ofInventory, address, env }: ProfileSearch): string {
-  const chosen = profile || (env['TEMPORAL_PROFILE'] ? undefined : ofInventory);
+function cliFor({ profile, inventoryProfile, address, env }: ProfileSearch): string {
+  const chosen = profile || (env['TEMPORAL_PROFILE'] ? undefined : inventoryProfile);
   return [
     'temporal',
     ...(chosen ? [`--profile ${chosen}`] : []),
@@ -71,18 +71,18 @@ function addressIn(
 }
 
 export function profileName(search: ProfileSearch): string {
-  return ownChoice(search) || search.ofInventory || 'default';
+  return selectedProfile(search) || search.inventoryProfile || 'default';
 }
 
 function profileLabel(search: ProfileSearch): string {
   const label = `profile ${profileName(search)}`;
   if (search.profile) return label;
-  if (ownChoice(search)) return `${label} from TEMPORAL_PROFILE`;
-  return search.ofInventory ? `${label} from the inventory` : label;
+  if (selectedProfile(search)) return `${label} from TEMPORAL_PROFILE`;
+  return search.inventoryProfile ? `${label} from the inventory` : label;
 }
 
 /** The `temporal` CLI still accepts these legacy names, and they take precedence. */
-const olderNames = {
+const legacyVariables = {
   TEMPORAL_TLS_CERT: 'TEMPORAL_TLS_CLIENT_CERT_PATH',
   TEMPORAL_TLS_CERT_DATA: 'TEMPORAL_TLS_CLIENT_CERT_DATA',
   TEMPORAL_TLS_KEY: 'TEMPORAL_TLS_CLIENT_KEY_PATH',
@@ -92,7 +92,7 @@ const olderNames = {
 };
 
 function variablesIn(env: NodeJS.ProcessEnv): Record<string, string> {
-  const older = Object.entries(olderNames).map(([name, usual]) => [usual, env[name] || undefined] as const);
+  const older = Object.entries(legacyVariables).map(([name, usual]) => [usual, env[name] || undefined] as const);
   return Object.fromEntries([...Object.entries(env), ...older].filter(isSet));
 }
 
@@ -114,12 +114,12 @@ function refuseUnknownKeys(name: string, { path, text, settings }: WrittenProfil
     [`profile.${name}.tls`, fieldsOf(settings['tls']) ?? {}, tlsKeys],
   ];
   for (const [table, fields, known] of tables) {
-    const strange = Object.keys(fields).find((key) => !known.includes(key));
-    if (strange === undefined) continue;
-    const near = didYouMean(strange, known);
+    const unknownKey = Object.keys(fields).find((key) => !known.includes(key));
+    if (unknownKey === undefined) continue;
+    const near = didYouMean(unknownKey, known);
     const advice = near === undefined ? `expected one of ${known.join(', ')}` : `did you mean '${near}'?`;
-    const line = text.split('\n').findIndex((each) => each.trim().startsWith(strange)) + 1;
-    throw new Error(`${path}:${line}: unknown key '${strange}' in ${table}; ${advice}`);
+    const line = text.split('\n').findIndex((each) => each.trim().startsWith(unknownKey)) + 1;
+    throw new Error(`${path}:${line}: unknown key '${unknownKey}' in ${table}; ${advice}`);
   }
 }
 

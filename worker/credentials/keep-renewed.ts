@@ -10,7 +10,7 @@ import { renewToken } from './renew-token.ts';
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 
-interface Renewals {
+interface RenewalOptions {
   inventory: Inventory;
   /** Defaults to all clusters. */
   clusters?: readonly string[] | undefined;
@@ -22,19 +22,19 @@ interface Renewals {
  * Renews this worker's cluster tokens immediately and then about hourly, until the signal aborts. Never throws:
  * failures are logged as warnings, and the health check reports them in time.
  */
-export async function keepTokensRenewed({ inventory, clusters, logger, signal }: Renewals): Promise<void> {
+export async function keepTokensRenewed({ inventory, clusters, logger, signal }: RenewalOptions): Promise<void> {
   const served = Object.values(realClusters(inventory)).filter(
     ({ name }) => !clusters?.length || clusters.includes(name),
   );
-  const told = new Map<string, Set<string>>();
+  const warned = new Map<string, Set<string>>();
   while (!signal.aborted) {
-    const lives: number[] = [];
+    const lifetimes: number[] = [];
     for (const cluster of served) {
-      const token = await renewOrWarn(cluster, { logger, signal, told });
-      if (token) lives.push(Date.parse(token.until) - Date.parse(token.from));
+      const token = await renewOrWarn(cluster, { logger, signal, warned });
+      if (token) lifetimes.push(Date.parse(token.until) - Date.parse(token.from));
     }
     // Frequent enough for the shortest-lived token, with jitter because many workers may start together.
-    const pause = Math.max(MINUTE_MS, Math.min(HOUR_MS, ...lives.map((life) => life / 12)));
+    const pause = Math.max(MINUTE_MS, Math.min(HOUR_MS, ...lifetimes.map((life) => life / 12)));
     await sleep(pause * (0.75 + Math.random() / 2), undefined, { signal, ref: false }).catch(() => {});
   }
 }
@@ -42,20 +42,20 @@ export async function keepTokensRenewed({ inventory, clusters, logger, signal }:
 /** Warns once per error kind until a renewal succeeds. */
 async function renewOrWarn(
   { name, api }: ClusterConnection,
-  { logger, signal, told }: Pick<Renewals, 'logger' | 'signal'> & { told: Map<string, Set<string>> },
+  { logger, signal, warned }: Pick<RenewalOptions, 'logger' | 'signal'> & { warned: Map<string, Set<string>> },
 ): Promise<OwnToken | undefined> {
   try {
     const done = await renewToken(api, signal);
     if (!done) return undefined;
     if (done.renewed) {
-      told.delete(name);
+      warned.delete(name);
       logger.info({ cluster: name, until: done.token.until }, 'service account token renewed');
     }
     return done.token;
   } catch (error) {
     const token = await readOwnToken(api);
     const kind = failureTypeOf(error) ?? (error as NodeJS.ErrnoException).code ?? 'other';
-    const before = told.get(name) ?? new Set();
+    const before = warned.get(name) ?? new Set();
     if (!signal.aborted && !before.has(kind)) {
       const end = token ? ` The token expires at ${token.until}.` : '';
       logger.warn(
@@ -63,7 +63,7 @@ async function renewOrWarn(
         `Could not renew the cpr service account token for ${name}: ${messageOf(error)}.${end} ${adviceOn(kind, name)}`,
       );
     }
-    told.set(name, before.add(kind));
+    warned.set(name, before.add(kind));
     return token;
   }
 }

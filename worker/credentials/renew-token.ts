@@ -1,8 +1,8 @@
 import { type FileHandle, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
-import { mayI } from '../../activities/cluster/read-powers.ts';
+import { canI } from '../../activities/cluster/read-powers.ts';
 import { createBudget } from '../../activities/connections/api/budget.ts';
 import { connectKubernetes, type Kubernetes } from '../../activities/connections/api/kubernetes.ts';
-import { readJwt, tokenIn, type WrittenToken } from '../../activities/connections/api/own-token.ts';
+import { readJwt, tokenIn, type EmbeddedToken } from '../../activities/connections/api/own-token.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { createToken } from '../../activities/connections/objects/writes.ts';
 import { removeStaleLock } from '../../activities/connections/stale-lock.ts';
@@ -25,10 +25,10 @@ export async function renewToken(
     () => undefined,
   );
   if (!seen || seen.boundTo !== undefined) return undefined;
-  const isDue = isDueForRenewal(seen, new Date().toISOString());
+  const needsRenewal = isDueForRenewal(seen, new Date().toISOString());
   const path = await realpath(kubeconfig);
   // Create the file first, so that no token is issued if disk space or permissions are missing.
-  const file = isDue ? await claim(newPath(path)) : undefined;
+  const file = needsRenewal ? await claim(newPath(path)) : undefined;
   if (!file) return { token: seen, renewed: false };
   try {
     await takeOwnership(file, path);
@@ -42,7 +42,7 @@ export async function renewToken(
   }
 }
 
-interface Place {
+interface KubeconfigTarget {
   path: string;
   context: string | undefined;
   signal: AbortSignal;
@@ -55,8 +55,8 @@ function newPath(path: string): string {
 
 /** Returns undefined if another worker has just renewed the token. */
 async function replaceToken(
-  { path, ...how }: Place,
-  old: WrittenToken,
+  { path, ...how }: KubeconfigTarget,
+  old: EmbeddedToken,
   file: FileHandle,
 ): Promise<OwnToken | undefined> {
   const before = await readFile(path);
@@ -70,7 +70,7 @@ async function replaceToken(
   // Test the new file itself; it is in the same directory, so relative paths resolve the same way. Any account may
   // request an access review, but an invalid token is rejected.
   await withApi({ path: newPath(path), ...how }, (api) =>
-    mayI(api, { group: '', resource: 'nodes', verb: 'get' }),
+    canI(api, { group: '', resource: 'nodes', verb: 'get' }),
   );
   if (!before.equals(await readFile(path))) throw new Error('the kubeconfig changed during renewal');
   await rename(newPath(path), path);
@@ -95,7 +95,7 @@ async function takeOwnership(file: FileHandle, path: string): Promise<void> {
   await file.chmod(was.mode & 0o777);
 }
 
-async function requestToken(api: Kubernetes, old: WrittenToken): Promise<WrittenToken> {
+async function requestToken(api: Kubernetes, old: EmbeddedToken): Promise<EmbeddedToken> {
   const [namespace = '', name = ''] = old.account.split('/');
   const expirationSeconds = Math.round((Date.parse(old.until) - Date.parse(old.from)) / 1000);
   const { status } = await createToken(api, { namespace, name }, expirationSeconds);
@@ -120,7 +120,7 @@ function wide(token: string): string {
 }
 
 async function withApi<T>(
-  { path: kubeconfig, context, signal }: Place,
+  { path: kubeconfig, context, signal }: KubeconfigTarget,
   work: (api: Kubernetes) => Promise<T>,
 ): Promise<T> {
   const named = context === undefined ? {} : { context };

@@ -14,7 +14,7 @@ export interface Endpoint {
   close(): Promise<void>;
 }
 
-interface Answer {
+interface HttpResponse {
   status: number;
   text: string;
 }
@@ -30,7 +30,7 @@ export async function openEndpoint(at: string): Promise<Endpoint> {
     const own = await gauges(worker, (await notReady()) === undefined);
     return `${own}\n${await sdkMetrics(sdkAddress)}`;
   });
-  const answers: Record<string, () => Promise<Answer>> = {
+  const routes: Record<string, () => Promise<HttpResponse>> = {
     '/healthz': async () => {
       const why = await notReady();
       return why === undefined ? { status: 200, text: 'ready\n' } : { status: 503, text: `${why}\n` };
@@ -40,16 +40,16 @@ export async function openEndpoint(at: string): Promise<Endpoint> {
 
   const server = createServer((request, response) => {
     const path = (request.url ?? '').replace(/\?.*/, '');
-    const answer = Object.hasOwn(answers, path) ? answers[path] : undefined;
+    const route = Object.hasOwn(routes, path) ? routes[path] : undefined;
     if (request.method !== 'GET' && request.method !== 'HEAD')
       return send(response, { status: 405, text: 'Only GET is supported.\n' });
-    if (!answer) return send(response, { status: 404, text: 'Not found. Use /metrics or /healthz.\n' });
-    answer().then(
+    if (!route) return send(response, { status: 404, text: 'Not found. Use /metrics or /healthz.\n' });
+    route().then(
       (given) => send(response, given),
       (error: unknown) => send(response, { status: 500, text: `${(error as Error).message}\n` }),
     );
   });
-  server.listen(placeOf(at));
+  server.listen(parseListenAddress(at));
   await once(server, 'listening').catch((error: unknown) => {
     throw cannotListen(at, error);
   });
@@ -67,7 +67,7 @@ export async function openEndpoint(at: string): Promise<Endpoint> {
   };
 }
 
-function placeOf(at: string): { host: string; port: number } {
+function parseListenAddress(at: string): { host: string; port: number } {
   const [, ipv6, host = ipv6, port] = /^(?:\[([\da-f:.]+)\]|([^:/]+)):(\d{1,5})$/i.exec(at) ?? [];
   if (host === undefined || Number(port) > 65_535) throw cannotListen(at, undefined);
   return { host, port: Number(port) };
@@ -80,7 +80,7 @@ function cannotListen(at: string, error: unknown): Error {
   return workerError('BadConfiguration', `${cannot}: expected a local IP:PORT.`, error);
 }
 
-function send(response: ServerResponse, { status, text }: Answer): void {
+function send(response: ServerResponse, { status, text }: HttpResponse): void {
   response.writeHead(status, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }).end(text);
 }
 

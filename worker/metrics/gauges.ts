@@ -1,7 +1,7 @@
 import { Client } from '@temporalio/client';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { clusterQueue } from '../../workflows/messages.ts';
-import { createLooks } from './looks.ts';
+import { createCheckResultReader } from './looks.ts';
 import type { ServingWorker } from './serving-worker.ts';
 import { listWaiting } from './waiting.ts';
 
@@ -43,7 +43,7 @@ export function createGauges(): (worker: ServingWorker | undefined, isReady: boo
     'Health check interval; 0 if there is no schedule or it is paused',
     'cluster',
   );
-  const looked = gauge(
+  const lastChecked = gauge(
     'health_check_timestamp_seconds',
     'When the latest scheduled health check ran; 0 if never',
     'cluster',
@@ -55,24 +55,24 @@ export function createGauges(): (worker: ServingWorker | undefined, isReady: boo
     'code',
     'severity',
   );
-  const readLooks = createLooks();
+  const readCheckResults = createCheckResultReader();
 
   const readWaiting = async (client: Client, own: ReadonlySet<string>) => {
     for (const { what, cluster, since: at } of await listWaiting(client))
       if (own.has(cluster)) since[what].set({ cluster }, at.getTime() / 1000);
   };
   const readChecks = async (client: Client, own: ReadonlySet<string>) => {
-    const checks = await readLooks(client, own);
+    const checks = await readCheckResults(client, own);
     for (const cluster of own) {
       const { everyMs = 0, newest } = checks.get(cluster) ?? {};
       interval.set({ cluster }, everyMs / 1000);
-      looked.set({ cluster }, newest === undefined ? 0 : Date.parse(newest.at) / 1000);
+      lastChecked.set({ cluster }, newest === undefined ? 0 : Date.parse(newest.at) / 1000);
       for (const { code, severity } of newest?.findings ?? []) findings.inc({ cluster, code, severity });
     }
   };
 
   return async (worker, isReady) => {
-    for (const each of [ready, info, served, ...Object.values(since), interval, looked, findings])
+    for (const each of [ready, info, served, ...Object.values(since), interval, lastChecked, findings])
       each.reset();
     ready.set(isReady ? 1 : 0);
     if (worker) info.set({ version: worker.version }, 1);

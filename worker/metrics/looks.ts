@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
-import { type CheckRef, listScheduledChecks, readLook } from '../scheduled-checks.ts';
+import { type CheckRef, listScheduledChecks, readCheckResult } from '../scheduled-checks.ts';
 
 /** The scheduled health checks of one cluster. */
 export interface Checks {
@@ -11,7 +11,7 @@ export interface Checks {
 }
 
 /** Caches each result, so a scrape between two checks needs only one call for all clusters. */
-export function createLooks(): (
+export function createCheckResultReader(): (
   client: Client,
   clusters: ReadonlySet<string>,
 ) => Promise<Map<string, Checks>> {
@@ -20,7 +20,7 @@ export function createLooks(): (
     for (const run of runs) {
       const known = read.get(cluster);
       if (known?.runId === run.runId) break;
-      const result = await readLook(client, client.options.namespace, run).catch(() => undefined);
+      const result = await readCheckResult(client, client.options.namespace, run).catch(() => undefined);
       if (!result) continue;
       read.set(cluster, { runId: run.runId, result });
       break;

@@ -1,8 +1,8 @@
 import { ownIdentity } from '../identity.ts';
-import { asksForWork, queueTypes } from '../pollers.ts';
+import { isPolling, queueTypes } from '../pollers.ts';
 import type { ServingWorker } from './serving-worker.ts';
 
-const ANSWER_MS = 3000;
+const RESPONSE_TIMEOUT_MS = 3000;
 const grpcPermissionDenied = 7;
 
 /**
@@ -14,7 +14,7 @@ export async function whyNotReady(worker: ServingWorker): Promise<string | undef
   const { connection, address, namespace, queues, signal } = worker;
   if (signal.aborted) return 'The worker is stopping.';
   try {
-    const { pollers } = await connection.withDeadline(Date.now() + ANSWER_MS, () =>
+    const { pollers } = await connection.withDeadline(Date.now() + RESPONSE_TIMEOUT_MS, () =>
       connection.workflowService.describeTaskQueue({
         namespace,
         taskQueue: { name: queues[0] ?? '' },
@@ -23,7 +23,7 @@ export async function whyNotReady(worker: ServingWorker): Promise<string | undef
       }),
     );
     const own = pollers?.find(({ identity }) => identity?.startsWith(`${ownIdentity}/`));
-    if (own && asksForWork(own)) return undefined;
+    if (own && isPolling(own)) return undefined;
     return `The worker has not polled Temporal at ${address} yet, or not for over a minute.`;
   } catch (error) {
     // Temporal responded; some workers are not permitted to describe task queues.

@@ -4,30 +4,30 @@ import { watchdogId } from '../../domain/lease/lease.ts';
 import { recoveryWorkflowId } from '../../domain/run/run.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { now, reportApiRoute, type Run, setPolicy } from '../run/run.ts';
-import { decisionOf, handsOn, labelled, runHistory } from '../temporal/activities.ts';
+import { decisionOf, clusterActivities, labelled, runHistory } from '../temporal/activities.ts';
 
 /** Limits an observation to one kind of leftover. `label` identifies the requesting step. */
-type Asked = { label: ActivityOptions } & ({ about: 'node'; node: string } | { about: 'pauses' });
+type ObservationScope = { label: ActivityOptions } & ({ about: 'node'; node: string } | { about: 'pauses' });
 
-export async function lookForLeftovers(run: Run, asked?: Asked): Promise<Verdict> {
+export async function observeLeftovers(run: Run, scope?: ObservationScope): Promise<Verdict> {
   const { runId } = run;
   const { cluster } = run.request;
-  const { observe } = handsOn(cluster);
+  const { observe } = clusterActivities(cluster);
   const workflowId = recoveryWorkflowId(cluster);
-  const looking = asked?.label ?? labelled(`Observe ${cluster}`);
+  const label = scope?.label ?? labelled(`Observe ${cluster}`);
   const [{ policy, scripts }, history, observation] = await Promise.all([
     observe.readPolicy.executeWithOptions(labelled('Read the policy'), [{ cluster }]),
     runHistory.recoveryHistory.executeWithOptions(labelled('List open recoveries'), [
       { workflowId, watchdog: watchdogId(cluster) },
     ]),
-    observe.observeControlPlane.executeWithOptions(looking, [{ cluster }]),
+    observe.observeControlPlane.executeWithOptions(label, [{ cluster }]),
   ]);
   setPolicy(run, policy);
   reportApiRoute(run, observation.api);
-  const request = asked?.about === 'node' ? { ...run.request, node: asked.node } : run.request;
+  const request = scope?.about === 'node' ? { ...run.request, node: scope.node } : run.request;
   const open = history.open ? [history.open.runId] : [];
   const { leaseWatched } = history;
-  const about = asked && { about: asked.about };
+  const about = scope && { about: scope.about };
   return await decisionOf(cleanup, labelled('Decide'), {
     observation,
     request,

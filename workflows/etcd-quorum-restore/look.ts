@@ -3,15 +3,15 @@ import { etcdQuorumRestore } from '../../domain/etcd-quorum-restore/runbook.ts';
 import { highestRevision } from '../../domain/etcd-quorum-restore/survey.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { now, type Run, setPolicy } from '../run/run.ts';
-import { decisionOf, handsOn, labelled } from '../temporal/activities.ts';
+import { decisionOf, clusterActivities, labelled } from '../temporal/activities.ts';
 
 /** Queries only the masters, because the standard observation would wait for an API that is down. */
-export function lookForQuorum(): (run: Run) => Promise<Verdict> {
+export function createQuorumObserver(): (run: Run) => Promise<Verdict> {
   let first: { at: string; revision: number } | undefined;
   return async (run) => {
     const { request, runId } = run;
     const { cluster } = request;
-    const { observe } = handsOn(cluster);
+    const { observe } = clusterActivities(cluster);
     const snapshot = request.restore?.snapshot;
     const [{ policy, etcd: etcdPolicy, scripts }, observation] = await Promise.all([
       observe.readPolicy.executeWithOptions(labelled('Read the policy'), [{ cluster }]),

@@ -1,52 +1,52 @@
 import { ApplicationFailure, condition } from '@temporalio/workflow';
-import type { EtcdGate } from '../../activities/etcd/contract.ts';
-import type { ActResult } from '../../domain/run/acts.ts';
-import { underLease } from '../lease/lease.ts';
+import type { QuorumGuardStatus } from '../../activities/etcd/contract.ts';
+import type { ActivityResult } from '../../domain/run/acts.ts';
+import { withOverride } from '../lease/lease.ts';
 import { postpone } from '../run/act/beyond-return.ts';
-import { tell } from '../run/run.ts';
+import { logEvent } from '../run/run.ts';
 import { isAborted } from '../run/stop.ts';
-import { handsOn, labelled } from '../temporal/activities.ts';
+import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
 import type { EtcdRun } from './look.ts';
-import { reachGoal } from './reach-goal.ts';
+import { awaitGoal } from './reach-goal.ts';
 
 /** Maximum duration of the override. The operator was measured to create its revision 8 to 12 s after it is set. */
 const holdMs = 10 * 60_000;
 /** How long to wait for the operator to create a revision unprompted. */
-const unaskedMs = 25_000;
+const automaticRevisionMs = 25_000;
 const revisionMs = 3 * 60_000;
-const readingsAtMost = 6;
+const maxReadAttempts = 6;
 
 /**
  * Makes the operator create a new revision. Disables the quorum guard only if it is observed to be active, and only
  * until the revision exists; the rollout then proceeds regardless. Any revision created since the last observation
  * before the run's first action is sufficient.
  */
-export async function bringRevision(etcdRun: EtcdRun, line: string): Promise<ActResult> {
+export async function ensureNewRevision(etcdRun: EtcdRun, line: string): Promise<ActivityResult> {
   const { run, memory, plan } = etcdRun;
-  const gate = await readGate(etcdRun, line);
+  const gate = await readQuorumGuard(etcdRun, line);
   const after = (memory.revision ??= gate.latestAvailableRevision);
   const early =
-    (await foundSo(etcdRun, gate, after, line)) ??
-    (gate.gate === 'open' ? await unguarded(etcdRun, after, line) : undefined);
+    (await resultIfSatisfied(etcdRun, gate, after, line)) ??
+    (gate.gate === 'open' ? await requestWithoutOverride(etcdRun, after, line) : undefined);
   if (early) return early;
-  tell(run, `The operator’s quorum guard is active, so it is disabled for one revision: ${gate.because}`);
-  const leased = await underLease(run, { target: 'etcd-unsafe-override', holdMs }, () =>
-    askForRevision(etcdRun, after, line),
+  logEvent(run, `The operator’s quorum guard is active, so it is disabled for one revision: ${gate.because}`);
+  const leased = await withOverride(run, { target: 'etcd-unsafe-override', holdMs }, () =>
+    requestRevision(etcdRun, after, line),
   );
   if (!leased.done) throw postpone(`stopped while waiting for the revision for ${plan.target}`);
   const sentence = `A revision newer than ${after} was created while the quorum guard was disabled. ${leased.end.sentence}.`;
   return { changed: true, sentence };
 }
 
-async function readGate({ run, plan }: EtcdRun, line: string): Promise<EtcdGate> {
+async function readQuorumGuard({ run, plan }: EtcdRun, line: string): Promise<QuorumGuardStatus> {
   for (let tries = 1; ; tries++) {
-    const gate = await handsOn(plan.cluster).etcd.readEtcdGate.executeWithOptions(
+    const gate = await clusterActivities(plan.cluster).etcd.readEtcdGate.executeWithOptions(
       labelled(`${line}: check the operator’s quorum guard`),
       [{ cluster: plan.cluster }],
     );
     if (gate.gate !== 'unknown') return gate;
-    if (isAborted(run) || tries >= readingsAtMost)
+    if (isAborted(run) || tries >= maxReadAttempts)
       throw ApplicationFailure.nonRetryable(
         `could not determine whether the operator’s quorum guard is active: ${gate.because}`,
         'PreconditionFailed',
@@ -56,15 +56,15 @@ async function readGate({ run, plan }: EtcdRun, line: string): Promise<EtcdGate>
 }
 
 /** Returns a result if the revision already exists or is not needed, and undefined if it must be created. */
-async function foundSo(
+async function resultIfSatisfied(
   etcdRun: EtcdRun,
-  { latestAvailableRevision, gate }: EtcdGate,
+  { latestAvailableRevision, gate }: QuorumGuardStatus,
   after: number,
   line: string,
-): Promise<ActResult | undefined> {
+): Promise<ActivityResult | undefined> {
   if (latestAvailableRevision > after) {
     const newer = { goal: 'revision' as const, after, timeoutMs: revisionMs };
-    const { proofs } = await reachGoal(etcdRun, newer, line);
+    const { proofs } = await awaitGoal(etcdRun, newer, line);
     return {
       changed: false,
       sentence: `The operator has already created the revision: ${proofs.join('; ')}.`,
@@ -72,32 +72,32 @@ async function foundSo(
   }
   if (gate !== 'open' || etcdRun.plan.pins.cause !== 'address-changed') return undefined;
   // If the pod is already correct, another revision would only restart members.
-  const arrived = await unlessNotYet(reachGoal(etcdRun, { goal: 'rolled-out', timeoutMs: 1 }, line));
+  const arrived = await unlessNotYet(awaitGoal(etcdRun, { goal: 'rolled-out', timeoutMs: 1 }, line));
   return arrived && { changed: false, sentence: `No new revision is needed: ${arrived.proofs.join('; ')}.` };
 }
 
 /** Requests a revision while the guard is inactive. Returns undefined if none appeared and the guard is now active. */
-async function unguarded(etcdRun: EtcdRun, after: number, line: string): Promise<ActResult | undefined> {
+async function requestWithoutOverride(etcdRun: EtcdRun, after: number, line: string): Promise<ActivityResult | undefined> {
   try {
-    const { proofs } = await askForRevision(etcdRun, after, line);
+    const { proofs } = await requestRevision(etcdRun, after, line);
     return { changed: true, sentence: `The quorum guard was inactive: ${proofs.join('; ')}.` };
   } catch (error) {
     if (describeFailure(error).type !== 'NotYetHealthy') throw error;
-    if ((await readGate(etcdRun, line)).gate !== 'shut') throw error;
+    if ((await readQuorumGuard(etcdRun, line)).gate !== 'shut') throw error;
     return undefined;
   }
 }
 
 /** An address change triggers a revision automatically; any other cause needs a forced redeployment. */
-async function askForRevision(etcdRun: EtcdRun, after: number, line: string): Promise<{ proofs: string[] }> {
+async function requestRevision(etcdRun: EtcdRun, after: number, line: string): Promise<{ proofs: string[] }> {
   const goal = { goal: 'revision' as const, after };
   if (etcdRun.plan.pins.cause === 'address-changed') {
-    const came = await unlessNotYet(reachGoal(etcdRun, { ...goal, timeoutMs: unaskedMs }, line));
+    const came = await unlessNotYet(awaitGoal(etcdRun, { ...goal, timeoutMs: automaticRevisionMs }, line));
     if (came) return came;
-    tell(etcdRun.run, `The operator created no revision within ${unaskedMs / 1_000} s: requesting one`);
+    logEvent(etcdRun.run, `The operator created no revision within ${automaticRevisionMs / 1_000} s: requesting one`);
   }
   await force(etcdRun, line);
-  return await reachGoal(etcdRun, { ...goal, timeoutMs: revisionMs }, line);
+  return await awaitGoal(etcdRun, { ...goal, timeoutMs: revisionMs }, line);
 }
 
 /**
@@ -107,7 +107,7 @@ async function askForRevision(etcdRun: EtcdRun, after: number, line: string): Pr
 async function force({ plan }: EtcdRun, line: string): Promise<void> {
   const { cluster, pins } = plan;
   try {
-    await handsOn(cluster).act.forceRedeployment.executeWithOptions(
+    await clusterActivities(cluster).change.forceRedeployment.executeWithOptions(
       labelled(`${line}: request a new revision`),
       [{ cluster, pins }],
     );

@@ -9,7 +9,7 @@ import { etcdRecovery } from '../../domain/etcd-recovery/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { now, reportApiRoute, type Run, setPolicy } from '../run/run.ts';
 import type { Pace } from '../run/story.ts';
-import { decisionOf, handsOn, labelled } from '../temporal/activities.ts';
+import { decisionOf, clusterActivities, labelled } from '../temporal/activities.ts';
 
 /** State from earlier observations that later observations and steps need. */
 export interface Memory {
@@ -42,7 +42,7 @@ export async function observeEtcd(
   const before = memory.sighting;
   const { cluster } = run.request;
   const input = { cluster, ...(before === undefined ? {} : { before }) };
-  const observation = await handsOn(cluster).etcd.observeEtcd.executeWithOptions(label, [input]);
+  const observation = await clusterActivities(cluster).etcd.observeEtcd.executeWithOptions(label, [input]);
   reportApiRoute(run, observation.api);
   const sighting = sightingOf(observation);
   if (sighting === undefined) delete memory.sighting;
@@ -50,7 +50,7 @@ export async function observeEtcd(
   return observation;
 }
 
-export function questionOn(run: Run, observation: EtcdObservation, memory: Memory): EtcdDecision {
+export function buildDecisionInput(run: Run, observation: EtcdObservation, memory: Memory): EtcdDecision {
   const { request, runId } = run;
   const { scripts = {} } = memory;
   return { observation, request, policy: etcdPolicyOf(memory), runId, scripts, owner: ownerOf(), now: now() };
@@ -62,26 +62,26 @@ function ownerOf(): { workflow: string; run: string } {
   return { workflow: workflowId, run: runId };
 }
 
-export async function lookAtEtcd(run: Run, memory: Memory): Promise<Verdict> {
+export async function observeAndDecide(run: Run, memory: Memory): Promise<Verdict> {
   const { cluster } = run.request;
   const reading = labelled('Read the policy');
   const [{ policy, etcd, scripts }, observation] = await Promise.all([
-    handsOn(cluster).observe.readPolicy.executeWithOptions(reading, [{ cluster }]),
+    clusterActivities(cluster).observe.readPolicy.executeWithOptions(reading, [{ cluster }]),
     observeEtcd(run, memory, labelled(`Observe etcd on ${cluster}`)),
   ]);
   setPolicy(run, policy);
   Object.assign(memory, { scripts, policy: etcd });
   if (observation.operator.known) memory.revision = observation.operator.value.latestAvailableRevision;
-  const question = questionOn(run, observation, memory);
+  const question = buildDecisionInput(run, observation, memory);
   const verdict = await decisionOf(etcdRecovery, labelled('Decide'), question);
   if (verdict.kind === 'wait') memory.waitsFor = verdict.reason;
   return verdict;
 }
 
-const lookEveryMs = 20_000;
+const defaultIntervalMs = 20_000;
 
 /** Each observation takes seconds per master over SSH, so long operations are polled less often. */
-const seldomMs: Record<string, number | undefined> = {
+const slowIntervalsMs: Record<string, number | undefined> = {
   RollOutInProgress: 30_000,
   MachineLags: 30_000,
   UpgradeInProgress: 60_000,
@@ -95,7 +95,7 @@ const seldomMs: Record<string, number | undefined> = {
 export function paceOf(memory: Memory): Pace {
   const { patienceMs, machinePatienceMs, operatorGraceMs } = etcdPolicyOf(memory);
   return {
-    everyMs: (memory.waitsFor && seldomMs[memory.waitsFor]) || lookEveryMs,
+    everyMs: (memory.waitsFor && slowIntervalsMs[memory.waitsFor]) || defaultIntervalMs,
     atMostMs: Math.max(patienceMs, machinePatienceMs) + operatorGraceMs + 5 * 60_000,
   };
 }

@@ -3,14 +3,14 @@ import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Touches } from '../../domain/etcd-recovery/before-change.ts';
 import { etcdRecovery } from '../../domain/etcd-recovery/runbook.ts';
 import { postpone } from '../run/act/beyond-return.ts';
-import { askAgain, lookFreshly } from '../run/act/fresh-look.ts';
+import { retryPreflight, ensureFreshObservation } from '../run/act/fresh-look.ts';
 import { holdWhilePaused } from '../run/act/hold.ts';
 import { mayAct } from '../run/gate/approval.ts';
-import { tell } from '../run/run.ts';
+import { logEvent } from '../run/run.ts';
 import { mustStop } from '../run/stop.ts';
 import { decisionOf, decisions, labelled } from '../temporal/activities.ts';
 import { unlessAborted } from '../temporal/looking.ts';
-import { type EtcdRun, observeEtcd, questionOn } from './look.ts';
+import { type EtcdRun, observeEtcd, buildDecisionInput } from './look.ts';
 
 /**
  * The approval may be hours old, so all preconditions are rechecked through every surviving member immediately before a
@@ -18,14 +18,14 @@ import { type EtcdRun, observeEtcd, questionOn } from './look.ts';
  * rolled back, and the run ends. Otherwise, or if the member may already have been removed, the step blocks with
  * `PreconditionFailed`. An abort postpones the step.
  */
-export async function proveStillDue(
+export async function recheckPreconditions(
   etcdRun: EtcdRun,
   line: string,
   touches: Touches = 'member',
 ): Promise<void> {
   const { run } = etcdRun;
-  await lookFreshly({
-    prove: () => proveOnce(etcdRun, line, touches),
+  await ensureFreshObservation({
+    verify: () => checkUntilPassed(etcdRun, line, touches),
     hold: async () => (await holdWhilePaused(run)) === 'released',
     now: () => Date.now(),
   });
@@ -33,24 +33,24 @@ export async function proveStillDue(
 }
 
 /** Returns the start time of the observation that passed, in ms. */
-async function proveOnce(etcdRun: EtcdRun, line: string, touches: Touches): Promise<number> {
+async function checkUntilPassed(etcdRun: EtcdRun, line: string, touches: Touches): Promise<number> {
   const { run, plan } = etcdRun;
-  const answer = await askAgain(run, `Not proceeding with ${plan.target}`, () => ask(etcdRun, line, touches));
+  const answer = await retryPreflight(run, `Not proceeding with ${plan.target}`, () => runPreflight(etcdRun, line, touches));
   const { because, began, observation } = answer;
-  return because === undefined ? began : await giveUp(etcdRun, observation, because);
+  return because === undefined ? began : await withdrawOrBlock(etcdRun, observation, because);
 }
 
-async function ask(
+async function runPreflight(
   { run, plan, memory }: EtcdRun,
   line: string,
   touches: Touches,
 ): Promise<{ began: number; observation: EtcdObservation; because?: string }> {
   const began = Date.now();
-  const looking = labelled(`${line}: recheck all members`);
-  const seen = await unlessAborted(run, () => observeEtcd(run, memory, looking));
+  const label = labelled(`${line}: recheck all members`);
+  const seen = await unlessAborted(run, () => observeEtcd(run, memory, label));
   if (!seen) throw postpone('stopped immediately before the action', 'notStarted');
   const observation = seen.value;
-  const decision = questionOn(run, observation, memory);
+  const decision = buildDecisionInput(run, observation, memory);
   const answer = await decisions.objectToMemberChange.executeWithOptions(
     labelled(`${line}: run preflight checks`),
     [{ observation, plan, decision, touches }],
@@ -58,12 +58,12 @@ async function ask(
   return { began, observation, ...answer };
 }
 
-async function giveUp(
+async function withdrawOrBlock(
   { run, plan, memory }: EtcdRun,
   observation: EtcdObservation,
   because: string,
 ): Promise<never> {
-  const question = questionOn(run, observation, memory);
+  const question = buildDecisionInput(run, observation, memory);
   const verdict = await decisionOf(etcdRecovery, labelled('Re-evaluate the plan'), question);
   if (verdict.kind !== 'refuse' || run.state.pastPointOfNoReturn)
     throw ApplicationFailure.nonRetryable(
@@ -71,6 +71,6 @@ async function giveUp(
       'PreconditionFailed',
     );
   run.withdrawn = { verdict, faultGone: verdict.reason === 'EtcdHealthy' };
-  tell(run, `Withdrawing the plan and rolling back its changes: ${verdict.because}`);
+  logEvent(run, `Withdrawing the plan and rolling back its changes: ${verdict.because}`);
   throw postpone(because, 'notStarted');
 }

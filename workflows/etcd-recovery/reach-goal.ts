@@ -1,17 +1,17 @@
 import type { AwaitEtcdInput } from '../../activities/etcd/contract.ts';
 import { postpone } from '../run/act/beyond-return.ts';
-import { handsOn, labelled } from '../temporal/activities.ts';
+import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { unlessAborted } from '../temporal/looking.ts';
 import type { EtcdRun } from './look.ts';
 
 /** Added to the goal's timeout to tolerate a worker outage. */
-const workerAwayMs = 30 * 60_000;
+const workerOutageMs = 30 * 60_000;
 
 /**
  * Waits for the operator, the kubelet or etcd to reach a goal. Read-only, so an abort takes effect immediately and
  * postpones the step. Rethrows errors from `awaitEtcd`.
  */
-export async function reachGoal(
+export async function awaitGoal(
   { run, plan }: EtcdRun,
   what: Pick<AwaitEtcdInput, 'goal' | 'after' | 'timeoutMs'> & { soakMs?: number },
   line: string,
@@ -20,10 +20,10 @@ export async function reachGoal(
   const options = {
     ...labelled(line),
     startToCloseTimeout: what.timeoutMs + 60_000,
-    scheduleToCloseTimeout: what.timeoutMs + workerAwayMs,
+    scheduleToCloseTimeout: what.timeoutMs + workerOutageMs,
   };
   const seen = await unlessAborted(run, () =>
-    handsOn(cluster).etcd.awaitEtcd.executeWithOptions(options, [{ cluster, pins, soakMs: 0, ...what }]),
+    clusterActivities(cluster).etcd.awaitEtcd.executeWithOptions(options, [{ cluster, pins, soakMs: 0, ...what }]),
   );
   if (!seen) throw postpone('stopped while waiting');
   return seen.value;

@@ -3,28 +3,28 @@ import type { Choice } from '../../domain/choose-runbook.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { safe } from '../../domain/pages/markdown.ts';
-import { dampedBecause, dampedBeforePlan, proposalRunId } from '../../domain/run/damping.ts';
+import { dampingReason, dampingReasonBeforePlan, proposalRunId } from '../../domain/run/damping.ts';
 import { type RecoveryRequest, recoveryWorkflowId } from '../../domain/run/run.ts';
 import type { HealthCheckInput, HealthCheckResult } from '../messages.ts';
-import { lookCloser } from '../run/look/look-closer.ts';
-import { decisionOf, handsOn, labelled } from '../temporal/activities.ts';
-import { startBeside } from '../temporal/start-beside.ts';
+import { observeDetails } from '../run/look/look-closer.ts';
+import { decisionOf, clusterActivities, labelled } from '../temporal/activities.ts';
+import { startDetached } from '../temporal/start-beside.ts';
 
 export type Proposal = Pick<HealthCheckResult, 'recovery' | 'notProposed'>;
 
-export interface Looks {
+export interface Observations {
   observation: Observation;
   etcd?: EtcdObservation;
 }
 
 /** Starts the recovery, or returns why not. A recovery that would be refused is not started. */
 export async function proposeRecovery(
-  looks: Looks,
+  observations: Observations,
   choice: Choice,
   history: RecoveryHistory,
   { propose, calledBy }: HealthCheckInput,
 ): Promise<Proposal> {
-  const { cluster } = looks.observation;
+  const { cluster } = observations.observation;
   const workflowId = recoveryWorkflowId(cluster);
   const { open } = history;
   if (open) {
@@ -37,7 +37,7 @@ export async function proposeRecovery(
       ? { cluster, requester: 'health-check', origin: 'health-check' }
       : { cluster, requester: calledBy, origin: 'trigger' };
   if (node !== undefined) request.node = node;
-  const why = await reasonNotToPropose(looks, request, choice, history);
+  const why = await reasonNotToPropose(observations, request, choice, history);
   if (why !== undefined) return { notProposed: why };
   return propose ? await start(workflowId, request, choice) : {};
 }
@@ -47,43 +47,43 @@ export async function proposeRecovery(
  * would wait, a scheduled check leaves it to the next check; a trigger may not fire again, so it starts the recovery.
  */
 async function reasonNotToPropose(
-  { observation, etcd }: Looks,
+  { observation, etcd }: Observations,
   request: RecoveryRequest,
   { runbook }: Choice,
   { closed, leaseWatched }: RecoveryHistory,
 ): Promise<string | undefined> {
   const { cluster } = request;
-  const read = await handsOn(cluster).observe.readPolicy.executeWithOptions(
+  const read = await clusterActivities(cluster).observe.readPolicy.executeWithOptions(
     { ...labelled('Read the policy'), scheduleToCloseTimeout: '60s' },
     [{ cluster }],
   );
   const { policy } = read;
   const now = new Date().toISOString();
   const { scripts } = read;
-  const closer = await lookCloser(runbook, request, { scheduleToCloseTimeout: '60s' });
-  const asked = { observation, ...closer, request, policy, runId: proposalRunId, scripts, now };
+  const closer = await observeDetails(runbook, request, { scheduleToCloseTimeout: '60s' });
+  const baseInput = { observation, ...closer, request, policy, runId: proposalRunId, scripts, now };
   const more = { ...(etcd === undefined ? {} : { etcd }), etcdPolicy: read.etcd, leaseWatched };
-  const question = runbook.question?.(asked, more) ?? asked;
+  const question = runbook.healthCheckInput?.(baseInput, more) ?? baseInput;
   const verdict = await decisionOf(runbook, labelled(`Evaluate ${runbook.name}`), question);
-  const isCalledFor = request.origin === 'trigger';
-  if (verdict.kind === 'wait' && !isCalledFor)
+  const isTriggered = request.origin === 'trigger';
+  if (verdict.kind === 'wait' && !isTriggered)
     return `${verdict.because} A recovery started now would wait for this automatically.`;
   if (verdict.kind === 'refuse') return verdict.because;
   if (policy.approvals === 'none')
     return `No approval mode is configured for ${cluster}: "approvals" is not set in the inventory.`;
   return verdict.kind === 'wait'
-    ? dampedBeforePlan(closed, runbook.name, policy, now)
-    : dampedBecause(closed, { runbook: runbook.name, digest: verdict.digest }, policy, now);
+    ? dampingReasonBeforePlan(closed, runbook.name, policy, now)
+    : dampingReason(closed, { runbook: runbook.name, digest: verdict.digest }, policy, now);
 }
 
 async function start(workflowId: string, request: RecoveryRequest, choice: Choice): Promise<Proposal> {
   const { runbook, finding } = choice;
   const { name } = runbook;
   const { cluster, node = runbook.oneAfterAnother ? cluster : 'the affected node', requester } = request;
-  const called = request.origin === 'trigger' ? `, triggered by ${safe(requester, 200)}` : '';
-  const run = await startBeside(name, workflowId, request, [
+  const triggeredBy = request.origin === 'trigger' ? `, triggered by ${safe(requester, 200)}` : '';
+  const run = await startDetached(name, workflowId, request, [
     `${name} ${cluster}: ${node}`,
-    `Proposed by the health check${called}. ${finding.sentence}\n\nSee Current Details for the required action.`,
+    `Proposed by the health check${triggeredBy}. ${finding.sentence}\n\nSee Current Details for the required action.`,
   ]);
   const started = run !== undefined;
   const sentence = started

@@ -1,20 +1,20 @@
 import { getExternalWorkflowHandle } from '@temporalio/workflow';
 import { followUpWorkflowId } from '../../domain/kubelet-auth-recovery/debt.ts';
 import type { KubeletPlan } from '../../domain/kubelet-auth-recovery/plan/pins.ts';
-import type { ActResult } from '../../domain/run/acts.ts';
+import type { ActivityResult } from '../../domain/run/acts.ts';
 import { type FollowUpInput, recoveredSignal } from '../messages.ts';
 import type { Run } from '../run/run.ts';
-import { startBeside } from '../temporal/start-beside.ts';
+import { startDetached } from '../temporal/start-beside.ts';
 
 /** Starts monitoring a node. An existing follow-up is restarted, because the certificate is new. */
 export async function openFollowUp(
   { request }: Run,
   { cluster, target, pins }: KubeletPlan,
-): Promise<ActResult & { workflowId: string }> {
+): Promise<ActivityResult & { workflowId: string }> {
   const workflowId = followUpWorkflowId(cluster, target);
   const lent = pins.rung === 'R4b';
   const input: FollowUpInput = { cluster, node: target, requester: request.requester, lent };
-  const started = await startBeside('KubeletFollowUp', workflowId, input, [
+  const started = await startDetached('KubeletFollowUp', workflowId, input, [
     `KubeletFollowUp ${cluster}: ${target}`,
     `Monitors ${target} until its kubelet uses its own identity and has rotated its certificate. Does not hold the lock on ${cluster}.`,
   ]);

@@ -1,15 +1,15 @@
 import { ApplicationFailure } from '@temporalio/workflow';
 import type { KubeletPlan } from '../../domain/kubelet-auth-recovery/plan/pins.ts';
-import { askAgain } from '../run/act/fresh-look.ts';
+import { retryPreflight } from '../run/act/fresh-look.ts';
 import { reportApiRoute, type Run } from '../run/run.ts';
-import { decisions, handsOn, labelled } from '../temporal/activities.ts';
+import { decisions, clusterActivities, labelled } from '../temporal/activities.ts';
 import { unlessAborted } from '../temporal/looking.ts';
 
 /**
  * The approval may be hours old, so the other masters and the signer are rechecked before a kubelet restart. The step
  * blocks after three consecutive failed checks. Returns early if the run is aborted.
  */
-export async function proveOthersWell(
+export async function verifyOthersHealthy(
   run: Run,
   { cluster, target: node, pins: { rung } }: KubeletPlan,
   line: string,
@@ -21,10 +21,10 @@ export async function proveOthersWell(
     ...(lending ? { lending: true as const } : {}),
   };
   const what = lending ? `Not giving ${node} temporary credentials` : `Not restarting ${node}`;
-  const { because } = await askAgain(run, what, async () => {
-    const looking = labelled(`${line}: check the other masters`);
+  const { because } = await retryPreflight(run, what, async () => {
+    const label = labelled(`${line}: check the other masters`);
     const seen = await unlessAborted(run, () =>
-      handsOn(cluster).observe.observeControlPlane.executeWithOptions(looking, [
+      clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(label, [
         { cluster, ...(lending ? {} : { beforeRestartOf: node }) },
       ]),
     );

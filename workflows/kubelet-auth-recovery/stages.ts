@@ -1,16 +1,16 @@
 import type { ActivityOptions } from '@temporalio/workflow';
 import type { VerifyInput } from '../../activities/contract.ts';
 import type { KubeletPlan } from '../../domain/kubelet-auth-recovery/plan/pins.ts';
-import { type KubeletStage, newMemory } from '../../domain/kubelet-auth-recovery/stage.ts';
-import type { ActResult } from '../../domain/run/acts.ts';
+import { type KubeletContext, newMemory } from '../../domain/kubelet-auth-recovery/stage.ts';
+import type { ActivityResult } from '../../domain/run/acts.ts';
 import { type Plan, planOf } from '../../domain/run/plan.ts';
-import type { OwnStage } from '../../domain/run/stage.ts';
+import type { RunbookContext } from '../../domain/run/stage.ts';
 import { postpone } from '../run/act/beyond-return.ts';
 import type { Run } from '../run/run.ts';
 import { isAborted } from '../run/stop.ts';
-import { handsOn, labelled } from '../temporal/activities.ts';
+import { clusterActivities, labelled } from '../temporal/activities.ts';
 import { openFollowUp } from './open-follow-up.ts';
-import { proveOthersWell } from './prove-others-well.ts';
+import { verifyOthersHealthy } from './prove-others-well.ts';
 
 /**
  * Time for the identity, Lease, Ready condition and mirror pods to appear, before the soak time starts. The kubelet
@@ -19,24 +19,24 @@ import { proveOthersWell } from './prove-others-well.ts';
 const recoveryTimeMs = 240_000;
 
 /** A delayed revision takes three to six minutes per node, sequentially, on up to five masters. */
-const operatorsTakeMs = 40 * 60_000;
+const operatorRolloutMs = 40 * 60_000;
 
 /** Added to verification timeouts to tolerate a worker outage. */
-const workerAwayMs = 30 * 60_000;
+const workerOutageMs = 30 * 60_000;
 
 /** The KubeletAuthRecovery-specific part of the step context. */
-export function kubeletStages(run: Run, whole: Plan): (label: ActivityOptions) => OwnStage<KubeletStage> {
-  const plan = planOf<KubeletPlan>('KubeletAuthRecovery', whole);
+export function kubeletContext(run: Run, basePlan: Plan): (label: ActivityOptions) => RunbookContext<KubeletContext> {
+  const plan = planOf<KubeletPlan>('KubeletAuthRecovery', basePlan);
   const { cluster, target: node, pins } = plan;
-  const { act, observe } = handsOn(cluster);
+  const { change, observe } = clusterActivities(cluster);
   const memory = newMemory();
   return (label) => ({
     memory,
-    proveOthersWell: async (lending) => {
-      await proveOthersWell(run, plan, label.summary ?? '', lending);
+    verifyOtherMasters: async (lending) => {
+      await verifyOthersHealthy(run, plan, label.summary ?? '', lending);
       if (lending && isAborted(run)) throw postpone('stopped immediately before the action', 'notStarted');
     },
-    prove: async (stage) => {
+    verify: async (stage) => {
       // The soak time has already passed, and the running kubelet does not reread the changed bootstrap kubeconfig.
       const soakMs = stage === 'graduated' ? 0 : run.policy.soakMs;
       const timeoutMs = recoveryTimeMs + soakMs;
@@ -55,37 +55,37 @@ export function kubeletStages(run: Run, whole: Plan): (label: ActivityOptions) =
         soakMs,
         timeoutMs,
       };
-      const takes = {
+      const timeouts = {
         startToCloseTimeout: timeoutMs + 30_000,
-        scheduleToCloseTimeout: timeoutMs + workerAwayMs,
+        scheduleToCloseTimeout: timeoutMs + workerOutageMs,
       };
-      const { proofs } = await observe.verifyKubeletRecovery.executeWithOptions({ ...label, ...takes }, [
+      const { proofs } = await observe.verifyKubeletRecovery.executeWithOptions({ ...label, ...timeouts }, [
         input,
       ]);
       run.proofs = proofs;
-      return proved(proofs);
+      return verifiedResult(proofs);
     },
-    provePlatform: async () => {
+    verifyPlatform: async () => {
       const { soakMs } = run.policy;
       const { unwellBefore } = pins;
-      const timeoutMs = operatorsTakeMs + soakMs;
-      const takes = {
+      const timeoutMs = operatorRolloutMs + soakMs;
+      const timeouts = {
         startToCloseTimeout: timeoutMs + 60_000,
-        scheduleToCloseTimeout: timeoutMs + workerAwayMs,
+        scheduleToCloseTimeout: timeoutMs + workerOutageMs,
       };
-      const { proofs } = await observe.verifyPlatform.executeWithOptions({ ...label, ...takes }, [
+      const { proofs } = await observe.verifyPlatform.executeWithOptions({ ...label, ...timeouts }, [
         { cluster, node, soakMs, timeoutMs, ...(unwellBefore ? { unwellBefore } : {}) },
       ]);
-      return proved(proofs);
+      return verifiedResult(proofs);
     },
     conclude: (how) =>
-      act.concludeRun.executeWithOptions(labelled(`${label.summary}: record the result on the node`), [
+      change.concludeRun.executeWithOptions(labelled(`${label.summary}: record the result on the node`), [
         { cluster, node, runId: pins.runId, scripts: pins.scripts, how },
       ]),
     openFollowUp: () => openFollowUp(run, plan),
   });
 }
 
-function proved(proofs: string[]): ActResult {
+function verifiedResult(proofs: string[]): ActivityResult {
   return { changed: false, sentence: `Verified: ${proofs.join('; ')}` };
 }

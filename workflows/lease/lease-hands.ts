@@ -1,18 +1,18 @@
 import { ActivityCancellationType, proxyActivities } from '@temporalio/workflow';
 import type { RunHistoryActivities } from '../../activities/contract.ts';
-import type { LeaseActivities } from '../../activities/lease/contract.ts';
+import type { OverrideActivities } from '../../activities/lease/contract.ts';
 import { clusterQueue } from '../messages.ts';
 import { nonRetryableErrorTypes } from '../temporal/activities.ts';
 
 /** An attempt makes a few calls of at most five seconds each. A longer attempt is stuck and must not act late. */
-const one = { startToCloseTimeout: '20s', heartbeatTimeout: '5s' } as const;
+const attemptTimeouts = { startToCloseTimeout: '20s', heartbeatTimeout: '5s' } as const;
 
 /** Temporary override activities, on the cluster's queue. `patient` retries indefinitely. */
-export function leaseHands(cluster: string) {
+export function overrideActivities(cluster: string) {
   const taskQueue = clusterQueue(cluster);
   return {
-    brief: proxyActivities<LeaseActivities>({
-      ...one,
+    brief: proxyActivities<OverrideActivities>({
+      ...attemptTimeouts,
       taskQueue,
       retry: {
         initialInterval: '1s',
@@ -21,8 +21,8 @@ export function leaseHands(cluster: string) {
         nonRetryableErrorTypes,
       },
     }),
-    patient: proxyActivities<Pick<LeaseActivities, 'restoreLease'>>({
-      ...one,
+    patient: proxyActivities<Pick<OverrideActivities, 'restoreLease'>>({
+      ...attemptTimeouts,
       taskQueue,
       retry: { initialInterval: '1s', maximumInterval: '10s' },
     }),

@@ -10,20 +10,20 @@ import {
   WorkflowIdReusePolicy,
   workflowInfo,
 } from '@temporalio/workflow';
-import { type Lease, leaseTargets, type OpenTargetName, watchdogId } from '../../domain/lease/lease.ts';
+import { type Override, overrideTargets, type ActiveTargetName, watchdogId } from '../../domain/lease/lease.ts';
 import type { LeaseEnd } from '../../domain/lease/state.ts';
 import { releasedSignal } from '../messages.ts';
 import type { OverrideLease } from '../override-lease.ts';
 import type { Run } from '../run/run.ts';
 import { isAborted } from '../run/stop.ts';
 import { labelled } from '../temporal/activities.ts';
-import { beginLook } from '../temporal/looking.ts';
-import { leaseHands } from './lease-hands.ts';
+import { startInBackground } from '../temporal/looking.ts';
+import { overrideActivities } from './lease-hands.ts';
 
 type Watchdog = ChildWorkflowHandle<typeof OverrideLease>;
 
-export interface LeaseTerms {
-  target: OpenTargetName;
+export interface OverrideOptions {
+  target: ActiveTargetName;
   /** The override is reverted after this time at the latest. Maximum: one hour. */
   holdMs: number;
   /** How long to wait for the cluster's previous override to end. Defaults to one minute. */
@@ -32,7 +32,7 @@ export interface LeaseTerms {
   lookAgainMs?: number;
 }
 
-export interface Leased<T> {
+export interface OverrideResult<T> {
   /** The result of the work; absent if the run was aborted first. */
   done?: { value: T };
   end: LeaseEnd;
@@ -45,25 +45,25 @@ export interface Leased<T> {
  * Rethrows errors from `work`. Throws `LeaseOpen` if the cluster has another active override, `LeaseForeign` if
  * someone else set the key, and `LeaseOver` if the deadline passes.
  */
-export async function underLease<T>(
+export async function withOverride<T>(
   run: Pick<Run, 'request' | 'stop'>,
-  terms: LeaseTerms,
+  terms: OverrideOptions,
   work: () => Promise<T>,
-): Promise<Leased<T>> {
+): Promise<OverrideResult<T>> {
   const { cluster } = run.request;
   const { watchdog, lease } = await openWatchdog(run, terms);
   const worked = await attempt(run, lease, work);
-  const end = await CancellationScope.nonCancellable(() => putBack(watchdog, cluster, lease));
+  const end = await CancellationScope.nonCancellable(() => revertOverride(watchdog, cluster, lease));
   if ('failed' in worked) throw worked.failed;
-  if (end.keyRemains) throw leaseFailure('LeaseForeign', `${end.sentence}: ${end.evidence.join('; ')}`);
+  if (end.keyRemains) throw overrideFailure('LeaseForeign', `${end.sentence}: ${end.evidence.join('; ')}`);
   return { ...worked, end };
 }
 
 /** Starts the watchdog before anything is changed, as a child that outlives its parent. */
 async function openWatchdog(
   run: Pick<Run, 'request' | 'stop'>,
-  { target, holdMs, waitMs = 60_000, lookAgainMs }: LeaseTerms,
-): Promise<{ watchdog: Watchdog; lease: Lease }> {
+  { target, holdMs, waitMs = 60_000, lookAgainMs }: OverrideOptions,
+): Promise<{ watchdog: Watchdog; lease: Override }> {
   const { cluster } = run.request;
   const { workflowId, runId } = workflowInfo();
   const owner = { workflow: workflowId, run: runId };
@@ -79,13 +79,13 @@ async function openWatchdog(
         cancellationType: ChildWorkflowCancellationType.ABANDON,
         workflowIdReusePolicy: WorkflowIdReusePolicy.ALLOW_DUPLICATE,
         staticSummary: `Temporary override of ${target} on ${cluster}`,
-        staticDetails: `Reverts ${leaseTargets[target].key} as soon as ${workflowId} ends, or at ${deadline} at the latest.`,
+        staticDetails: `Reverts ${overrideTargets[target].key} as soon as ${workflowId} ends, or at ${deadline} at the latest.`,
       });
       return { watchdog, lease: { target, id: watchdog.firstExecutionRunId, owner, deadline } };
     } catch (error) {
       if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;
       if (Date.now() >= giveUpAt || isAborted(run))
-        throw leaseFailure('LeaseOpen', `${watchdogId(cluster)} has not reverted an earlier override yet`);
+        throw overrideFailure('LeaseOpen', `${watchdogId(cluster)} has not reverted an earlier override yet`);
       await condition(() => isAborted(run), 2_000, {
         summary: 'Waiting for an earlier override to be reverted',
       });
@@ -96,14 +96,14 @@ async function openWatchdog(
 /** An abort cancels the work without waiting for it; a later observation shows how far it got. */
 async function attempt<T>(
   run: Pick<Run, 'request' | 'stop'>,
-  lease: Lease,
+  lease: Override,
   work: () => Promise<T>,
 ): Promise<{ done?: { value: T } } | { failed: unknown }> {
   const { cluster } = run.request;
-  const { key } = leaseTargets[lease.target];
-  const working = beginLook(async () => {
+  const { key } = overrideTargets[lease.target];
+  const working = startInBackground(async () => {
     const label = labelled(`Set ${key} until ${lease.deadline} at the latest`);
-    await leaseHands(cluster).brief.setLease.executeWithOptions(label, [{ cluster, lease }]);
+    await overrideActivities(cluster).brief.setLease.executeWithOptions(label, [{ cluster, lease }]);
     return await work();
   });
   const leftMs = Math.max(1, Date.parse(lease.deadline) - Date.now());
@@ -118,25 +118,25 @@ async function attempt<T>(
   working.stop();
   return isAborted(run)
     ? {}
-    : { failed: leaseFailure('LeaseOver', `the temporary override expired at ${lease.deadline}`) };
+    : { failed: overrideFailure('LeaseOver', `the temporary override expired at ${lease.deadline}`) };
 }
 
 const waitForWatchdogMs = 60_000;
 
 /** Lets the watchdog revert the override. Reverts it directly if the watchdog was terminated or does not respond. */
-async function putBack(watchdog: Watchdog, cluster: string, lease: Lease): Promise<LeaseEnd> {
+async function revertOverride(watchdog: Watchdog, cluster: string, lease: Override): Promise<LeaseEnd> {
   // After the deadline, the watchdog has finished and cannot be signaled; its result is enough.
   await watchdog.signal(releasedSignal).catch(() => {});
-  const ending = beginLook(() => watchdog.result());
+  const ending = startInBackground(() => watchdog.result());
   await condition(() => ending.result !== undefined, waitForWatchdogMs, {
     summary: 'Waiting for the watchdog to revert the override',
   });
   const { result } = ending;
   if (result && 'value' in result && result.value.end) return result.value.end;
   const label = labelled(`Revert ${lease.target} (not confirmed by its watchdog)`);
-  return await leaseHands(cluster).brief.restoreLease.executeWithOptions(label, [{ cluster, lease }]);
+  return await overrideActivities(cluster).brief.restoreLease.executeWithOptions(label, [{ cluster, lease }]);
 }
 
-function leaseFailure(type: 'LeaseOpen' | 'LeaseForeign' | 'LeaseOver', message: string): ApplicationFailure {
+function overrideFailure(type: 'LeaseOpen' | 'LeaseForeign' | 'LeaseOver', message: string): ApplicationFailure {
   return ApplicationFailure.nonRetryable(message, type);
 }

@@ -1,8 +1,8 @@
 import { setHandler } from '@temporalio/workflow';
 import { renderReport } from '../../domain/pages/report.ts';
-import { judgeAbort, judgeResolve, judgeSupersede, mustSign } from '../../domain/people/judge-command.ts';
-import { judgeVote, judgeVoter } from '../../domain/people/judge-vote.ts';
-import type { Proof } from '../../domain/people/signed-fields.ts';
+import { validateAbort, validateResolve, validateSupersede, mustSign } from '../../domain/people/judge-command.ts';
+import { validateResponse, validateApprover } from '../../domain/people/judge-vote.ts';
+import type { VerifiedSigner } from '../../domain/people/signed-fields.ts';
 import type { AbortRequest, ResolveAction } from '../../domain/run/run.ts';
 import {
   abortSignal,
@@ -16,11 +16,11 @@ import {
   voteSignal,
   voteUpdate,
 } from '../messages.ts';
-import { noticeReset, watchForResets } from '../run/reset.ts';
-import { now, publish, rendered, type Run, tell } from '../run/run.ts';
-import { askToStop } from '../run/stop.ts';
-import { countVote, who } from './count-vote.ts';
-import { receiveAs, type Receiver, refuse } from './receive-message.ts';
+import { handleReset, watchForResets } from '../run/reset.ts';
+import { now, publish, renderSafely, type Run, logEvent } from '../run/run.ts';
+import { requestStop } from '../run/stop.ts';
+import { recordResponse, formatSender } from './count-vote.ts';
+import { registerMessage, type Receiver, refuse } from './receive-message.ts';
 
 /**
  * Registers all of a run's handlers. Called before the first await, so that no message is lost. The Web UI lists each
@@ -29,27 +29,27 @@ import { receiveAs, type Receiver, refuse } from './receive-message.ts';
  * There is deliberately no default handler: with one, a signal named `__temporal_…` fails the workflow task and is
  * redelivered indefinitely. Without one, a misspelled signal is dropped and a misspelled update is rejected.
  */
-export function listen(run: Run): void {
+export function registerHandlers(run: Run): void {
   setHandler(stateQuery, () => run.state, { description: 'The full state of this run, as JSON.' });
-  setHandler(reportQuery, () => rendered(() => renderReport(run.state)), {
+  setHandler(reportQuery, () => renderSafely(() => renderReport(run.state)), {
     description: 'The incident report so far, in Markdown.',
   });
   void watchForResets(run);
   const receiver = receiverOf(run);
-  listenForVotes(run, receiver);
+  listenForApprovals(run, receiver);
   listenForResolutions(run, receiver);
   listenForStops(run, receiver);
 }
 
-function listenForVotes(run: Run, receiver: Receiver): void {
-  receiveAs(
+function listenForApprovals(run: Run, receiver: Receiver): void {
+  registerMessage(
     receiver,
     {
       what: 'vote',
-      judge: (input) => judgeVote(input, run.state.gate, now()),
+      validate: (input) => validateResponse(input, run.state.gate, now()),
       mustSign: () => run.state.gate?.mode === 'signed',
-      objectionTo: (vote, proof) => run.state.gate && judgeVoter(vote, proof, run.state.gate),
-      accept: (vote, proof) => countVote(run, vote, proof),
+      checkSigner: (vote, proof) => run.state.gate && validateApprover(vote, proof, run.state.gate),
+      accept: (vote, proof) => recordResponse(run, vote, proof),
     },
     [voteUpdate, voteSignal],
     'Approve or reject the pending plan, or withdraw an approval. Current Details shows the exact JSON to paste: {"gate":"plan-1","nonce":"…","decision":"approve","by":"you","reason":"…"}',
@@ -58,28 +58,28 @@ function listenForVotes(run: Run, receiver: Receiver): void {
 
 function receiverOf(run: Run): Receiver {
   const { state, verifications } = run;
-  return { state, verifications, publish: () => publish(run), noticeReset: () => noticeReset(run) };
+  return { state, verifications, publish: () => publish(run), handleReset: () => handleReset(run) };
 }
 
-const answers: Record<ResolveAction, string> = {
+const resolveResponses: Record<ResolveAction, string> = {
   retry: 'Retrying the step.',
   skip: 'Skipping the step and continuing.',
   abort: 'Stopping the run and rolling back where possible. The outcome lists any changes that remain.',
 };
 
 function listenForResolutions(run: Run, receiver: Receiver): void {
-  receiveAs(
+  registerMessage(
     receiver,
     {
       what: 'resolveStep',
-      judge: (input) => judgeResolve(input, run.state, now()),
+      validate: (input) => validateResolve(input, run.state, now()),
       mustSign: ({ action }) => mustSign(run.state, { kind: 'resolveStep', action }),
       accept: ({ action, by, reason }, proof) => {
         run.resolution = { action, by, reason };
-        tell(run, `${who(by, proof)} chose to ${action} the blocked step (${reason})`);
+        logEvent(run, `${formatSender(by, proof)} chose to ${action} the blocked step (${reason})`);
         // Clear the block now, so that a concurrent second decision is refused instead of overriding this one.
         delete run.state.blocked;
-        return answers[action];
+        return resolveResponses[action];
       },
     },
     [resolveStepUpdate, resolveStepSignal],
@@ -88,28 +88,28 @@ function listenForResolutions(run: Run, receiver: Receiver): void {
 }
 
 function listenForStops(run: Run, receiver: Receiver): void {
-  receiveAs(
+  registerMessage(
     receiver,
     {
       what: 'abort',
-      judge: (input) => judgeAbort(input, run.state, now()),
+      validate: (input) => validateAbort(input, run.state, now()),
       mustSign: () => mustSign(run.state, { kind: 'abort' }),
       accept: (request, proof) => acceptAbort(run, request, proof),
     },
     [abortUpdate, abortSignal],
     'Stop at the next step boundary and roll back: {"by":"you","reason":"…"}. Past the point of no return the rollback is partial or the abort is refused; see Current Details.',
   );
-  receiveAs(
+  registerMessage(
     receiver,
     {
       what: 'supersede',
-      judge: (input) => judgeSupersede(input, run.state, now()),
+      validate: (input) => validateSupersede(input, run.state, now()),
       mustSign: () => mustSign(run.state, { kind: 'supersede' }),
       accept: (request, proof) => {
-        askToStop(run, { how: 'supersede', ...request });
-        tell(
+        requestStop(run, { how: 'supersede', ...request });
+        logEvent(
           run,
-          `${who(request.by, proof)} superseded this run to start another recovery: ${request.reason}`,
+          `${formatSender(request.by, proof)} superseded this run to start another recovery: ${request.reason}`,
         );
         return 'The run is ending without making changes, and another can start.';
       },
@@ -122,17 +122,17 @@ function listenForStops(run: Run, receiver: Receiver): void {
 /** Treats a cancel request as an abort under the same rules, except that it is unsigned and gets no response. */
 export function receiveCancel(run: Run): void {
   const request = { by: 'cancel request', reason: 'workflow cancellation was requested' };
-  const judged = judgeAbort(request, run.state, now());
+  const judged = validateAbort(request, run.state, now());
   if ('counts' in judged) return void acceptAbort(run, judged.counts);
   refuse(receiverOf(run), 'cancel', request, judged);
-  tell(run, `The cancel request was refused: ${judged.sentence} ${judged.expected}`);
+  logEvent(run, `The cancel request was refused: ${judged.sentence} ${judged.expected}`);
 }
 
-function acceptAbort(run: Run, request: AbortRequest, proof?: Proof): string {
-  askToStop(run, { how: 'abort', ...request });
-  tell(
+function acceptAbort(run: Run, request: AbortRequest, proof?: VerifiedSigner): string {
+  requestStop(run, { how: 'abort', ...request });
+  logEvent(
     run,
-    `${who(request.by, proof)} requested an abort (${request.reason}): the run will stop at the next step boundary`,
+    `${formatSender(request.by, proof)} requested an abort (${request.reason}): the run will stop at the next step boundary`,
   );
   return 'The run will stop at the next step boundary and roll back where possible. The outcome lists any changes that remain. An abort has no effect after the last step.';
 }

@@ -1,13 +1,13 @@
 import type { SignalDefinition, UpdateDefinition } from '@temporalio/common';
 import { ApplicationFailure, setHandler } from '@temporalio/workflow';
-import { fieldsOf, type Judgement, textOf } from '../../domain/people/input.ts';
+import { fieldsOf, type Validation, textOf } from '../../domain/people/input.ts';
 import type { MessageKind } from '../../domain/people/signature-attempts.ts';
-import type { Proof } from '../../domain/people/signed-fields.ts';
+import type { VerifiedSigner } from '../../domain/people/signed-fields.ts';
 import type { RefusedMessage } from '../../domain/run/run.ts';
 import { now } from '../run/run.ts';
 import { type Verifications, verifySignature } from './verify-signature.ts';
 
-type Refused = Extract<Judgement<unknown, string>, { refused: string }>;
+type Refused = Extract<Validation<unknown, string>, { refused: string }>;
 
 /** The target of user messages: a run or a pause workflow. */
 export interface Receiver {
@@ -15,44 +15,44 @@ export interface Receiver {
   verifications: Verifications;
   publish: () => void;
   /** Called before validation, because a reset invalidates all earlier nonces. */
-  noticeReset: () => void;
+  handleReset: () => void;
 }
 
-export interface Message<Said, Answer> {
+export interface Message<Payload, Result> {
   what: MessageKind;
   /** Validates everything except the signature. Synchronous; never throws. */
-  judge: (input: unknown) => Judgement<Said, string>;
-  mustSign: (said: Said) => boolean;
+  validate: (input: unknown) => Validation<Payload, string>;
+  mustSign: (payload: Payload) => boolean;
   /** Returns the refusal name and message if the message is refused despite a valid signature. */
-  objectionTo?: (said: Said, proof: Proof) => [string, string] | undefined;
-  accept: (said: Said, proof?: Proof) => Answer;
+  checkSigner?: (payload: Payload, proof: VerifiedSigner) => [string, string] | undefined;
+  accept: (payload: Payload, proof?: VerifiedSigner) => Result;
 }
 
 /** Registers a message as both an update (immediate response) and a signal (any client), with the same rules. */
-export function receiveAs<Said, Answer, Input>(
+export function registerMessage<Payload, Result, Input>(
   receiver: Receiver,
-  message: Message<Said, Answer>,
-  [update, signal]: [UpdateDefinition<Answer, [Input | undefined]>, SignalDefinition<[Input | undefined]>],
+  message: Message<Payload, Result>,
+  [update, signal]: [UpdateDefinition<Result, [Input | undefined]>, SignalDefinition<[Input | undefined]>],
   description: string,
 ): void {
   setHandler(update, (input) => answer(receiver, message, input), {
     validator: (input) => check(message, input),
     description,
   });
-  setHandler(signal, (input) => receive(receiver, message, input), { description });
+  setHandler(signal, (input) => handleSignal(receiver, message, input), { description });
 }
 
-type Received<Answer> = { answer: Answer } | Refused;
+type Received<Result> = { answer: Result } | Refused;
 
 /** Validators must be synchronous: a returned promise, and its refusal, would be ignored. */
 function check<S, A>(message: Message<S, A>, input: unknown): void {
-  const judged = message.judge(input);
+  const judged = message.validate(input);
   if ('refused' in judged) throw refusal(judged);
 }
 
 /** Validates again: validators do not run on replay, and another message may have arrived in between. */
 function answer<S, A>(receiver: Receiver, message: Message<S, A>, input: unknown): A | Promise<A> {
-  const received = listen(receiver, message, input);
+  const received = processMessage(receiver, message, input);
   if (!(received instanceof Promise)) return orThrow(received);
   return received.then((later) => {
     // Record this refusal in the run's state too, because someone may be trying different keys.
@@ -62,28 +62,28 @@ function answer<S, A>(receiver: Receiver, message: Message<S, A>, input: unknown
 }
 
 /** Signals get no response, so refused signals are recorded and displayed. */
-function receive<S, A>(receiver: Receiver, message: Message<S, A>, input: unknown): void | Promise<void> {
+function handleSignal<S, A>(receiver: Receiver, message: Message<S, A>, input: unknown): void | Promise<void> {
   const note = (received: Received<A>) => {
     if ('refused' in received) refuse(receiver, message.what, input, received);
   };
-  const received = listen(receiver, message, input);
+  const received = processMessage(receiver, message, input);
   return received instanceof Promise ? received.then(note) : note(received);
 }
 
 /** Synchronous unless a signature is required, so that nothing can happen between validation and acceptance. */
-function listen<S, A>(
+function processMessage<S, A>(
   receiver: Receiver,
   message: Message<S, A>,
   input: unknown,
 ): Received<A> | Promise<Received<A>> {
-  receiver.noticeReset();
-  const first = message.judge(input);
+  receiver.handleReset();
+  const first = message.validate(input);
   if ('refused' in first) return first;
-  if (message.mustSign(first.counts)) return listenWithProof(receiver, message, input);
+  if (message.mustSign(first.counts)) return processSignedMessage(receiver, message, input);
   return { answer: message.accept(first.counts) };
 }
 
-async function listenWithProof<S, A>(
+async function processSignedMessage<S, A>(
   receiver: Receiver,
   message: Message<S, A>,
   input: unknown,
@@ -93,11 +93,11 @@ async function listenWithProof<S, A>(
   const checked = await verifySignature(receiver, what, input as Record<string, unknown>);
   if ('refused' in checked) return { ...checked, expected };
   // Another response, the deadline, a reset or a new plan may have intervened.
-  receiver.noticeReset();
-  const again = message.judge(input);
+  receiver.handleReset();
+  const again = message.validate(input);
   if ('refused' in again) return again;
-  const objection = message.objectionTo?.(again.counts, checked.proof);
-  if (objection) return { refused: objection[0], sentence: objection[1], expected };
+  const signerRefusal = message.checkSigner?.(again.counts, checked.proof);
+  if (signerRefusal) return { refused: signerRefusal[0], sentence: signerRefusal[1], expected };
   return { answer: message.accept(again.counts, checked.proof) };
 }
 
@@ -112,7 +112,7 @@ function refusal({ expected, sentence, refused }: Refused): ApplicationFailure {
   return ApplicationFailure.nonRetryable(`${hint}\n${sentence}`, refused);
 }
 
-const refusedKept = 50;
+const maxRefusedMessages = 50;
 
 export function refuse(
   { state, publish }: Receiver,
@@ -124,6 +124,6 @@ export function refuse(
   const by = textOf(fieldsOf(input)?.by).slice(0, 80) || 'unknown';
   state.refusedCount += 1;
   refused.push({ at: now(), what, why: `${name}: ${sentence}`.slice(0, 300), by });
-  if (refused.length > refusedKept) refused.shift();
+  if (refused.length > maxRefusedMessages) refused.shift();
   publish();
 }

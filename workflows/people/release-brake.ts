@@ -1,22 +1,22 @@
 import { setHandler } from '@temporalio/workflow';
-import type { BrakeState } from '../../domain/people/brake.ts';
-import { judgeRelease } from '../../domain/people/judge-brake.ts';
+import type { PauseState } from '../../domain/people/brake.ts';
+import { validateResume } from '../../domain/people/judge-brake.ts';
 import { brakeStateQuery, releaseSignal, releaseUpdate } from '../messages.ts';
 import { now } from '../run/run.ts';
-import { receiveAs, type Receiver, refuse } from './receive-message.ts';
+import { registerMessage, type Receiver, refuse } from './receive-message.ts';
 import { noVerifications } from './verify-signature.ts';
 
 /** Registers the pause handlers before the first await, so that no message is lost. Returns the cancel handler. */
-export function listenForRelease(state: BrakeState, publish: () => void): () => void {
+export function listenForResume(state: PauseState, publish: () => void): () => void {
   setHandler(brakeStateQuery, () => state, {
     description: 'Who paused recoveries, why and when, as JSON.',
   });
-  const receiver: Receiver = { state, verifications: noVerifications(), publish, noticeReset: () => {} };
-  receiveAs(
+  const receiver: Receiver = { state, verifications: noVerifications(), publish, handleReset: () => {} };
+  registerMessage(
     receiver,
     {
       what: 'resume',
-      judge: (input) => judgeRelease(input, state, now()),
+      validate: (input) => validateResume(input, state, now()),
       mustSign: () => state.mode === 'signed',
       accept: ({ by, reason }, proof) => {
         state.phase = 'released';

@@ -1,15 +1,15 @@
 import { ApplicationFailure, proxyActivities, workflowInfo } from '@temporalio/workflow';
 import type { ApproveActivities, ObserveActivities } from '../../activities/contract.ts';
-import type { BrakeRequest } from '../../domain/people/brake.ts';
+import type { PauseRequest } from '../../domain/people/brake.ts';
 import { signedPauseRefusal } from '../../domain/people/judge-brake.ts';
-import type { Proof, Subject } from '../../domain/people/signed-fields.ts';
+import type { VerifiedSigner, Subject } from '../../domain/people/signed-fields.ts';
 import { sentStatement } from '../../domain/people/statement-checks.ts';
 import type { ApprovalMode } from '../../domain/run/policy.ts';
 import { brakeWorkflowId, clusterQueue } from '../messages.ts';
 import { labelled } from '../temporal/activities.ts';
 
 /** Verifies that the sender may pause recoveries. Otherwise throws, with the refusal name as the error type. */
-export async function verifiedPause(request: BrakeRequest): Promise<{ mode: ApprovalMode; proof?: Proof }> {
+export async function verifiedPause(request: PauseRequest): Promise<{ mode: ApprovalMode; proof?: VerifiedSigner }> {
   const { cluster } = request;
   const mode = await modeOf(cluster);
   if (mode !== 'signed') return { mode };
@@ -22,32 +22,32 @@ export async function verifiedPause(request: BrakeRequest): Promise<{ mode: Appr
     plan: '',
     nonce: request.nonce ?? '',
   };
-  return { mode, proof: await proved(request, subject) };
+  return { mode, proof: await verifyPauseSignature(request, subject) };
 }
 
-async function proved(said: BrakeRequest, subject: Subject): Promise<Proof> {
+async function verifyPauseSignature(request: PauseRequest, subject: Subject): Promise<VerifiedSigner> {
   // Use the start time, because the request may have waited for a worker.
   const arrived = workflowInfo().startTime.toISOString();
-  const refusal = signedPauseRefusal(said, subject, arrived);
+  const refusal = signedPauseRefusal(request, subject, arrived);
   if (refusal) throw ApplicationFailure.nonRetryable(refusal[1], refusal[0]);
   const { cluster } = subject;
-  const verdict = await approverOf(cluster).verifyStatement.executeWithOptions(
-    labelled(`Verify the signature of ${said.by}`),
-    [{ cluster, ...sentStatement(said) }],
+  const verdict = await approvalActivities(cluster).verifyStatement.executeWithOptions(
+    labelled(`Verify the signature of ${request.by}`),
+    [{ cluster, ...sentStatement(request) }],
   );
   if (verdict.valid) return verdict.proof;
   throw ApplicationFailure.nonRetryable(verdict.sentence, verdict.refused);
 }
 
 async function modeOf(cluster: string): Promise<ApprovalMode> {
-  const { policy } = await approverOf(cluster).readPolicy.executeWithOptions(labelled('Read the policy'), [
+  const { policy } = await approvalActivities(cluster).readPolicy.executeWithOptions(labelled('Read the policy'), [
     { cluster },
   ]);
   return policy.approvals;
 }
 
 /** Retries indefinitely, because runs wait until the pause is verified or refused. */
-function approverOf(cluster: string) {
+function approvalActivities(cluster: string) {
   return proxyActivities<Pick<ObserveActivities, 'readPolicy'> & ApproveActivities>({
     taskQueue: clusterQueue(cluster),
     startToCloseTimeout: '30s',

@@ -2,7 +2,7 @@ import { CancellationScope, proxyActivities } from '@temporalio/workflow';
 import type { ApproveActivities } from '../../activities/contract.ts';
 import type { SignatureRefusal, VerificationRefusal } from '../../domain/people/refusals.ts';
 import { type Attempts, type MessageKind, spendAttempt } from '../../domain/people/signature-attempts.ts';
-import type { Proof } from '../../domain/people/signed-fields.ts';
+import type { VerifiedSigner } from '../../domain/people/signed-fields.ts';
 import { sentStatement } from '../../domain/people/statement-checks.ts';
 import { excerpt } from '../../domain/text.ts';
 import { clusterQueue } from '../messages.ts';
@@ -10,7 +10,7 @@ import { labelled } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
 
 export type Verified =
-  | { proof: Proof }
+  | { proof: VerifiedSigner }
   | { refused: SignatureRefusal | VerificationRefusal; sentence: string };
 
 /** Signature verification state of one workflow. */
@@ -24,7 +24,7 @@ export function noVerifications(): Verifications {
   return { attempts: { budgets: {} }, forged: [] };
 }
 
-const forgedKept = 20;
+const maxCachedInvalid = 20;
 
 /** Verifies the signature on the cluster's worker. Never throws, because a throwing handler can fail the run. */
 export async function verifySignature(
@@ -48,11 +48,11 @@ export async function verifySignature(
     const label = labelled(`Verify the signature of ${excerpt(fields.by)} (${kind})`);
     // A cancel request must not interrupt the verification of someone else's message.
     const verdict = await CancellationScope.nonCancellable(() =>
-      approverOf(cluster).verifyStatement.executeWithOptions(label, [{ cluster, ...sent }]),
+      approvalActivities(cluster).verifyStatement.executeWithOptions(label, [{ cluster, ...sent }]),
     );
     if (verdict.valid) return { proof: verdict.proof };
     if (verdict.refused === 'BadSignature') forged.push(text);
-    if (forged.length > forgedKept) forged.shift();
+    if (forged.length > maxCachedInvalid) forged.shift();
     return { refused: verdict.refused, sentence: verdict.sentence };
   } catch (error) {
     const { message } = describeFailure(error);
@@ -63,7 +63,7 @@ export async function verifySignature(
   }
 }
 
-function approverOf(cluster: string) {
+function approvalActivities(cluster: string) {
   return proxyActivities<ApproveActivities>({
     taskQueue: clusterQueue(cluster),
     startToCloseTimeout: '10s',

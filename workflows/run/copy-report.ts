@@ -1,7 +1,7 @@
 import { condition, log, workflowInfo } from '@temporalio/workflow';
 import type { ReportCopyInput } from '../messages.ts';
 import { describeFailure } from '../temporal/failures.ts';
-import { startBeside } from '../temporal/start-beside.ts';
+import { startDetached } from '../temporal/start-beside.ts';
 import { now, type Run } from './run.ts';
 
 /** Starts `ReportCopy` for a run that is about to end. Never throws, because the copy does not affect the outcome. */
@@ -10,7 +10,7 @@ export async function copyReport({ policy, state: { cluster } }: Run): Promise<v
   const { workflowId: workflow, runId: run } = workflowInfo();
   const input: ReportCopyInput = { cluster, workflow, run };
   let isOver = false;
-  void startBeside('ReportCopy', `report/${cluster}/${now()}`, input, [
+  void startDetached('ReportCopy', `report/${cluster}/${now()}`, input, [
     `ReportCopy ${cluster}`,
     `Archives the report of ${workflow} on its worker's host.`,
   ])

@@ -1,11 +1,11 @@
 import type { Evidence } from '../../domain/cluster/reading.ts';
-import { commandOf, whatNow } from '../../domain/pages/what-now.ts';
-import type { Gate } from '../../domain/people/gate.ts';
+import { commandOf, nextSteps } from '../../domain/pages/what-now.ts';
+import type { ApprovalRequest } from '../../domain/people/gate.ts';
 import type { Plan } from '../../domain/run/plan.ts';
 import { commonRefusals } from '../../domain/run/refusals.ts';
-import { whatStands } from '../../domain/run/run-effects.ts';
+import { describeRemainingChanges } from '../../domain/run/run-effects.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import type { Achieved } from '../../domain/run/runbook.ts';
+import type { PlanResult } from '../../domain/run/runbook.ts';
 import type { Proceed, Refuse, Verdict } from '../../domain/run/verdict.ts';
 import type { Ending, Run, Stop, Withdrawal } from './run.ts';
 
@@ -36,18 +36,18 @@ export function resolved(verdict: Refuse): Ending {
 
 /** The plan was withdrawn after approval but before any irreversible action, and its changes were rolled back. */
 export function withdrew(state: RunState, { verdict, faultGone }: Withdrawal): Ending {
-  const stands = whatStands(state);
+  const remainingChanges = describeRemainingChanges(state);
   const ending = faultGone ? resolved(verdict) : refused(verdict);
-  return { ...ending, sentence: `${ending.sentence} ${stands}` };
+  return { ...ending, sentence: `${ending.sentence} ${remainingChanges}` };
 }
 
-export function expired(state: RunState, gate: Gate): Ending {
+export function expired(state: RunState, gate: ApprovalRequest): Ending {
   return {
     status: 'expired',
     reason: 'GateExpired',
-    sentence: `Approval request ${gate.id} did not receive enough approvals before ${gate.deadline}. ${whatStands(state)}`,
+    sentence: `Approval request ${gate.id} did not receive enough approvals before ${gate.deadline}. ${describeRemainingChanges(state)}`,
     evidence: [],
-    handOver: whatNow(state),
+    handOver: nextSteps(state),
   };
 }
 
@@ -66,9 +66,9 @@ export function stopped(state: RunState, { how, by, reason: why }: Stop): Ending
   return {
     status,
     reason,
-    sentence: `${by} ${did}: ${why}. ${whatStands(state)}`,
+    sentence: `${by} ${did}: ${why}. ${describeRemainingChanges(state)}`,
     evidence: [],
-    handOver: whatNow(state),
+    handOver: nextSteps(state),
   };
 }
 
@@ -79,7 +79,7 @@ export function stopped(state: RunState, { how, by, reason: why }: Stop): Ending
 export function healed(
   { stop, state }: Pick<Run, 'stop' | 'state'>,
   plan: Plan,
-  achieved: Achieved,
+  achieved: PlanResult,
   evidence: Evidence[],
 ): Ending {
   const isSkipped = (id: string) => state.steps.some((step) => step.id === id && step.state === 'skipped');
@@ -131,14 +131,14 @@ export function unsettled(gates: number): Ending {
   );
 }
 
-export function couldNotLook(cluster: string, message: string): Ending {
+export function observationFailed(cluster: string, message: string): Ending {
   return incomplete(
     `${cluster} could not be checked: ${message}`,
     `Fix the reported error, then run "cpr diagnose ${cluster}" to check the result.`,
   );
 }
 
-export function waitedInVain({ because, evidence }: Verdict): Ending {
+export function waitTimedOut({ because, evidence }: Verdict): Ending {
   return incomplete(
     `Timed out waiting: ${because}`,
     'Investigate why the condition has not cleared. Run "cpr diagnose" to see when it does.',
@@ -147,7 +147,7 @@ export function waitedInVain({ because, evidence }: Verdict): Ending {
 }
 
 /** Workers of two versions are running. Checked before any action, because no retry could fix it later. */
-export function notUnderstood(what: string): Ending {
+export function unsupportedPlan(what: string): Ending {
   return {
     status: 'refused',
     reason: 'ClassNotSupported',

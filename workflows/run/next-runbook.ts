@@ -2,8 +2,8 @@ import { patched } from '@temporalio/workflow';
 import { chooseRunbook } from '../../domain/choose-runbook.ts';
 import { known } from '../../domain/cluster/reading.ts';
 import { type Finding, headlineOf } from '../../domain/diagnosis/finding.ts';
-import { lookAtMembers } from '../health-check/second-look.ts';
-import { decisions, handsOn, labelled } from '../temporal/activities.ts';
+import { observeMembers } from '../health-check/second-look.ts';
+import { decisions, clusterActivities, labelled } from '../temporal/activities.ts';
 import { describeFailure } from '../temporal/failures.ts';
 import type { Ending, Run } from './run.ts';
 
@@ -31,10 +31,10 @@ export async function withNextRunbook(run: Run, ending: Ending): Promise<Ending>
 
 async function diagnose({ request: { cluster }, runId }: Run): Promise<Finding[]> {
   const options = { ...labelled('Check for other faults'), scheduleToCloseTimeout: '60s' as const };
-  const observation = await handsOn(cluster).observe.observeControlPlane.executeWithOptions(options, [
+  const observation = await clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(options, [
     { cluster, briefIfWell: true },
   ]);
-  const etcd = await lookAtMembers(observation);
+  const etcd = await observeMembers(observation);
   const open = known({ runs: [runId], leaseWatched: true }, 'this run');
   return await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [
     { observation, open, ...(etcd && { etcd }) },

@@ -1,5 +1,5 @@
 import { ApplicationFailure } from '@temporalio/workflow';
-import { choicesFault, type RestoreChoices } from '../../domain/etcd-quorum-restore/choices.ts';
+import { validateRestoreChoices, type RestoreChoices } from '../../domain/etcd-quorum-restore/choices.ts';
 import { fieldsOf, textOf } from '../../domain/people/input.ts';
 import type { RecoveryRequest } from '../../domain/run/run.ts';
 import { invisible } from '../../domain/text.ts';
@@ -41,7 +41,7 @@ export function readRequest(input: unknown, workflowId: string): RecoveryRequest
 
 function choicesIn({ restore }: Record<string, unknown>): Pick<RecoveryRequest, 'restore'> {
   if (restore === undefined) return {};
-  const fault = choicesFault(restore, (field) => `"restore.${field}"`);
+  const fault = validateRestoreChoices(restore, (field) => `"restore.${field}"`);
   if (fault !== undefined) throw badRequest(fault);
   return { restore: restore as RestoreChoices };
 }

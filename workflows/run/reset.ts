@@ -1,6 +1,6 @@
 import { CancellationScope, condition, uuid4 } from '@temporalio/workflow';
 import { randomnessSeed } from '../temporal/seed.ts';
-import { now, type Run, tell } from './run.ts';
+import { now, type Run, logEvent } from './run.ts';
 
 export function wasReset(run: Run): boolean {
   return randomnessSeed() !== run.seed;
@@ -11,7 +11,7 @@ export function wasReset(run: Run): boolean {
  * refer to the old state, so a reset invalidates all approvals and renews every nonce. Called before validating any
  * message and before each action.
  */
-export function noticeReset(run: Run): void {
+export function handleReset(run: Run): void {
   if (!wasReset(run)) return;
   run.seed = randomnessSeed();
   const { state } = run;
@@ -24,7 +24,7 @@ export function noticeReset(run: Run): void {
     for (const vote of state.gate.votes) vote.withdrawnAt ??= now();
     Object.assign(state.gate, { nonce, subject: { ...state.gate.subject, nonce }, votes: [] });
   }
-  tell(
+  logEvent(
     run,
     'The run was reset: earlier approvals and commands are no longer valid, and no action is taken without new ones',
   );
@@ -38,7 +38,7 @@ export async function watchForResets(run: Run): Promise<void> {
   await CancellationScope.nonCancellable(async () => {
     for (;;) {
       await condition(() => wasReset(run));
-      noticeReset(run);
+      handleReset(run);
     }
   });
 }

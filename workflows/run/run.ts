@@ -3,9 +3,9 @@ import { log, setCurrentDetails, upsertSearchAttributes, uuid4, workflowInfo } f
 import type { ApiEndpoint } from '../../domain/cluster/observation.ts';
 import type { Reading } from '../../domain/cluster/reading.ts';
 import { renderDetails } from '../../domain/pages/run-page.ts';
-import { type CastVote, votesMissing } from '../../domain/people/gate.ts';
+import { type RecordedResponse, missingApprovals } from '../../domain/people/gate.ts';
 import { defaultPolicy, type Policy } from '../../domain/run/policy.ts';
-import { mayHaveActed } from '../../domain/run/run-effects.ts';
+import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
 import {
   nodeRunId,
   type Outcome,
@@ -40,18 +40,18 @@ export interface Run {
   /** What the run deliberately leaves in place, keyed by kind. */
   kept: Map<string, string>;
   /** The latest 200 accepted approval responses, including those for outdated plans. Used in the report. */
-  votes: CastVote[];
+  votes: RecordedResponse[];
   verifications: Verifications;
-  announcements: Announcements;
+  notifications: NotificationTracker;
   /** The randomness seed at the last check. A different seed indicates a reset. */
   seed: string;
   attributes: Partial<Record<SearchAttributeName, string>>;
   /** Set when a signal reports that the fault may have cleared while the run is waiting for approval. */
-  lookNow?: boolean;
+  recheckNow?: boolean;
   /** The current phase and its start time, for metrics. */
   entered?: EnteredPhase;
   /** The master used to reach the API in the last observation. Absent if the API endpoint was used. */
-  detour?: string;
+  fallbackMaster?: string;
 }
 
 export interface Stop {
@@ -67,19 +67,19 @@ export interface Withdrawal {
 }
 
 /** Tracks the notifications that a run has started. */
-export interface Announcements {
+export interface NotificationTracker {
   isAny: boolean;
   /** Not yet accepted by Temporal. */
   starting: number;
   /** Not yet delivered to all notifiers. */
-  underWay: number;
+  inFlight: number;
 }
 
 /** A run's outcome without the approvals and the end time. */
 export type Ending = Omit<Outcome, 'votes' | 'endedAt'>;
 
 /** The state is queried, rendered and returned, so it must stay small. */
-const timelineKept = 400;
+const maxTimelineEntries = 400;
 
 export function openRun(runbook: string, request: RecoveryRequest): Run {
   const run: Run = {
@@ -90,7 +90,7 @@ export function openRun(runbook: string, request: RecoveryRequest): Run {
     kept: new Map(),
     votes: [],
     verifications: noVerifications(),
-    announcements: { isAny: false, starting: 0, underWay: 0 },
+    notifications: { isAny: false, starting: 0, inFlight: 0 },
     seed: randomnessSeed(),
     attributes: {},
     state: {
@@ -122,17 +122,17 @@ export function setPolicy(run: Run, policy: Policy): void {
 export function reportApiRoute(run: Run, api: Reading<ApiEndpoint>): void {
   if (!api.known) return;
   const { server, through } = api.value;
-  if (through?.master === run.detour) return;
+  if (through?.master === run.fallbackMaster) return;
   if (through) {
-    run.detour = through.master;
-    tell(
+    run.fallbackMaster = through.master;
+    logEvent(
       run,
       `The API endpoint ${server} is not responding (${through.because}): reading the cluster through the API server on ${through.master}`,
     );
     return;
   }
-  delete run.detour;
-  tell(run, `The API endpoint ${server} is responding again`);
+  delete run.fallbackMaster;
+  logEvent(run, `The API endpoint ${server} is responding again`);
 }
 
 /** Workflow time, which is deterministic on replay. */
@@ -140,19 +140,19 @@ export function now(): string {
   return new Date().toISOString();
 }
 
-export function tell(run: Run, text: string): void {
+export function logEvent(run: Run, text: string): void {
   const { timeline } = run.state;
   timeline.push({ at: now(), text });
   // Drop entries from the middle: the start shows the original fault, and the end shows the current state.
-  if (timeline.length > timelineKept) timeline.splice(timelineKept / 2, 1);
+  if (timeline.length > maxTimelineEntries) timeline.splice(maxTimelineEntries / 2, 1);
   log.info(text, { cluster: run.state.cluster, phase: run.state.phase });
   publish(run);
 }
 
-export function enter(run: Run, phase: Phase, text: string): void {
+export function enterPhase(run: Run, phase: Phase, text: string): void {
   run.state.phase = phase;
   run.entered = countPhase(run.state, run.entered);
-  tell(run, text);
+  logEvent(run, text);
 }
 
 export function showPlan(run: Run, proposal: Proceed): void {
@@ -164,14 +164,14 @@ export function showPlan(run: Run, proposal: Proceed): void {
   // A cluster-wide plan has no target node.
   if (plan.target === plan.cluster) delete state.node;
   else state.node = plan.target;
-  if (mayHaveActed(state)) state.actedBefore = true;
+  if (mayHaveMadeChanges(state)) state.actedBefore = true;
   state.steps = plan.steps.map(({ id, sentence }) => ({ id, sentence, state: 'pending' }));
-  tell(run, `Plan ${digest.slice(0, 12)}: ${because}`);
+  logEvent(run, `Plan ${digest.slice(0, 12)}: ${because}`);
 }
 
 /** Updates the run's details page and its search attributes in the Web UI. */
 export function publish(run: Run): void {
-  setCurrentDetails(rendered(() => renderDetails(run.state)));
+  setCurrentDetails(renderSafely(() => renderDetails(run.state)));
   const wanted = attributesOf(run.state);
   const changed = (Object.keys(wanted) as SearchAttributeName[]).filter(
     (name) => run.attributes[name] !== wanted[name],
@@ -187,7 +187,7 @@ export function publish(run: Run): void {
 }
 
 /** A rendering error must never stop a recovery: any non-Temporal error would stall the run indefinitely. */
-export function rendered(render: () => string): string {
+export function renderSafely(render: () => string): string {
   try {
     return render();
   } catch (error) {
@@ -214,5 +214,5 @@ function approvalState(state: RunState): string {
   if (state.phase === 'waiting-for-approval') return 'waiting';
   if (state.outcome?.status === 'rejected' || state.outcome?.status === 'expired')
     return state.outcome.status;
-  return state.gate && votesMissing(state.gate) === 0 ? 'approved' : 'none';
+  return state.gate && missingApprovals(state.gate) === 0 ? 'approved' : 'none';
 }

@@ -1,9 +1,9 @@
-import { countingVotes, type Gate } from '../../domain/people/gate.ts';
+import { effectiveResponses, type ApprovalRequest } from '../../domain/people/gate.ts';
 import { isAbortable } from '../../domain/run/run.ts';
 import type { Run, Stop } from './run.ts';
 
 /** The latest abort overrides any earlier stop request. */
-export function askToStop(run: Run, stop: Stop): void {
+export function requestStop(run: Run, stop: Stop): void {
   if (run.stop === undefined || stop.how === 'abort') run.stop = stop;
 }
 
@@ -17,7 +17,7 @@ export function mustStop(run: Run): boolean {
 }
 
 /** Returns who stopped the run while it was waiting for approval. Rejections are stored in the approval request. */
-export function stopAt(run: Run, gate: Gate): Stop | undefined {
-  const no = countingVotes(gate).find((vote) => vote.decision === 'reject');
+export function stopAt(run: Run, gate: ApprovalRequest): Stop | undefined {
+  const no = effectiveResponses(gate).find((vote) => vote.decision === 'reject');
   return run.stop ?? (no && { how: 'reject', by: no.by, reason: no.reason });
 }

@@ -6,27 +6,27 @@ import {
   proxyLocalActivities,
 } from '@temporalio/workflow';
 import type {
-  CloserLooks,
+  DetailedObservations,
   DecideActivities,
   ObserveActivities,
   RunHistoryActivities,
 } from '../../activities/contract.ts';
 import type { EtcdDecideActivities, EtcdObserveActivities } from '../../activities/etcd/contract.ts';
-import type { QuorumActs } from '../../domain/etcd-quorum-restore/acts.ts';
-import type { EtcdActs } from '../../domain/etcd-recovery/acts.ts';
-import type { KubeletActs } from '../../domain/kubelet-auth-recovery/acts.ts';
-import type { BrakeReading } from '../../domain/people/brake.ts';
+import type { QuorumActivities } from '../../domain/etcd-quorum-restore/acts.ts';
+import type { EtcdRecoveryActivities } from '../../domain/etcd-recovery/acts.ts';
+import type { KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
+import type { PauseReading } from '../../domain/people/brake.ts';
 import { type ActivityErrorType, type activityErrorTypes } from '../../domain/run/error-types.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
 import { clusterQueue } from '../messages.ts';
 
-type FinalErrorType = {
+type NonRetryableErrorType = {
   [Type in ActivityErrorType]: (typeof activityErrorTypes)[Type]['retryable'] extends false ? Type : never;
 }[ActivityErrorType];
 
 /** The compiler checks that these are exactly the error types that the contract marks as non-retryable. */
-const finalErrors: Record<FinalErrorType, true> = {
+const nonRetryableErrors: Record<NonRetryableErrorType, true> = {
   NodeScriptFailed: true,
   PreconditionFailed: true,
   ApiForbidden: true,
@@ -47,7 +47,7 @@ const finalErrors: Record<FinalErrorType, true> = {
   UnknownNode: true,
 };
 
-export const nonRetryableErrorTypes = Object.keys(finalErrors);
+export const nonRetryableErrorTypes = Object.keys(nonRetryableErrors);
 
 /** How long it takes to detect a killed worker. */
 const heartbeatTimeout = '5s';
@@ -56,7 +56,7 @@ const heartbeatTimeout = '5s';
  * Reads are retried for ten minutes. Waiting is harmless before the first action, but if no worker serves the cluster,
  * the run must report that instead of showing "observing" indefinitely.
  */
-const look: ActivityOptions = {
+const observeOptions: ActivityOptions = {
   startToCloseTimeout: '60s',
   scheduleToCloseTimeout: '10m',
   heartbeatTimeout,
@@ -83,12 +83,12 @@ const decide: ActivityOptions = {
 };
 
 /** Activities that observe or change a cluster. They run on the cluster's queue, where its credentials are. */
-export function handsOn(cluster: string) {
+export function clusterActivities(cluster: string) {
   const taskQueue = clusterQueue(cluster);
   return {
-    observe: proxyActivities<ObserveActivities & CloserLooks>({ ...look, taskQueue }),
-    etcd: proxyActivities<EtcdObserveActivities>({ ...look, taskQueue }),
-    act: proxyActivities<KubeletActs & EtcdActs & QuorumActs>({ ...act, taskQueue }),
+    observe: proxyActivities<ObserveActivities & DetailedObservations>({ ...observeOptions, taskQueue }),
+    etcd: proxyActivities<EtcdObserveActivities>({ ...observeOptions, taskQueue }),
+    change: proxyActivities<KubeletActivities & EtcdRecoveryActivities & QuorumActivities>({ ...act, taskQueue }),
   };
 }
 
@@ -105,21 +105,21 @@ export function decisionOf({ name }: Runbook, label: ActivityOptions, question: 
 const readHistory = { ...decide, scheduleToCloseTimeout: '30s' } as const;
 
 export const runHistory = proxyActivities<RunHistoryActivities>(readHistory);
-const besideTheRun = proxyLocalActivities<Pick<RunHistoryActivities, 'readBrake'>>(readHistory);
+const localActivities = proxyLocalActivities<Pick<RunHistoryActivities, 'readBrake'>>(readHistory);
 
 /**
  * The pause state is read before every step, so it uses a fast local activity. Runs started by the first release keep
  * using a regular activity.
  */
-export function readBrakeOf(workflowId: string): Promise<BrakeReading> {
-  const reads = patched('brake-read-beside-the-run') ? besideTheRun : runHistory;
+export function readBrakeOf(workflowId: string): Promise<PauseReading> {
+  const reads = patched('brake-read-beside-the-run') ? localActivities : runHistory;
   return reads.readBrake.executeWithOptions(labelled('Check whether recoveries are paused'), [
     { workflowId },
   ]);
 }
 
 /** Waits while recoveries are paused. If the worker is killed, another one continues the wait. */
-export const brakeWatch = proxyActivities<Pick<RunHistoryActivities, 'awaitBrake'>>({
+export const pauseWatch = proxyActivities<Pick<RunHistoryActivities, 'awaitBrake'>>({
   startToCloseTimeout: '1h',
   heartbeatTimeout,
   cancellationType: ActivityCancellationType.TRY_CANCEL,

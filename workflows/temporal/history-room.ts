@@ -4,23 +4,23 @@ import { workflowInfo } from '@temporalio/workflow';
  * Temporal terminates a run at 51,200 events or 50 MB, even past the point of no return, so periodic work slows down as
  * the history grows. An observation adds up to 100 kB; a reminder adds 5 events, or 14 with notifications.
  */
-export function unhurried(everyMs: number): number {
-  return pauseFor(everyMs, workflowInfo());
+export function throttledInterval(everyMs: number): number {
+  return intervalForHistory(everyMs, workflowInfo());
 }
 
 const dayMs = 24 * 60 * 60_000;
-const eventsAtMost = 51_200;
-const bytesAtMost = 50e6;
+const maxHistoryEvents = 51_200;
+const maxHistoryBytes = 50e6;
 
 /**
  * Returns the requested interval until 10% of the history limit is used, then doubles it for every further 5%, up to
  * one day. Only timer durations may depend on this, because open runs must replay.
  */
-export function pauseFor(
+export function intervalForHistory(
   everyMs: number,
   { historyLength, historySize }: { historyLength: number; historySize: number },
 ): number {
-  const used = Math.max(historyLength / eventsAtMost, historySize / bytesAtMost);
+  const used = Math.max(historyLength / maxHistoryEvents, historySize / maxHistoryBytes);
   const slower = Math.round(everyMs * 2 ** Math.max(0, 20 * (used - 0.1)));
   return Math.max(everyMs, Math.min(slower, dayMs));
 }

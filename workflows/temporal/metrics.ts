@@ -42,7 +42,7 @@ export function countPhase(state: RunState, left: EnteredPhase | undefined): Ent
   return entered;
 }
 
-export function countLook({ cluster, findings, healthy, cost }: HealthCheckResult): void {
+export function countHealthCheck({ cluster, findings, healthy, cost }: HealthCheckResult): void {
   const unreachable = findings.some(({ code }) => code === 'ApiUnreachable');
   const result = healthy ? 'healthy' : unreachable ? 'unreachable' : 'findings';
   counter('cpr_health_checks_total', 'Health checks, by result').add(1, { cluster, result });

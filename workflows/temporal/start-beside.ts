@@ -7,7 +7,7 @@ import {
 } from '@temporalio/workflow';
 
 /** Starts a child workflow that outlives this one. Returns undefined if a workflow with that ID is already open. */
-export async function startBeside(
+export async function startDetached(
   type: string,
   workflowId: string,
   input: object,

@@ -8,7 +8,7 @@ export interface BudgetLimits {
 }
 
 /** Not retried on another route, which would cost just as much. */
-export class BudgetSpent extends Error {}
+export class BudgetExceeded extends Error {}
 
 /** Limits the cost of one observation, so that a health check every five minutes can never overload the cluster. */
 export interface Budget {
@@ -23,15 +23,15 @@ export interface Budget {
 
 /** Unlimited by default: mutating activities and polls are bounded by their own timeouts. */
 export function createBudget(limits: BudgetLimits = { apiCalls: Infinity, bytes: Infinity }): Budget {
-  const began = performance.now();
+  const startedAt = performance.now();
   let allowed = limits;
-  let since = began;
+  let since = startedAt;
   let apiCalls = 0;
   let bytes = 0;
   let cutShort: string | undefined;
   function stop(limit: string): never {
     cutShort = `the limit of ${limit} was reached`;
-    throw new BudgetSpent(cutShort);
+    throw new BudgetExceeded(cutShort);
   }
   return {
     spendCall() {
@@ -52,7 +52,7 @@ export function createBudget(limits: BudgetLimits = { apiCalls: Infinity, bytes:
     cost: () => ({
       apiCalls,
       bytes,
-      milliseconds: Math.round(performance.now() - began),
+      milliseconds: Math.round(performance.now() - startedAt),
       ...(cutShort === undefined ? {} : { cutShort }),
     }),
   };

@@ -1,17 +1,17 @@
 import type { ClusterConnection } from '../cluster.ts';
-import type { NodeLane } from '../node/lane.ts';
+import type { NodeTransport } from '../node/lane.ts';
 import { createBudget } from './budget.ts';
-import type { Detour } from './failover.ts';
+import type { FallbackRoute } from './failover.ts';
 import { connectKubernetes, type Kubernetes, type KubernetesOptions } from './kubernetes.ts';
 
 export const API_PORT = 6443;
 /** How long later activities reuse a fallback route before they try the endpoint again. */
-const REMEMBERED_MS = 30_000;
+const ROUTE_CACHE_MS = 30_000;
 
 /** An activity's access to one cluster: connection settings, the transport to its masters, and an abort signal. */
-export interface Reach {
+export interface ClusterAccess {
   cluster: ClusterConnection;
-  lane: NodeLane;
+  transport: NodeTransport;
   signal: AbortSignal;
 }
 
@@ -19,12 +19,12 @@ type ConnectOptions = Pick<KubernetesOptions, 'budget' | 'signal' | 'timeoutMs' 
 
 /** Connects to the API while `work` runs. Without a budget, only the activity's timeout limits it. */
 export async function withApi<T>(
-  reach: { cluster: ClusterConnection; lane: Pick<NodeLane, 'dial'>; signal?: AbortSignal | undefined },
+  access: { cluster: ClusterConnection; transport: Pick<NodeTransport, 'dial'>; signal?: AbortSignal | undefined },
   work: (api: Kubernetes) => Promise<T>,
   options: Omit<Partial<ConnectOptions>, 'signal'> = {},
 ): Promise<T> {
-  const { cluster, lane, signal } = reach;
-  const api = await connectTo(cluster, lane, {
+  const { cluster, transport, signal } = access;
+  const api = await connectTo(cluster, transport, {
     budget: createBudget(),
     ...(signal && { signal }),
     ...options,
@@ -42,27 +42,27 @@ export async function withApi<T>(
  */
 export function connectTo(
   cluster: ClusterConnection,
-  { dial }: Pick<NodeLane, 'dial'>,
+  { dial }: Pick<NodeTransport, 'dial'>,
   options: ConnectOptions,
 ): Promise<Kubernetes> {
   if (!dial) return connectKubernetes({ ...cluster.api, ...options });
   const masters = Object.keys(cluster.masters).map((name) => ({ name, dial: () => dial(name, API_PORT) }));
-  return connectKubernetes({ ...cluster.api, ...options, masters, memory: memoryOf(cluster) });
+  return connectKubernetes({ ...cluster.api, ...options, masters, memory: routeCacheFor(cluster) });
 }
 
-const detours = new Map<string, { detour: Detour; until: number }>();
+const fallbackRoutes = new Map<string, { detour: FallbackRoute; until: number }>();
 
 /** An endpoint that drops packets takes seconds to time out. Cache the fallback so that not every activity waits. */
-function memoryOf({ name, api }: ClusterConnection): NonNullable<KubernetesOptions['memory']> {
+function routeCacheFor({ name, api }: ClusterConnection): NonNullable<KubernetesOptions['memory']> {
   const key = JSON.stringify([name, api.kubeconfig, api.context ?? null]);
   return {
     recall() {
-      const remembered = detours.get(key);
+      const remembered = fallbackRoutes.get(key);
       return remembered && performance.now() < remembered.until ? remembered.detour : undefined;
     },
     note(detour) {
-      if (detour) detours.set(key, { detour, until: performance.now() + REMEMBERED_MS });
-      else detours.delete(key);
+      if (detour) fallbackRoutes.set(key, { detour, until: performance.now() + ROUTE_CACHE_MS });
+      else fallbackRoutes.delete(key);
     },
   };
 }

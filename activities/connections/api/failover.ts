@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../failure.ts';
 import { redact } from '../../redact.ts';
-import { BudgetSpent } from './budget.ts';
+import { BudgetExceeded } from './budget.ts';
 import type { ApiRoute } from './route.ts';
-import { anyForm, type ApiAnswer, type ApiCall, type CallLimits, sendCall } from './send-call.ts';
+import { anyMediaType, type ApiResponse, type ApiCall, type CallLimits, sendCall } from './send-call.ts';
 
 /** A route to the API through a master, used when the endpoint does not respond. */
-export interface Detour {
+export interface FallbackRoute {
   master: string;
   /** Why the endpoint was abandoned. */
   because: string;
@@ -14,9 +14,9 @@ export interface Detour {
 
 /** Several routes to one API. The current route is used for as long as it works. */
 export interface ApiFailover {
-  send(call: ApiCall): Promise<ApiAnswer>;
+  send(call: ApiCall): Promise<ApiResponse>;
   /** Undefined while the endpoint is used. */
-  detour(): Detour | undefined;
+  detour(): FallbackRoute | undefined;
   close(): void;
 }
 
@@ -36,14 +36,14 @@ const MAX_TRIES = 3;
 export function createFailover(
   routes: readonly [ApiRoute, ...ApiRoute[]],
   limits: CallLimits,
-  remembered: Detour | undefined,
-  onDetour: (detour: Detour | undefined) => void = () => {},
+  remembered: FallbackRoute | undefined,
+  onDetour: (detour: FallbackRoute | undefined) => void = () => {},
 ): ApiFailover {
   const [endpoint] = routes;
   let current =
     routes.find(({ master }) => master !== undefined && master === remembered?.master) ?? endpoint;
   let because = remembered?.because ?? '';
-  let isProved = false;
+  let isVerified = false;
   let changing: Promise<void> | undefined;
 
   async function changeRoute(from: ApiRoute, why: string): Promise<void> {
@@ -53,12 +53,12 @@ export function createFailover(
   }
 
   async function findRoute(from: ApiRoute, why: string): Promise<void> {
-    isProved = false;
+    isVerified = false;
     const reasons = [`${nameOf(from)}: ${redact(why, 100)}`];
     if (from === endpoint) {
       because = why;
-      isProved = await endpointAnswers(endpoint, limits);
-      if (isProved) return;
+      isVerified = await endpointResponds(endpoint, limits);
+      if (isVerified) return;
     }
     const others = routes.filter((route) => route !== from);
     const next = await race(others, limits, reasons);
@@ -66,28 +66,28 @@ export function createFailover(
     current = next ?? endpoint;
     onDetour(detour());
     if (!next) throw new Error(`the API is unreachable on all routes: ${reasons.join('; ')}`);
-    isProved = true;
+    isVerified = true;
   }
 
-  function detour(): Detour | undefined {
+  function detour(): FallbackRoute | undefined {
     return current.master === undefined ? undefined : { master: current.master, because };
   }
 
-  async function sendOver(route: ApiRoute, call: ApiCall): Promise<ApiAnswer> {
-    const answer = await sendCall(route.address, call, limits);
-    if (routes.length > 1 && isFromProxy(answer, call))
-      throw new Error(`HTTP ${answer.status} is not a Kubernetes API response`);
-    isProved = true;
-    return answer;
+  async function sendOver(route: ApiRoute, call: ApiCall): Promise<ApiResponse> {
+    const response = await sendCall(route.address, call, limits);
+    if (routes.length > 1 && isFromProxy(response, call))
+      throw new Error(`HTTP ${response.status} is not a Kubernetes API response`);
+    isVerified = true;
+    return response;
   }
 
   /** Probes before a write, so that a write is never the call that discovers a dead route. */
-  async function prove(): Promise<void> {
-    if (isProved || routes.length === 1) return;
+  async function verifyRoute(): Promise<void> {
+    if (isVerified || routes.length === 1) return;
     const route = current;
     try {
       await route.probe({ ...limits, timeoutMs: PROBE_MS });
-      isProved = true;
+      isVerified = true;
     } catch (error) {
       limits.signal?.throwIfAborted();
       await changeRoute(route, messageOf(error));
@@ -96,16 +96,16 @@ export function createFailover(
 
   return {
     async send(call) {
-      if (call.changes) await prove();
+      if (call.changes) await verifyRoute();
       for (let tries = 1; ; tries++) {
         const route = current;
         try {
           return await sendOver(route, call);
         } catch (error) {
           limits.signal?.throwIfAborted();
-          if (route === current) isProved = false;
+          if (route === current) isVerified = false;
           const isLast = tries === MAX_TRIES || call.changes || call.fromKubelet || routes.length === 1;
-          if (isLast || error instanceof BudgetSpent) throw error;
+          if (isLast || error instanceof BudgetExceeded) throw error;
           await changeRoute(route, reasonOf(error));
         }
       }
@@ -115,7 +115,7 @@ export function createFailover(
   };
 }
 
-async function endpointAnswers(endpoint: ApiRoute, limits: CallLimits): Promise<boolean> {
+async function endpointResponds(endpoint: ApiRoute, limits: CallLimits): Promise<boolean> {
   for (let probes = 0; probes < ENDPOINT_PROBES; probes++) {
     try {
       await endpoint.probe({ ...limits, timeoutMs: HEAD_START_MS });
@@ -133,11 +133,11 @@ async function race(
   limits: CallLimits,
   reasons: string[],
 ): Promise<ApiRoute | undefined> {
-  const over = new AbortController();
-  const signal = limits.signal ? AbortSignal.any([limits.signal, over.signal]) : over.signal;
-  const attempts = routes.map(async (route, place) => {
+  const done = new AbortController();
+  const signal = limits.signal ? AbortSignal.any([limits.signal, done.signal]) : done.signal;
+  const attempts = routes.map(async (route, index) => {
     try {
-      if (place > 0) await sleep(place * HEAD_START_MS, undefined, { signal });
+      if (index > 0) await sleep(index * HEAD_START_MS, undefined, { signal });
       await route.probe({ ...limits, timeoutMs: PROBE_MS, signal });
       return route;
     } catch (error) {
@@ -151,16 +151,16 @@ async function race(
   } catch {
     return undefined;
   } finally {
-    over.abort();
+    done.abort();
     await Promise.allSettled(attempts);
   }
 }
 
 /** Detects a response from a load balancer without backends, or a proxy's error page. */
-function isFromProxy({ status, text }: ApiAnswer, { accept }: ApiCall): boolean {
+function isFromProxy({ status, text }: ApiResponse, { accept }: ApiCall): boolean {
   if (status >= 300 && status < 500) return false;
   // Avoid parsing large lists twice.
-  if (status < 300) return accept !== anyForm && !text.trimStart().startsWith('{');
+  if (status < 300) return accept !== anyMediaType && !text.trimStart().startsWith('{');
   try {
     const { kind } = JSON.parse(text) as { kind?: unknown };
     return kind !== 'Status';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Agent, type RequestOptions } from 'node:https';
 import { dirname } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
-import { writtenText } from '../../../domain/written-text.ts';
+import { decodeTextFile } from '../../../domain/written-text.ts';
 import { failure, messageOf } from '../../failure.ts';
 
 const MAX_CONNECTIONS = 8;
@@ -22,7 +22,7 @@ export interface ApiTarget {
 /** Also accepts UTF-16, which `oc config view --raw > file` writes in PowerShell. */
 export function loadKubeconfig(path: string): KubeConfig {
   const config = new KubeConfig();
-  config.loadFromString(writtenText(readFileSync(path)));
+  config.loadFromString(decodeTextFile(readFileSync(path)));
   config.makePathsAbsolute(dirname(path));
   return config;
 }

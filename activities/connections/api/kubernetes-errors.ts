@@ -1,7 +1,7 @@
 import { failure, messageOf } from '../../failure.ts';
 
 /** The object is missing or changed since it was read. Callers handle both, so neither escapes an activity. */
-export interface ApiAnswerError extends Error {
+export interface ApiStatusError extends Error {
   status: 404 | 409;
   /** For 404: the response names the object, so the object is missing rather than its kind. */
   namesObject?: boolean;
@@ -9,31 +9,31 @@ export interface ApiAnswerError extends Error {
 
 /** Converts an API server error response to an error. */
 export function errorFromStatus(what: string, status: number, text: string): Error {
-  const said = `${what}: ${status} ${statusMessage(text)}`;
-  if (status === 401 || status === 403) return failure('ApiForbidden', said);
-  if (status === 422 && doesNotApply(text)) return Object.assign(new Error(messageOf(said)), { status: 409 });
+  const description = `${what}: ${status} ${statusMessage(text)}`;
+  if (status === 401 || status === 403) return failure('ApiForbidden', description);
+  if (status === 422 && isPatchConflict(text)) return Object.assign(new Error(messageOf(description)), { status: 409 });
   if (status === 404 || status === 409)
-    return Object.assign(new Error(messageOf(said)), { status, namesObject: namesObject(text) });
+    return Object.assign(new Error(messageOf(description)), { status, namesObject: namesObject(text) });
   // Overloaded, shutting down, or etcd has no leader: all are transient.
-  if (status === 429 || status >= 500) return failure('ApiUnreachable', said);
-  return failure('PreconditionFailed', said);
+  if (status === 429 || status >= 500) return failure('ApiUnreachable', description);
+  return failure('PreconditionFailed', description);
 }
 
 export function isNotFound(error: unknown): boolean {
-  return error instanceof Error && (error as ApiAnswerError).status === 404;
+  return error instanceof Error && (error as ApiStatusError).status === 404;
 }
 
 /** True only if the object itself is gone. An unknown kind or a proxy's error page also returns 404. */
 export function isObjectGone(error: unknown): boolean {
-  return isNotFound(error) && (error as ApiAnswerError).namesObject === true;
+  return isNotFound(error) && (error as ApiStatusError).namesObject === true;
 }
 
 export function isConflict(error: unknown): boolean {
-  return error instanceof Error && (error as ApiAnswerError).status === 409;
+  return error instanceof Error && (error as ApiStatusError).status === 409;
 }
 
 /** The connection closed before the response arrived, so the request may or may not have been processed. */
-export function isConnectionCut(error: unknown): boolean {
+export function isConnectionReset(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException | undefined)?.code;
   return code === 'ECONNRESET' || code === 'EPIPE';
 }
@@ -42,7 +42,7 @@ export function isConnectionCut(error: unknown): boolean {
  * A JSON patch `test` failed or a path is missing, so the object changed since it was read. The API server then returns
  * "Invalid" without causes; for an invalid object it lists the causes.
  */
-function doesNotApply(text: string): boolean {
+function isPatchConflict(text: string): boolean {
   try {
     const { reason, details } = JSON.parse(text) as { reason?: unknown; details?: { causes?: unknown } };
     return reason === 'Invalid' && details?.causes === undefined;

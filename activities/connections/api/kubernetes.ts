@@ -1,10 +1,10 @@
 import { failure } from '../../failure.ts';
 import type { Budget } from './budget.ts';
-import { createFailover, type Detour, reasonOf } from './failover.ts';
+import { createFailover, type FallbackRoute, reasonOf } from './failover.ts';
 import { type ApiTarget, readKubeconfig } from './kubeconfig.ts';
 import { errorFromStatus } from './kubernetes-errors.ts';
 import { type ApiRoute, endpointRoute, type MasterApi, masterRoute } from './route.ts';
-import { anyForm, type ApiCall } from './send-call.ts';
+import { anyMediaType, type ApiCall } from './send-call.ts';
 
 /**
  * A client for one cluster's API, in terms of paths and JSON objects.
@@ -20,7 +20,7 @@ export interface Kubernetes {
   /** From the kubeconfig: `https://api.prod-eu-1.example:6443`. */
   readonly server: string;
   /** The master through which the API is reached now. Undefined while the endpoint is used. */
-  detour(): Detour | undefined;
+  detour(): FallbackRoute | undefined;
   /** `accept`: requests a different representation, such as a table. */
   get<T>(path: string, query?: Record<string, string>, accept?: string): Promise<T>;
   /** A container's log. */
@@ -54,7 +54,7 @@ export interface KubernetesOptions {
   /** Fallbacks, tried in this order if the endpoint does not respond. */
   masters?: readonly MasterApi[];
   /** Caches the last fallback route for the next connection. */
-  memory?: { recall: () => Detour | undefined; note: (detour: Detour | undefined) => void };
+  memory?: { recall: () => FallbackRoute | undefined; note: (detour: FallbackRoute | undefined) => void };
 }
 
 const CALL_TIMEOUT_MS = 5000;
@@ -74,19 +74,19 @@ export async function connectKubernetes(options: KubernetesOptions): Promise<Kub
       ...form
     }: Partial<Pick<ApiCall, 'changes' | 'accept' | 'contentType'>> = {},
   ): Promise<T> {
-    const text = await answerTo({ method, path, body, changes, ...form });
+    const text = await sendForText({ method, path, body, changes, ...form });
     return parseJson(text, nameOf(method, path)) as T;
   }
 
-  async function answerTo(sent: ApiCall): Promise<string> {
+  async function sendForText(sent: ApiCall): Promise<string> {
     const what = nameOf(sent.method, sent.path);
-    const answer = await failover.send(sent).catch((error: unknown) => {
+    const response = await failover.send(sent).catch((error: unknown) => {
       signal?.throwIfAborted();
       throw failure('ApiUnreachable', `${what} at ${target.server}: ${reasonOf(error)}`);
     });
-    if (answer.date !== undefined) offset = answer.date - Date.now();
-    if (answer.status >= 300) throw errorFromStatus(what, answer.status, answer.text);
-    return answer.text;
+    if (response.date !== undefined) offset = response.date - Date.now();
+    if (response.status >= 300) throw errorFromStatus(what, response.status, response.text);
+    return response.text;
   }
 
   return {
@@ -94,11 +94,11 @@ export async function connectKubernetes(options: KubernetesOptions): Promise<Kub
     detour: () => failover.detour(),
     get: (path, query, accept) => call('GET', withQuery(path, query), undefined, { accept }),
     log: (path, query) =>
-      answerTo({
+      sendForText({
         method: 'GET',
         path: withQuery(path, query),
         changes: false,
-        accept: anyForm,
+        accept: anyMediaType,
         fromKubelet: true,
       }),
     post: (path, body) => call('POST', path, body),

@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { parse } from 'yaml';
 import type { OwnToken } from '../../../domain/cluster/own-token.ts';
-import { writtenText } from '../../../domain/written-text.ts';
+import { decodeTextFile } from '../../../domain/written-text.ts';
 import type { ClusterConnection } from '../cluster.ts';
 
 /** A token embedded in a kubeconfig. */
-export interface WrittenToken extends OwnToken {
+export interface EmbeddedToken extends OwnToken {
   /** The secret. */
   jwt: string;
   /** The token is invalidated when this object is deleted: `Secret`, `Pod` or `Node`. */
@@ -29,7 +29,7 @@ interface Kubeconfig {
 }
 
 /** Credentials that replace or accompany the token, and are renewed externally. */
-const otherWays = [
+const otherAuthFields = [
   'tokenFile',
   'exec',
   'auth-provider',
@@ -39,13 +39,13 @@ const otherWays = [
 ];
 
 /** The service account token that the context uses, if it has an expiry. */
-export function tokenIn(kubeconfig: Uint8Array, context?: string): WrittenToken | undefined {
+export function tokenIn(kubeconfig: Uint8Array, context?: string): EmbeddedToken | undefined {
   try {
-    const config = parse(writtenText(kubeconfig)) as Kubeconfig;
+    const config = parse(decodeTextFile(kubeconfig)) as Kubeconfig;
     const wanted = context ?? config['current-context'];
     const name = config.contexts?.find((one) => one.name === wanted)?.context?.user;
     const user = config.users?.find((one) => one.name === name)?.user;
-    if (typeof user?.token !== 'string' || otherWays.some((way) => way in user)) return undefined;
+    if (typeof user?.token !== 'string' || otherAuthFields.some((field) => field in user)) return undefined;
     return readJwt(user.token.trim());
   } catch {
     return undefined;
@@ -53,7 +53,7 @@ export function tokenIn(kubeconfig: Uint8Array, context?: string): WrittenToken 
 }
 
 /** Decodes a service account token without verifying it. Undefined for other text and for tokens without an expiry. */
-export function readJwt(jwt: string): WrittenToken | undefined {
+export function readJwt(jwt: string): EmbeddedToken | undefined {
   try {
     const claims = JSON.parse(Buffer.from(jwt.split('.')[1] ?? '', 'base64url').toString('utf8')) as {
       sub?: unknown;

@@ -26,32 +26,32 @@ export interface MasterApi {
 const MAX_CONNECTIONS = 4;
 const CONNECT_MS = 3000;
 /** Names in the localhost serving certificates of OpenShift's API servers. The second is valid for ten years. */
-const ownNames = ['localhost', 'localhost-recovery'] as const;
+const localServerNames = ['localhost', 'localhost-recovery'] as const;
 
 /** `isOnlyRoute`: with no fallback, a short connect timeout gains nothing. */
 export function endpointRoute(
   { server, tls, agent, close }: ApiTarget,
-  probed: string,
-  alone: boolean,
+  probePath: string,
+  isOnlyRoute: boolean,
 ): ApiRoute {
-  const address = { url: server, request: { ...tls, agent }, ...(alone ? {} : { connectMs: CONNECT_MS }) };
-  return { address, probe: (limits) => probe(address, probed, limits, false), close };
+  const address = { url: server, request: { ...tls, agent }, ...(isOnlyRoute ? {} : { connectMs: CONNECT_MS }) };
+  return { address, probe: (limits) => probe(address, probePath, limits, false), close };
 }
 
-export function masterRoute({ tls }: ApiTarget, { name, dial }: MasterApi, probed: string): ApiRoute {
-  const agent = new DialledAgent(dial, { keepAlive: true, maxSockets: MAX_CONNECTIONS });
-  const request: RequestOptions = { ...tls, agent, servername: ownNames[0] };
-  const address = { url: `https://${ownNames[0]}`, request };
+export function masterRoute({ tls }: ApiTarget, { name, dial }: MasterApi, probePath: string): ApiRoute {
+  const agent = new DialedAgent(dial, { keepAlive: true, maxSockets: MAX_CONNECTIONS });
+  const request: RequestOptions = { ...tls, agent, servername: localServerNames[0] };
+  const address = { url: `https://${localServerNames[0]}`, request };
   return {
     address,
     master: name,
     async probe(limits) {
-      for (const servername of ownNames) {
+      for (const servername of localServerNames) {
         request.servername = servername;
         try {
-          return await probe(address, probed, limits, true);
+          return await probe(address, probePath, limits, true);
         } catch (error) {
-          if (servername === ownNames.at(-1) || !isCertificateError(error)) throw error;
+          if (servername === localServerNames.at(-1) || !isCertificateError(error)) throw error;
         }
       }
     },
@@ -65,11 +65,11 @@ export function masterRoute({ tls }: ApiTarget, { name, dial }: MasterApi, probe
  */
 async function probe(
   address: ApiAddress,
-  probed: string,
+  probePath: string,
   limits: CallLimits,
   mustBeReady: boolean,
 ): Promise<void> {
-  for (const path of ['/readyz', probed]) {
+  for (const path of ['/readyz', probePath]) {
     const { status, text } = await sendCall(address, { method: 'GET', path, changes: false }, limits);
     const isNotReady = mustBeReady && path === '/readyz' && status !== 200;
     if (isNotReady || status >= 500 || status === 429)
@@ -82,7 +82,7 @@ function firstLine(text: string): string {
 }
 
 /** TLS over the stream that `dial` opens. */
-class DialledAgent extends Agent {
+class DialedAgent extends Agent {
   private readonly dial: () => Duplex;
   constructor(dial: () => Duplex, options: AgentOptions) {
     super(options);

@@ -3,7 +3,7 @@ import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import type { Budget } from './budget.ts';
-import { isConnectionCut } from './kubernetes-errors.ts';
+import { isConnectionReset } from './kubernetes-errors.ts';
 
 /** One API call, independent of the route. */
 export interface ApiCall {
@@ -24,7 +24,7 @@ export interface ApiCall {
 const KUBELET_MS = 2000;
 
 /** The `accept` value for non-JSON responses. */
-export const anyForm = '*/*';
+export const anyMediaType = '*/*';
 
 /** Where a call is sent: the base URL and the options for node:https. */
 export interface ApiAddress {
@@ -40,7 +40,7 @@ export interface CallLimits {
   signal?: AbortSignal | undefined;
 }
 
-export interface ApiAnswer {
+export interface ApiResponse {
   status: number;
   text: string;
   /** The server's clock, in Unix milliseconds. */
@@ -52,7 +52,7 @@ export async function sendCall(
   address: ApiAddress,
   call: ApiCall,
   { budget, signal, timeoutMs }: CallLimits,
-): Promise<ApiAnswer> {
+): Promise<ApiResponse> {
   budget.spendCall();
   const waitMs = call.fromKubelet ? Math.min(timeoutMs, KUBELET_MS) : timeoutMs;
   const deadline = AbortSignal.timeout(waitMs);
@@ -61,7 +61,7 @@ export async function sendCall(
     return await send(address, call, budget, either);
   } catch (error) {
     // A load balancer may close an idle connection. Only reads are safe to retry.
-    if (!call.changes && isConnectionCut(error) && !deadline.aborted)
+    if (!call.changes && isConnectionReset(error) && !deadline.aborted)
       return send(address, call, budget, either);
     throw deadline.aborted ? new Error(`no response within ${waitMs / 1000} s`) : error;
   }
@@ -72,7 +72,7 @@ function send(
   { method, path, body, accept = 'application/json', contentType = bodyType(method) }: ApiCall,
   budget: Budget,
   signal: AbortSignal,
-): Promise<ApiAnswer> {
+): Promise<ApiResponse> {
   const payload = body === undefined ? undefined : JSON.stringify(body);
   const headers: Record<string, string | string[] | number | undefined> = {
     ...(request.headers as Record<string, string>),
@@ -119,15 +119,15 @@ const unzip = promisify(gunzip);
 const MAX_UNZIPPED = 64 * 1024 * 1024;
 
 /** The budget counts bytes on the wire, before decompression. */
-async function readAll(response: IncomingMessage, budget: Budget): Promise<ApiAnswer> {
+async function readAll(response: IncomingMessage, budget: Budget): Promise<ApiResponse> {
   const chunks: Buffer[] = [];
   for await (const chunk of response as AsyncIterable<Buffer>) {
     budget.spendBytes(chunk.length);
     chunks.push(chunk);
   }
-  const whole = Buffer.concat(chunks);
+  const raw = Buffer.concat(chunks);
   const isZipped = response.headers['content-encoding'] === 'gzip';
-  const plain = isZipped ? await unzip(whole, { maxOutputLength: MAX_UNZIPPED }) : whole;
+  const plain = isZipped ? await unzip(raw, { maxOutputLength: MAX_UNZIPPED }) : raw;
   const date = Date.parse(response.headers.date ?? '');
   return {
     status: response.statusCode ?? 0,

@@ -4,7 +4,7 @@ import { withApi } from '../api/cluster-api.ts';
 import type { ClusterConnection } from '../cluster.ts';
 import { listMachines } from '../objects/platform-reads.ts';
 import { readNode } from '../objects/reads.ts';
-import type { NodeLane } from './lane.ts';
+import type { NodeTransport } from './lane.ts';
 
 /** Finds other addresses for a master that does not respond at its inventory address. Throws only on abort. */
 export type FindAddresses = (node: string, signal?: AbortSignal) => Promise<string[]>;
@@ -18,12 +18,12 @@ const limits = { apiCalls: 30, bytes: 8 * 1024 * 1024 };
 /** Reads the addresses from the API: first the Node's, then its Machine's. */
 export function findAddressesInCluster(
   cluster: ClusterConnection,
-  lane: Pick<NodeLane, 'dial'>,
+  transport: Pick<NodeTransport, 'dial'>,
 ): FindAddresses {
   return async (node, signal) => {
     try {
       const addresses = await withApi(
-        { cluster, lane, signal },
+        { cluster, transport, signal },
         async (api) => {
           const { status } = await readNode(api, node);
           // Without a Machine, or permission to read it, only the Node's addresses are available.

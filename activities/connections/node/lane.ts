@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { NodeScriptName } from '../../node-scripts/scripts.ts';
 
 /** Runs node scripts as root on a cluster's masters, over SSH or in a short-lived pod. Installs nothing on them. */
-export interface NodeLane {
+export interface NodeTransport {
   /**
    * Throws `NodeUnreachable` (no connection, or connection lost), `OutcomeUnknown` (no result, or another script holds
    * the node's lock), `NodeScriptFailed`, `PreconditionFailed` (the script refused, or this worker does not have the
@@ -40,11 +40,11 @@ export interface NodeScriptCall {
 }
 
 /** Restricts a transport to the approved scripts. Without a list, any of cpr's scripts can run. */
-export function approvedOnly(lane: NodeLane, approved: NodeScriptCall['approved']): NodeLane {
-  if (approved === undefined) return lane;
+export function approvedOnly(transport: NodeTransport, approved: NodeScriptCall['approved']): NodeTransport {
+  if (approved === undefined) return transport;
   return {
-    ...lane,
-    run: (call) => lane.run({ ...call, approved }),
-    stream: (call) => lane.stream({ ...call, approved }),
+    ...transport,
+    run: (call) => transport.run({ ...call, approved }),
+    stream: (call) => transport.stream({ ...call, approved }),
   };
 }

@@ -1,4 +1,4 @@
-import { type CommandEnd, type CommandLimits, lastLine } from '../bounded-command.ts';
+import { type CommandResult, type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
 import type { FindAddresses } from './find-addresses.ts';
 
@@ -36,7 +36,7 @@ export function createMasterAddresses(
   };
 }
 
-type SendTo = (address: string, limits: CommandLimits) => Promise<CommandEnd>;
+type SendTo = (address: string, limits: CommandLimits) => Promise<CommandResult>;
 
 /**
  * Tries each address in turn until the script starts on the right machine. Once started there, it is never sent again,
@@ -47,13 +47,13 @@ export async function sendToMaster(
   addresses: MasterAddresses,
   { node, limits }: { node: string; limits: CommandLimits },
   sendTo: SendTo,
-): Promise<CommandEnd> {
+): Promise<CommandResult> {
   const deadline = Date.now() + limits.timeoutMs;
   const attempt = async (address: string) => {
     const timeoutMs = Math.max(deadline - Date.now(), 1);
     const { end, begun } = await sendAndWatch(address, { ...limits, timeoutMs }, sendTo);
     const isThere = begun && !isOtherMachine(end);
-    const isElsewhere = !isThere && (begun || hasNoAnswer(end));
+    const isElsewhere = !isThere && (begun || hasNoResponse(end));
     if (isThere || isElsewhere) addresses.note(node, address, isThere);
     return { end, isThere, isElsewhere };
   };
@@ -70,7 +70,7 @@ export async function sendToMaster(
   return { ...end, stderr: errors.filter((error) => error !== '').join('; ') };
 }
 
-function reasonOf(end: CommandEnd): string {
+function reasonOf(end: CommandResult): string {
   if (isOtherMachine(end)) return 'a different machine responded';
   return lastLine(end.stderr) || (end.cut ?? 'no response');
 }
@@ -80,7 +80,7 @@ async function sendAndWatch(
   address: string,
   limits: CommandLimits,
   sendTo: SendTo,
-): Promise<{ end: CommandEnd; begun: boolean }> {
+): Promise<{ end: CommandResult; begun: boolean }> {
   const { take } = limits;
   let taken = false;
   const watched = take && {
@@ -94,12 +94,12 @@ async function sendAndWatch(
 }
 
 /** 255 is the exit code of ssh itself. Any other code, such as from a denied sudo, comes from the right machine. */
-function hasNoAnswer({ code, cut }: CommandEnd): boolean {
+function hasNoResponse({ code, cut }: CommandResult): boolean {
   return code === 255 || cut !== undefined;
 }
 
 /** `expect_node` found a different node name and did nothing: the address now belongs to another machine. */
-function isOtherMachine({ stdout }: CommandEnd): boolean {
+function isOtherMachine({ stdout }: CommandResult): boolean {
   const [, encoded = ''] = /^@@cpr-result \S+ \S+ \S+ precondition (\S*)\r?$/m.exec(stdout) ?? [];
   return Buffer.from(encoded, 'base64')
     .toString('utf8')

@@ -3,13 +3,13 @@ import { type CommandLimits, runBounded } from '../bounded-command.ts';
 import type { ClusterConnection } from '../cluster.ts';
 import { type ControlSockets, createControlSockets } from './control-sockets.ts';
 import type { FindAddresses } from './find-addresses.ts';
-import type { NodeLane } from './lane.ts';
+import type { NodeTransport } from './lane.ts';
 import { createMasterAddresses, sendToMaster } from './moved-master.ts';
-import { createScriptLane } from './script-lane.ts';
+import { createScriptTransport } from './script-lane.ts';
 import { sshArguments } from './ssh-arguments.ts';
 import { dialBySsh } from './ssh-dial.ts';
 
-export interface NodeLaneOptions {
+export interface SshTransportOptions {
   /** The ssh command; for tests. */
   ssh?: string;
   sockets?: ControlSockets;
@@ -25,7 +25,7 @@ let ownSockets: ControlSockets | undefined;
  * A transport that uses the system's OpenSSH. If a master's address has changed since the inventory was written, the
  * new address is tried; the host key and node name must still match.
  */
-export function createNodeLane(cluster: ClusterConnection, options: NodeLaneOptions = {}): NodeLane {
+export function createSshTransport(cluster: ClusterConnection, options: SshTransportOptions = {}): NodeTransport {
   const { ssh = 'ssh', sockets = (ownSockets ??= createControlSockets()) } = options;
   const addresses = createMasterAddresses(cluster, options);
   const commandFor = (node: string, address: string, what: Parameters<typeof sshArguments>[3]) => {
@@ -36,16 +36,16 @@ export function createNodeLane(cluster: ClusterConnection, options: NodeLaneOpti
   };
   const sendTo = async (node: string, address: string, text: string, limits: CommandLimits) => {
     const { argv, destination } = commandFor(node, address, { command: 'sudo -n -- /bin/bash -s' });
-    const end = await runBounded(argv, text, limits).catch((error: NodeJS.ErrnoException) => {
+    const result = await runBounded(argv, text, limits).catch((error: NodeJS.ErrnoException) => {
       throw error.code === 'ENOENT'
         ? failure('NodeUnreachable', `${node}: ssh is not installed on this host`)
         : error;
     });
-    if (end.cut !== undefined) sockets.discard(destination);
-    return end;
+    if (result.cut !== undefined) sockets.discard(destination);
+    return result;
   };
   return {
-    ...createScriptLane(cluster, 'ssh', ({ node }, text, limits) =>
+    ...createScriptTransport(cluster, 'ssh', ({ node }, text, limits) =>
       sendToMaster(addresses, { node, limits }, (address, left) => sendTo(node, address, text, left)),
     ),
     dial: (node, port) => dialBySsh(commandFor(node, addresses.first(node), { port }).argv, node),

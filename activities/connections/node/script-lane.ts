@@ -2,16 +2,16 @@ import { randomBytes } from 'node:crypto';
 import { failure, failureTypeOf } from '../../failure.ts';
 import { codeOf, codeWithHash, scriptText } from '../../node-scripts/scripts.ts';
 import { redact } from '../../redact.ts';
-import { type CommandEnd, type CommandLimits, lastLine } from '../bounded-command.ts';
+import { type CommandResult, type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
-import type { NodeLane, NodeScriptCall } from './lane.ts';
+import type { NodeTransport, NodeScriptCall } from './lane.ts';
 import { type Marker, readResult, type ScriptVerdict } from './script-result.ts';
 import { createStreamParts } from './script-stream.ts';
 
 /** The run ID names a directory that root writes to. */
-const runIdForm = /^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/;
+const runIdPattern = /^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/;
 /** Time until the script's first line of output. Covers connection, host key check, login and sudo. */
-const BEGIN_TIMEOUT_MS = 10_000;
+const START_TIMEOUT_MS = 10_000;
 const SCRIPT_TIMEOUT_MS = 60_000;
 const MAX_OUTPUT_BYTES = 8 * 1024 * 1024;
 
@@ -23,19 +23,19 @@ export type SendScript = (
   to: Pick<NodeScriptCall, 'node'>,
   text: string,
   limits: CommandLimits,
-) => Promise<CommandEnd>;
+) => Promise<CommandResult>;
 
 /** Script, marker and error handling shared by all transports. `by` appears in errors: `ssh` or `a pod`. */
-export function createScriptLane(
+export function createScriptTransport(
   cluster: ClusterConnection,
   by: string,
   sendScript: SendScript,
-): Pick<NodeLane, 'run' | 'stream'> {
+): Pick<NodeTransport, 'run' | 'stream'> {
   function send(
     call: NodeScriptCall,
     marker: Marker,
     output: Pick<CommandLimits, 'stdoutBytes' | 'take'>,
-  ): Promise<CommandEnd> {
+  ): Promise<CommandResult> {
     const text = scriptText(approvedCode(call), {
       ...marker,
       args: call.args ?? [],
@@ -43,7 +43,7 @@ export function createScriptLane(
     });
     return sendScript(call, text, {
       timeoutMs: call.timeoutMs ?? SCRIPT_TIMEOUT_MS,
-      silentMs: BEGIN_TIMEOUT_MS,
+      silentMs: START_TIMEOUT_MS,
       ...output,
       ...(call.signal ? { signal: call.signal } : {}),
     }).catch((error: Error) => {
@@ -56,15 +56,15 @@ export function createScriptLane(
   return {
     async run(call) {
       const marker = markerFor(cluster, call);
-      return judge(await send(call, marker, { stdoutBytes: MAX_OUTPUT_BYTES }), marker, call.node, by);
+      return valuesOrThrow(await send(call, marker, { stdoutBytes: MAX_OUTPUT_BYTES }), marker, call.node, by);
     },
     async stream(call) {
       const marker = markerFor(cluster, call);
       const parts = createStreamParts(marker, call.maxBytes, call.body);
       const stdoutBytes = call.maxBytes + MAX_OUTPUT_BYTES;
       const end = await send(call, marker, { stdoutBytes, take: (chunk) => parts.take(chunk) });
-      const values = judge({ ...end, stdout: parts.text() }, marker, call.node, by);
-      if (parts.isWhole()) return values;
+      const values = valuesOrThrow({ ...end, stdout: parts.text() }, marker, call.node, by);
+      if (parts.isComplete()) return values;
       throw failure('OutcomeUnknown', `${call.node}: ${marker.step} did not send the complete file`);
     },
   };
@@ -73,7 +73,7 @@ export function createScriptLane(
 /** Validates the call and creates the marker that identifies its output. */
 function markerFor(cluster: ClusterConnection, call: NodeScriptCall): Marker {
   masterOf(cluster, call.node);
-  if (!runIdForm.test(call.runId)) {
+  if (!runIdPattern.test(call.runId)) {
     throw failure('PreconditionFailed', `'${call.runId}' is not a valid directory name on a node`);
   }
   return {
@@ -87,11 +87,11 @@ function markerFor(cluster: ClusterConnection, call: NodeScriptCall): Marker {
 function approvedCode({ node, script, approved }: NodeScriptCall): string {
   const code = approved ? codeWithHash(script, approved[script]) : codeOf(script);
   if (code !== undefined) return code;
-  const sentence = `${node}: this worker does not have the approved version of ${script}; start a worker of the approved version, then retry`;
-  throw failure('PreconditionFailed', sentence);
+  const message = `${node}: this worker does not have the approved version of ${script}; start a worker of the approved version, then retry`;
+  throw failure('PreconditionFailed', message);
 }
 
-function judge(end: CommandEnd, marker: Marker, node: string, by: string): Record<string, string> {
+function valuesOrThrow(end: CommandResult, marker: Marker, node: string, by: string): Record<string, string> {
   const result = readResult(end.stdout, marker);
   if (result.state === 'ended') {
     if (result.verdict === 'ok') return result.values;
@@ -100,9 +100,9 @@ function judge(end: CommandEnd, marker: Marker, node: string, by: string): Recor
   const error = redact(lastLine(end.stderr), 300);
   const how = end.cut ?? (end.code === undefined ? 'killed by a signal' : `exit code ${end.code}`);
   const because = error === '' ? how : `${how}: ${error}`;
-  const notBegun = result.state === 'not-begun';
-  if (end.code === 255 || (end.cut !== undefined && notBegun)) {
-    const what = notBegun
+  const notStarted = result.state === 'not-begun';
+  if (end.code === 255 || (end.cut !== undefined && notStarted)) {
+    const what = notStarted
       ? `${node} is unreachable via ${by}`
       : `${node}: connection lost during ${marker.step}`;
     throw failure('NodeUnreachable', `${what}: ${because}`);

@@ -13,7 +13,7 @@ export interface StreamParts {
   /** The text around the file, for `readResult`. */
   text(): string;
   /** Whether every byte of the file has arrived. */
-  isWhole(): boolean;
+  isComplete(): boolean;
 }
 
 export function createStreamParts(
@@ -23,12 +23,12 @@ export function createStreamParts(
 ): StreamParts {
   const header = `@@cpr-stream ${runId} ${step} ${nonce} `;
   let before = Buffer.alloc(0);
-  let left: number | undefined;
+  let remaining: number | undefined;
   const after: Buffer[] = [];
   let textBytes = 0;
   async function takeBody(chunk: Buffer): Promise<void> {
-    const own = chunk.subarray(0, left);
-    left = (left ?? 0) - own.length;
+    const own = chunk.subarray(0, remaining);
+    remaining = (remaining ?? 0) - own.length;
     if (own.length > 0) await body(own);
     keepText(chunk.subarray(own.length));
   }
@@ -40,7 +40,7 @@ export function createStreamParts(
   }
   return {
     async take(chunk) {
-      if (left !== undefined) return takeBody(chunk);
+      if (remaining !== undefined) return takeBody(chunk);
       before = Buffer.concat([before, chunk]);
       const found = headerIn(before, header);
       if (!found) {
@@ -50,13 +50,13 @@ export function createStreamParts(
       }
       if (found.bytes > maxBytes)
         throw new Error(`the file is ${found.bytes} bytes, over the limit of ${maxBytes}`);
-      left = found.bytes;
+      remaining = found.bytes;
       const rest = before.subarray(found.end);
       before = before.subarray(0, found.end);
       await takeBody(rest);
     },
     text: () => Buffer.concat([before, ...after]).toString('utf8'),
-    isWhole: () => left === 0,
+    isComplete: () => remaining === 0,
   };
 }
 

@@ -5,7 +5,7 @@ export type Values = Readonly<Record<string, string>>;
 
 /** These helpers throw an Error that names the key. */
 
-export function need(values: Values, key: string): string {
+export function requireValue(values: Values, key: string): string {
   const value = values[key];
   if (value === undefined) throw new Error(`the node script did not return ${key}`);
   return value;

@@ -1,5 +1,5 @@
 import { clientSigner, servingSigner } from '../../../domain/cluster/kubelet/names.ts';
-import type { Brief, Row } from './lists.ts';
+import type { TableView, Row } from './lists.ts';
 import type { Condition, CsrObject, NodeObject, PodObject } from './objects.ts';
 import type {
   BareMetalHostObject,
@@ -11,34 +11,34 @@ import type {
 /** How each kind is built from a table row, and which objects need no full read. */
 
 /** Example: `Ready,SchedulingDisabled`. A row does not distinguish a NotReady kubelet from an unresponsive one. */
-export const nodeBrief: Brief<NodeObject> = {
+export const nodeTableView: TableView<NodeObject> = {
   columns: ['name', 'status', 'roles'],
   objectOf({ name = '', status = '', roles = '' }) {
-    const words = status.split(',');
+    const states = status.split(',');
     const own = roles.split(',').map((role) => [`node-role.kubernetes.io/${role}`, '']);
     return {
       metadata: { name, labels: Object.fromEntries(own) as Record<string, string> },
-      spec: { unschedulable: words.includes('SchedulingDisabled') },
-      status: { conditions: [{ type: 'Ready', status: words.includes('Ready') ? 'True' : 'Unknown' }] },
+      spec: { unschedulable: states.includes('SchedulingDisabled') },
+      status: { conditions: [{ type: 'Ready', status: states.includes('Ready') ? 'True' : 'Unknown' }] },
     };
   },
-  isPlain: ({ status }) => isSo(status?.conditions, 'Ready', 'True'),
+  isRowSufficient: ({ status }) => hasCondition(status?.conditions, 'Ready', 'True'),
 };
 
 /** Example: `Approved,Issued`. Pending kubelet CSRs are read in full, because their subject names the node. */
-export const csrBrief: Brief<CsrObject> = {
+export const csrTableView: TableView<CsrObject> = {
   columns: ['name', 'signername', 'requestor', 'condition'],
   objectOf: ({ name = '', signername = '', requestor = '', condition = '' }) => ({
     metadata: { name },
     spec: { signerName: signername, username: requestor },
     status: { conditions: condition.split(',').flatMap((type) => (type === 'Pending' ? [] : { type })) },
   }),
-  isPlain: ({ spec, status }) =>
+  isRowSufficient: ({ spec, status }) =>
     status?.conditions?.length !== 0 || ![clientSigner, servingSigner].includes(spec?.signerName ?? ''),
 };
 
 /** The metadata identifies the pod's manifest and shows when the kubelet last wrote its status. */
-export const podBrief: Brief<PodObject> = {
+export const podTableView: TableView<PodObject> = {
   columns: ['name', 'ready', 'status'],
   withMetadata: true,
   objectOf({ ready = '', status = '' }, metadata) {
@@ -49,33 +49,33 @@ export const podBrief: Brief<PodObject> = {
       status: { phase: status, conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }] },
     };
   },
-  isPlain: () => true,
+  isRowSufficient: () => true,
 };
 
-export const clusterOperatorBrief: Brief<ClusterOperatorObject> = {
+export const clusterOperatorTableView: TableView<ClusterOperatorObject> = {
   columns: ['name', 'available', 'progressing', 'degraded'],
   objectOf: (row) => ({
     metadata: { name: row['name'] ?? '' },
     status: { conditions: conditionsIn(row, 'Available', 'Progressing', 'Degraded') },
   }),
-  isPlain: ({ status }) =>
-    isSo(status?.conditions, 'Available', 'True') &&
-    isSo(status?.conditions, 'Progressing', 'False') &&
-    isSo(status?.conditions, 'Degraded', 'False'),
+  isRowSufficient: ({ status }) =>
+    hasCondition(status?.conditions, 'Available', 'True') &&
+    hasCondition(status?.conditions, 'Progressing', 'False') &&
+    hasCondition(status?.conditions, 'Degraded', 'False'),
 };
 
-export const poolBrief: Brief<PoolObject> = {
+export const poolTableView: TableView<PoolObject> = {
   columns: ['name', 'updating', 'degraded'],
   objectOf: (row) => ({
     metadata: { name: row['name'] ?? '' },
     status: { conditions: conditionsIn(row, 'Updating', 'Degraded') },
   }),
-  isPlain: ({ status }) =>
-    isSo(status?.conditions, 'Updating', 'False') && isSo(status?.conditions, 'Degraded', 'False'),
+  isRowSufficient: ({ status }) =>
+    hasCondition(status?.conditions, 'Updating', 'False') && hasCondition(status?.conditions, 'Degraded', 'False'),
 };
 
 /** The version column shows the last completed upgrade: the current version, unless an upgrade is in progress. */
-export const clusterVersionBrief: Brief<ClusterVersionObject> = {
+export const clusterVersionTableView: TableView<ClusterVersionObject> = {
   columns: ['version', 'progressing'],
   objectOf: (row) => ({
     status: {
@@ -83,19 +83,19 @@ export const clusterVersionBrief: Brief<ClusterVersionObject> = {
       conditions: conditionsIn(row, 'Progressing'),
     },
   }),
-  isPlain: ({ status }) => status?.history?.length === 1 && isSo(status.conditions, 'Progressing', 'False'),
+  isRowSufficient: ({ status }) => status?.history?.length === 1 && hasCondition(status.conditions, 'Progressing', 'False'),
 };
 
 /** Stable states. A host in any other state counts as stuck. */
 const settledStates = ['provisioned', 'externally provisioned', 'available', 'ready', 'unmanaged'];
 
-export const hostBrief: Brief<BareMetalHostObject> = {
+export const hostTableView: TableView<BareMetalHostObject> = {
   columns: ['name', 'state', 'error'],
   objectOf: ({ name = '', state = '', error = '' }) => ({
     metadata: { name },
     status: { errorMessage: error, provisioning: { state } },
   }),
-  isPlain: isHostSettled,
+  isRowSufficient: isHostSettled,
 };
 
 export function isHostSettled({ status = {} }: BareMetalHostObject): boolean {
@@ -109,6 +109,6 @@ function conditionsIn(row: Row, ...types: string[]): Condition[] {
   });
 }
 
-function isSo(conditions: Condition[] | undefined, type: string, status: string): boolean {
+function hasCondition(conditions: Condition[] | undefined, type: string, status: string): boolean {
   return conditions?.some((one) => one.type === type && one.status === status) ?? false;
 }

@@ -41,13 +41,13 @@ export async function* pagesOf<T>(
 /** One row of `kubectl get -o wide`, keyed by lowercase column name. Empty cells are undefined. */
 export type Row = Readonly<Record<string, string | undefined>>;
 
-export interface Brief<T> {
+export interface TableView<T> {
   /** Required columns, in lowercase. If one is missing, as in some releases, the objects are read in full. */
   columns: readonly string[];
   /** Builds a partial object from its row. */
   objectOf: (row: Row, metadata: ObjectMeta) => T;
   /** Whether a full read would add nothing useful. */
-  isPlain: (object: T) => boolean;
+  isRowSufficient: (object: T) => boolean;
   /** Include object metadata, which is often larger than all the other data combined. */
   withMetadata?: true;
 }
@@ -60,44 +60,44 @@ interface TablePage<T> extends Page<T> {
 /** Requests a table, with full objects as the fallback. */
 const asTable = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 /** Beyond this many, abnormal objects keep only their row data, so that no fault makes an observation huge. */
-const MOST_WHOLE = 10;
+const MAX_FULL_READS = 10;
 
 /** Lists objects as table rows, then reads the abnormal ones in full. */
-export async function listBriefly<T extends { metadata?: ObjectMeta }>(
+export async function listAsTable<T extends { metadata?: ObjectMeta }>(
   api: Kubernetes,
   path: string,
   query: ListQuery,
-  brief: Brief<T>,
+  view: TableView<T>,
   max: number,
 ): Promise<T[]> {
-  const shown = { ...query, includeObject: brief.withMetadata ? 'Metadata' : 'None' };
+  const shown = { ...query, includeObject: view.withMetadata ? 'Metadata' : 'None' };
   const pages = await allPages<TablePage<T>>(api, path, { query: shown, max, accept: asTable });
-  const objects = pages.map((page) => page.items ?? objectsIn(page, brief));
+  const objects = pages.map((page) => page.items ?? objectsIn(page, view));
   if (objects.some((of) => of === undefined)) return listAll(api, path, query, max);
   const all = objects.flatMap((of) => of ?? []);
-  const isWhole = pages.every(({ items }) => items !== undefined);
-  const odd = isWhole ? [] : all.filter((object) => !brief.isPlain(object)).slice(0, MOST_WHOLE);
-  const whole = new Map(
-    await Promise.all(odd.map(async (one) => [one, await readWhole(api, path, query, one)] as const)),
+  const hasFullObjects = pages.every(({ items }) => items !== undefined);
+  const abnormal = hasFullObjects ? [] : all.filter((object) => !view.isRowSufficient(object)).slice(0, MAX_FULL_READS);
+  const full = new Map(
+    await Promise.all(abnormal.map(async (one) => [one, await readFull(api, path, query, one)] as const)),
   );
-  return all.flatMap((object) => (whole.has(object) ? (whole.get(object) ?? []) : object));
+  return all.flatMap((object) => (full.has(object) ? (full.get(object) ?? []) : object));
 }
 
 /** Reads one object as a table row, or in full if it is abnormal. */
-export async function readBriefly<T>(api: Kubernetes, path: string, brief: Brief<T>): Promise<T> {
-  const answer = await api.get<TablePage<T>>(path, { includeObject: 'None' }, asTable);
-  if (answer.columnDefinitions === undefined) return answer as T;
-  const [object] = objectsIn(answer, brief) ?? [];
-  return object !== undefined && brief.isPlain(object) ? object : api.get<T>(path);
+export async function readAsTable<T>(api: Kubernetes, path: string, view: TableView<T>): Promise<T> {
+  const response = await api.get<TablePage<T>>(path, { includeObject: 'None' }, asTable);
+  if (response.columnDefinitions === undefined) return response as T;
+  const [object] = objectsIn(response, view) ?? [];
+  return object !== undefined && view.isRowSufficient(object) ? object : api.get<T>(path);
 }
 
 /** Undefined when the table lacks a column. */
-function objectsIn<T>({ columnDefinitions = [], rows = [] }: TablePage<T>, brief: Brief<T>): T[] | undefined {
+function objectsIn<T>({ columnDefinitions = [], rows = [] }: TablePage<T>, view: TableView<T>): T[] | undefined {
   const names = columnDefinitions.map(({ name = '' }) => name.toLowerCase());
-  if (!brief.columns.every((column) => names.includes(column))) return undefined;
+  if (!view.columns.every((column) => names.includes(column))) return undefined;
   return rows.map(({ cells = [], object }) => {
     const row = names.map((name, index) => [name, textOf(cells[index])]);
-    return brief.objectOf(Object.fromEntries(row) as Row, object?.metadata ?? {});
+    return view.objectOf(Object.fromEntries(row) as Row, object?.metadata ?? {});
   });
 }
 
@@ -106,7 +106,7 @@ function textOf(cell: unknown): string | undefined {
 }
 
 /** Uses a list call, because some of cpr's roles can list a kind but not get it. Undefined if the object is gone. */
-async function readWhole<T extends { metadata?: ObjectMeta }>(
+async function readFull<T extends { metadata?: ObjectMeta }>(
   api: Kubernetes,
   path: string,
   query: ListQuery,
@@ -117,15 +117,15 @@ async function readWhole<T extends { metadata?: ObjectMeta }>(
   return found;
 }
 
-async function allPages<P extends AnyPage>(api: Kubernetes, path: string, asked: Asked): Promise<P[]> {
+async function allPages<P extends AnyPage>(api: Kubernetes, path: string, request: PageRequest): Promise<P[]> {
   const pages: P[] = [];
-  for await (const page of eachPage<P>(api, path, asked)) pages.push(page);
+  for await (const page of eachPage<P>(api, path, request)) pages.push(page);
   return pages;
 }
 
 type AnyPage = Page<unknown> & { rows?: unknown[] };
 
-interface Asked {
+interface PageRequest {
   query: object;
   max: number;
   accept?: string;
@@ -134,7 +134,7 @@ interface Asked {
 async function* eachPage<P extends AnyPage>(
   api: Kubernetes,
   path: string,
-  { query, max, accept }: Asked,
+  { query, max, accept }: PageRequest,
 ): AsyncGenerator<P> {
   let count = 0;
   let next = '';

@@ -1,8 +1,8 @@
 import { etcdNamespace } from '../../../domain/cluster/etcd/names.ts';
 import { failure } from '../../failure.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
-import { clusterOperatorBrief, clusterVersionBrief, hostBrief, podBrief, poolBrief } from './briefs.ts';
-import { listAll, listBriefly, readBriefly } from './lists.ts';
+import { clusterOperatorTableView, clusterVersionTableView, hostTableView, podTableView, poolTableView } from './briefs.ts';
+import { listAll, listAsTable, readAsTable } from './lists.ts';
 import type { PodObject, SecretObject } from './objects.ts';
 import type {
   BareMetalHostObject,
@@ -44,12 +44,12 @@ export function listPools(api: Kubernetes): Promise<PoolObject[]> {
   return listAll(api, pools, {}, MAX_OBJECTS);
 }
 
-export function readClusterVersionBriefly(api: Kubernetes): Promise<ClusterVersionObject> {
-  return readBriefly(api, `${config}/clusterversions/version`, clusterVersionBrief);
+export function readClusterVersionAsTable(api: Kubernetes): Promise<ClusterVersionObject> {
+  return readAsTable(api, `${config}/clusterversions/version`, clusterVersionTableView);
 }
 
-export function listPoolsBriefly(api: Kubernetes): Promise<PoolObject[]> {
-  return listBriefly(api, pools, {}, poolBrief, MAX_OBJECTS);
+export function listPoolsAsTable(api: Kubernetes): Promise<PoolObject[]> {
+  return listAsTable(api, pools, {}, poolTableView, MAX_OBJECTS);
 }
 
 /** Undefined when the cluster has no Machine API. An API server that is still starting returns 503, never 404. */
@@ -81,7 +81,7 @@ export function readStaticPodOperator(api: Kubernetes, plural: string): Promise<
 
 /** Reads table rows; only unsettled operators are read in full. */
 export function listClusterOperators(api: Kubernetes): Promise<ClusterOperatorObject[]> {
-  return listBriefly(api, `${config}/clusteroperators`, {}, clusterOperatorBrief, MAX_OBJECTS);
+  return listAsTable(api, `${config}/clusteroperators`, {}, clusterOperatorTableView, MAX_OBJECTS);
 }
 
 const metal3Namespace = 'openshift-machine-api';
@@ -89,7 +89,7 @@ const metal3Namespace = 'openshift-machine-api';
 /** Reads table rows; only stuck hosts are read in full. */
 export function listHosts(api: Kubernetes): Promise<BareMetalHostObject[]> {
   const path = `/apis/metal3.io/v1alpha1/namespaces/${metal3Namespace}/baremetalhosts`;
-  return listBriefly(api, path, {}, hostBrief, MAX_OBJECTS);
+  return listAsTable(api, path, {}, hostTableView, MAX_OBJECTS);
 }
 
 /** Undefined if not found, as on every platform except bare metal. */
@@ -114,7 +114,7 @@ const operatorPods = '/api/v1/namespaces/openshift-etcd-operator/pods';
 /** The last ten minutes of the log, up to 256 KiB. Throws if the operator is not running. */
 export async function readEtcdOperatorLog(api: Kubernetes): Promise<string> {
   const query = { resourceVersion: '0', labelSelector: 'app=etcd-operator' } as const;
-  const pods = await listBriefly(api, operatorPods, query, podBrief, MAX_OBJECTS);
+  const pods = await listAsTable(api, operatorPods, query, podTableView, MAX_OBJECTS);
   const name = pods.find(({ status }) => status?.phase === 'Running')?.metadata?.name;
   if (name === undefined) throw failure('ApiUnreachable', 'no etcd operator pod is running');
   return api.log(`${operatorPods}/${encodeURIComponent(name)}/log`, {

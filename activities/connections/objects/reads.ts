@@ -6,8 +6,8 @@ import {
 import { failure } from '../../failure.ts';
 import { isNotFound, isObjectGone } from '../api/kubernetes-errors.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
-import { csrBrief, nodeBrief, podBrief } from './briefs.ts';
-import { listAll, listBriefly, pagesOf } from './lists.ts';
+import { csrTableView, nodeTableView, podTableView } from './briefs.ts';
+import { listAll, listAsTable, pagesOf } from './lists.ts';
 import type { CsrObject, LeaseObject, NodeObject, PodObject, SecretObject } from './objects.ts';
 
 /** All reads of core Kubernetes objects. They are also listed in deploy/rbac/README.md. */
@@ -32,7 +32,7 @@ const MAX_NODES = 10_000;
 
 /** All Nodes, as table rows. Full objects would take megabytes, mostly image names. */
 export function listNodes(api: Kubernetes): Promise<NodeObject[]> {
-  return listBriefly(api, '/api/v1/nodes', recent, nodeBrief, MAX_NODES);
+  return listAsTable(api, '/api/v1/nodes', recent, nodeTableView, MAX_NODES);
 }
 
 /** Undefined if not found. */
@@ -46,7 +46,7 @@ export async function readLease(
 }
 
 /** Full Node objects, including all addresses. */
-export function listWholeNodes(api: Kubernetes): Promise<NodeObject[]> {
+export function listFullNodes(api: Kubernetes): Promise<NodeObject[]> {
   return listAll(api, '/api/v1/nodes', recent, MAX_NODES);
 }
 
@@ -63,7 +63,7 @@ const MAX_PODS = 10_000;
  */
 export function listMirrorPods(api: Kubernetes, node: string): Promise<PodObject[]> {
   const fieldSelector = `spec.nodeName=${node},spec.serviceAccountName=`;
-  return listBriefly(api, '/api/v1/pods', { ...recent, fieldSelector }, podBrief, MAX_PODS);
+  return listAsTable(api, '/api/v1/pods', { ...recent, fieldSelector }, podTableView, MAX_PODS);
 }
 
 /** Guard and installer pods of the static-pod operators, on all masters. */
@@ -81,16 +81,16 @@ export async function listClientCsrs(api: Kubernetes): Promise<CsrObject[]> {
 }
 
 /** CSRs for all signers, as table rows. Only pending kubelet CSRs are read in full. */
-export function listCsrsBriefly(api: Kubernetes): Promise<CsrObject[]> {
-  return listBriefly(api, csrPath, recent, csrBrief, 2 * MAX_CSRS);
+export function listCsrsAsTable(api: Kubernetes): Promise<CsrObject[]> {
+  return listAsTable(api, csrPath, recent, csrTableView, 2 * MAX_CSRS);
 }
 
 /** Two thousand kubelets exceed this after waiting for a day; some CSRs must then be deleted manually. */
-const MAX_WAITING = 100_000;
+const MAX_PAGED_CSRS = 100_000;
 
 /** CSRs for all signers and in any state, read from etcd. */
 export function pagesOfCsrs(api: Kubernetes): AsyncGenerator<CsrObject[]> {
-  return pagesOf(api, csrPath, {}, MAX_WAITING);
+  return pagesOf(api, csrPath, {}, MAX_PAGED_CSRS);
 }
 
 export function readCsr(api: Kubernetes, name: string): Promise<CsrObject | undefined> {
@@ -105,7 +105,7 @@ export function readBootstrapSecret(api: Kubernetes): Promise<SecretObject | und
 }
 
 /** Reads the target object of a temporary override. Throws `PreconditionFailed` if it does not exist. */
-export async function readLeaseObject(api: Kubernetes, path: string): Promise<unknown> {
+export async function readOverrideTarget(api: Kubernetes, path: string): Promise<unknown> {
   const object = await readUnlessGone(api, path);
   if (object === undefined) throw noSuchObject(path);
   return object;
@@ -126,8 +126,8 @@ function noSuchObject(path: string): Error {
   return failure('PreconditionFailed', `GET ${path}: object not found`);
 }
 
-export async function orUndefined<T>(answer: Promise<T>): Promise<T | undefined> {
-  return answer.catch((error: unknown) => {
+export async function orUndefined<T>(request: Promise<T>): Promise<T | undefined> {
+  return request.catch((error: unknown) => {
     if (isNotFound(error)) return undefined;
     throw error;
   });

@@ -14,9 +14,9 @@ const managedBy = 'app.kubernetes.io/managed-by';
 const POD_LIFE_S = 900;
 export const POD_LIFE_MS = POD_LIFE_S * 1000;
 const START_MS = 20_000;
-const LOOK_EVERY_MS = 300;
+const POLL_MS = 300;
 /** A pod this old is removed even if its kubelet has not stopped it. */
-const FORGOTTEN_AFTER_MS = POD_LIFE_MS + 60_000;
+const STALE_AFTER_MS = POD_LIFE_MS + 60_000;
 
 const podsPath = `/api/v1/namespaces/${nodePodNamespace}/pods`;
 
@@ -46,7 +46,7 @@ export async function startNodePod(
         `${pod.node}: the pod did not start within ${START_MS / 1000} s: ${describe(status)}`,
       );
     }
-    await sleep(LOOK_EVERY_MS, undefined, { signal });
+    await sleep(POLL_MS, undefined, { signal });
   }
 }
 
@@ -61,13 +61,13 @@ export async function removeNodePod(api: Kubernetes, name: string): Promise<void
 }
 
 /** Removes pods that killed workers left on this master. A pod that is still running may belong to another worker. */
-export async function removeForgottenPods(api: Kubernetes, node: string, now: number): Promise<void> {
+export async function removeStalePods(api: Kubernetes, node: string, now: number): Promise<void> {
   const query = { labelSelector: `${managedBy}=control-plane-recovery,${nodeLabel}=${node}`, limit: '100' };
   const { items = [] } = await api.get<ObjectList<NodePod>>(podsPath, query);
   for (const { metadata, status } of items) {
     const age = now - Date.parse(metadata?.creationTimestamp ?? '');
     const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-    if (metadata?.name !== undefined && (hasEnded || age > FORGOTTEN_AFTER_MS))
+    if (metadata?.name !== undefined && (hasEnded || age > STALE_AFTER_MS))
       await removeNodePod(api, metadata.name);
   }
 }

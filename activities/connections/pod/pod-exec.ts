@@ -2,9 +2,9 @@ import { PassThrough, Writable } from 'node:stream';
 import { Exec, type KubeConfig, type V1Status } from '@kubernetes/client-node';
 import { messageOf } from '../../failure.ts';
 import { loadKubeconfig } from '../api/kubeconfig.ts';
-import type { CommandEnd, CommandLimits } from '../bounded-command.ts';
+import type { CommandResult, CommandLimits } from '../bounded-command.ts';
 
-export interface ExecPlace {
+export interface ExecTarget {
   kubeconfig: string;
   context?: string;
   /** Used instead of the kubeconfig's server. */
@@ -29,17 +29,17 @@ interface Socket {
 
 /** Runs a command in a pod, with the same limits and result as `runBounded`. */
 export async function execBounded(
-  place: ExecPlace,
+  target: ExecTarget,
   input: string,
   limits: CommandLimits,
-): Promise<CommandEnd> {
+): Promise<CommandResult> {
   limits.signal?.throwIfAborted();
   const session = createSession(limits);
-  const { namespace, pod, container, command } = place;
+  const { namespace, pod, container, command } = target;
   // Only the newest exec protocol can close stdin, but the script exits without that.
   const stdin = new PassThrough();
   stdin.write(input);
-  const exec = new Exec(configOf(place));
+  const exec = new Exec(configOf(target));
   const [stdout, stderr] = [
     sink((chunk) => session.takeOutput(chunk)),
     sink((chunk) => session.takeError(chunk)),
@@ -50,7 +50,7 @@ export async function execBounded(
     )
     .then(
       (socket) => session.begin(socket as Socket),
-      (error: unknown) => session.lose(reasonOf(error)),
+      (error: unknown) => session.disconnect(reasonOf(error)),
     );
   return await session.ended.finally(() => stdin.destroy());
 }
@@ -65,28 +65,28 @@ function sink(take: (chunk: Buffer) => void): Writable {
 }
 
 interface ExecSession {
-  ended: Promise<CommandEnd>;
+  ended: Promise<CommandResult>;
   begin(socket: Socket): void;
   takeOutput(chunk: Buffer): void;
   takeError(chunk: Buffer): void;
   /** Called with the API server's final status. */
   end(status: V1Status): void;
-  lose(why: string): void;
+  disconnect(why: string): void;
 }
 
 function createSession(limits: CommandLimits): ExecSession {
-  const { promise: ended, resolve, reject } = Promise.withResolvers<CommandEnd>();
+  const { promise: ended, resolve, reject } = Promise.withResolvers<CommandResult>();
   const output: Buffer[] = [];
   let errors = '';
   let bytes = 0;
   let socket: Socket | undefined;
-  let isOver = false;
-  let taking = Promise.resolve();
+  let isFinished = false;
+  let queue = Promise.resolve();
   const finish = (end: () => void) => {
-    if (isOver) return;
-    isOver = true;
+    if (isFinished) return;
+    isFinished = true;
     clearTimeout(timer);
-    clearTimeout(silent);
+    clearTimeout(firstOutputTimer);
     limits.signal?.removeEventListener('abort', onAbort);
     socket?.close();
     end();
@@ -101,17 +101,17 @@ function createSession(limits: CommandLimits): ExecSession {
     finish(() => reject(error instanceof Error ? error : new Error(String(error))));
   const onAbort = () => fail(limits.signal?.reason);
   const timer = setTimeout(cut, limits.timeoutMs, `timed out after ${limits.timeoutMs / 1000} s`);
-  const silence = limits.silentMs ?? limits.timeoutMs;
-  const silent = setTimeout(cut, silence, `no output within ${silence / 1000} s`);
+  const firstOutputTimeout = limits.silentMs ?? limits.timeoutMs;
+  const firstOutputTimer = setTimeout(cut, firstOutputTimeout, `no output within ${firstOutputTimeout / 1000} s`);
   limits.signal?.addEventListener('abort', onAbort, { once: true });
 
   /** Delivers chunks in order, and pauses the socket while the consumer runs. */
   function take(data: Buffer): void {
-    const { take: taker } = limits;
-    if (!taker) return void output.push(data);
+    const { take: consumer } = limits;
+    if (!consumer) return void output.push(data);
     socket?.pause();
-    taking = taking.then(() => (isOver ? undefined : taker(data)));
-    taking.then(() => socket?.resume(), fail);
+    queue = queue.then(() => (isFinished ? undefined : consumer(data)));
+    queue.then(() => socket?.resume(), fail);
   }
 
   return {
@@ -121,17 +121,17 @@ function createSession(limits: CommandLimits): ExecSession {
       opened.addEventListener(
         'close',
         () =>
-          void taking.then(
+          void queue.then(
             () => endWith(NO_CONNECTION, { why: '\nthe connection to the pod was lost' }),
             fail,
           ),
       );
       // An error is always followed by a close event.
       opened.addEventListener('error', () => {});
-      if (isOver) opened.close();
+      if (isFinished) opened.close();
     },
     takeOutput(chunk) {
-      clearTimeout(silent);
+      clearTimeout(firstOutputTimer);
       bytes += chunk.length;
       if (bytes > limits.stdoutBytes) cut(`more than ${limits.stdoutBytes} bytes of output`);
       else if (chunk.length > 0) take(chunk);
@@ -140,15 +140,15 @@ function createSession(limits: CommandLimits): ExecSession {
       errors = (errors + chunk.toString('utf8')).slice(-STDERR_BYTES);
     },
     end(status) {
-      const { code, why } = endOf(status);
-      void taking.then(() => endWith(code, { why }), fail);
+      const { code, why } = exitOf(status);
+      void queue.then(() => endWith(code, { why }), fail);
     },
-    lose: (why) => endWith(NO_CONNECTION, { why }),
+    disconnect: (why) => endWith(NO_CONNECTION, { why }),
   };
 }
 
 /** An exit code, or the reason why there is none. */
-function endOf({ status, message, details }: V1Status): { code: number; why: string } {
+function exitOf({ status, message, details }: V1Status): { code: number; why: string } {
   if (status === 'Success') return { code: 0, why: '' };
   const code = Number(details?.causes?.find(({ reason }) => reason === 'ExitCode')?.message);
   return Number.isInteger(code)
@@ -156,7 +156,7 @@ function endOf({ status, message, details }: V1Status): { code: number; why: str
     : { code: NO_CONNECTION, why: `\n${message ?? 'no reason given'}` };
 }
 
-function configOf({ kubeconfig, context, through }: ExecPlace): KubeConfig {
+function configOf({ kubeconfig, context, through }: ExecTarget): KubeConfig {
   const config = loadKubeconfig(kubeconfig);
   if (context !== undefined) config.setCurrentContext(context);
   const current = config.getCurrentCluster();

@@ -2,14 +2,14 @@ import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { API_PORT, withApi } from '../api/cluster-api.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
-import type { NodeLane } from '../node/lane.ts';
-import { createScriptLane } from '../node/script-lane.ts';
+import type { NodeTransport } from '../node/lane.ts';
+import { createScriptTransport } from '../node/script-lane.ts';
 import {
   nodePodContainer,
   nodePodNamespace,
   POD_LIFE_MS,
   readPinnedImage,
-  removeForgottenPods,
+  removeStalePods,
   removeNodePod,
   startNodePod,
 } from './node-pod.ts';
@@ -34,15 +34,15 @@ const pods = new Map<string, Promise<RunningPod>>();
  * Runs scripts from a short-lived privileged pod on the master, for clusters that do not allow SSH. It needs the API
  * and the master's kubelet, so it cannot reach a master whose kubelet is broken.
  */
-export function createPodLane(cluster: ClusterConnection, idleMs = IDLE_MS): NodeLane {
+export function createPodTransport(cluster: ClusterConnection, idleMs = IDLE_MS): NodeTransport {
   // Without SSH, a master's API server is dialed directly.
   const dial = (node: string, port: number) => connect(port, masterOf(cluster, node).address);
-  const reach = (signal: AbortSignal) => ({ cluster, lane: { dial }, signal });
+  const accessWith = (signal: AbortSignal) => ({ cluster, transport: { dial }, signal });
 
   async function startPod(node: string, signal: AbortSignal): Promise<RunningPod> {
     const name = `node-${randomBytes(8).toString('hex')}`;
-    await withApi(reach(signal), async (api) => {
-      await removeForgottenPods(api, node, Date.now() + api.clockOffsetMs());
+    await withApi(accessWith(signal), async (api) => {
+      await removeStalePods(api, node, Date.now() + api.clockOffsetMs());
       const image = cluster.nodePod?.image ?? (await readPinnedImage(api, node));
       await startNodePod(api, { name, node, image }, signal).catch(async (error: unknown) => {
         await removePod(name);
@@ -55,7 +55,7 @@ export function createPodLane(cluster: ClusterConnection, idleMs = IDLE_MS): Nod
   /** Uses its own signal, because the activity's may already be aborted. */
   async function removePod(name: string): Promise<void> {
     // A pod that cannot be removed now stops at its deadline, and the next call cleans it up.
-    await withApi(reach(AbortSignal.timeout(30_000)), (api) => removeNodePod(api, name)).catch(() => {});
+    await withApi(accessWith(AbortSignal.timeout(30_000)), (api) => removeNodePod(api, name)).catch(() => {});
   }
 
   async function discard(key: string, pod: RunningPod): Promise<void> {
@@ -70,10 +70,10 @@ export function createPodLane(cluster: ClusterConnection, idleMs = IDLE_MS): Nod
     needsMs: number,
     signal: AbortSignal,
   ): Promise<RunningPod> {
-    const present = await pods.get(key)?.catch(() => undefined);
+    const existing = await pods.get(key)?.catch(() => undefined);
     const maxAgeMs = POD_LIFE_MS - needsMs - SPARE_MS;
-    if (present && (present.users > 0 || performance.now() - present.startedAt < maxAgeMs)) return present;
-    if (present) await discard(key, present);
+    if (existing && (existing.users > 0 || performance.now() - existing.startedAt < maxAgeMs)) return existing;
+    if (existing) await discard(key, existing);
     const starting = pods.get(key) ?? startPod(node, signal);
     pods.set(key, starting);
     return await starting.catch((error: unknown) => {
@@ -82,7 +82,7 @@ export function createPodLane(cluster: ClusterConnection, idleMs = IDLE_MS): Nod
     });
   }
 
-  const scripts = createScriptLane(cluster, 'a pod', async ({ node }, text, limits) => {
+  const scripts = createScriptTransport(cluster, 'a pod', async ({ node }, text, limits) => {
     const { address } = masterOf(cluster, node);
     const signal = limits.signal ?? AbortSignal.timeout(limits.timeoutMs + 60_000);
     const key = JSON.stringify([cluster.name, cluster.api.kubeconfig, node, address]);
@@ -90,18 +90,18 @@ export function createPodLane(cluster: ClusterConnection, idleMs = IDLE_MS): Nod
     pod.users += 1;
     clearTimeout(pod.idle);
     try {
-      const place = {
+      const target = {
         ...cluster.api,
-        through: await findDetour(signal),
+        through: await findFallbackRoute(signal),
         namespace: nodePodNamespace,
         pod: pod.name,
         container: nodePodContainer,
         command: ['chroot', '/host', '/bin/bash', '-s'],
       };
-      const end = await execBounded(place, text, limits);
+      const result = await execBounded(target, text, limits);
       // After a failure the next script gets a new pod.
-      if (end.cut !== undefined || end.code !== 0) pod.startedAt = Number.NEGATIVE_INFINITY;
-      return end;
+      if (result.cut !== undefined || result.code !== 0) pod.startedAt = Number.NEGATIVE_INFINITY;
+      return result;
     } finally {
       pod.users -= 1;
       if (pod.users === 0) pod.idle = setTimeout(() => void discard(key, pod), idleMs);
@@ -109,8 +109,8 @@ export function createPodLane(cluster: ClusterConnection, idleMs = IDLE_MS): Nod
   });
 
   /** An exec cannot be retried if its connection fails, so a preceding call finds a working route. */
-  async function findDetour(signal: AbortSignal) {
-    const detour = await withApi(reach(signal), async (api) => {
+  async function findFallbackRoute(signal: AbortSignal) {
+    const detour = await withApi(accessWith(signal), async (api) => {
       await api.get('/version');
       return api.detour();
     });

@@ -6,33 +6,33 @@ import {
   signerTrigger,
 } from '../../../domain/cluster/etcd/names.ts';
 import { known } from '../../../domain/cluster/reading.ts';
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
 import { pointer } from '../../../domain/lease/note.ts';
-import type { ActResult } from '../../../domain/run/acts.ts';
-import type { Reach } from '../../connections/api/cluster-api.ts';
+import type { ActivityResult } from '../../../domain/run/acts.ts';
+import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
 import { isObjectGone } from '../../connections/api/kubernetes-errors.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
 import type { SecretObject } from '../../connections/objects/objects.ts';
 import { readEtcdSecret } from '../../connections/objects/platform-reads.ts';
 import { deleteObject } from '../../connections/objects/writes.ts';
 import { failure } from '../../failure.ts';
-import { onObject, patchOnce, sendOnce } from '../../platform/on-object.ts';
+import { retryOnConflict, patchOnce, sendOnce } from '../../platform/on-object.ts';
 import { factsInAllCerts, factsOfSecret } from '../parse/certificates.ts';
 
 /**
  * Makes the operator renew the target's certificates by the approved method. Certificates that have become valid since
  * planning are left unchanged. Private keys never leave this activity.
  */
-export async function renewCertificates(reach: Reach, pins: EtcdPins): Promise<ActResult> {
+export async function renewCertificates(access: ClusterAccess, pins: EtcdParameters): Promise<ActivityResult> {
   const { cure } = pins.certificates;
-  if (cure === 'drop-from-all-certs') return await dropFromAllCerts(reach, pins);
-  if (cure === 'delete-secrets') return await deleteSecrets(reach, pins);
+  if (cure === 'drop-from-all-certs') return await dropFromAllCerts(access, pins);
+  if (cure === 'delete-secrets') return await deleteSecrets(access, pins);
   return { changed: false, sentence: 'the plan does not renew certificates' };
 }
 
-async function dropFromAllCerts(reach: Reach, { target, certificates }: EtcdPins): Promise<ActResult> {
+async function dropFromAllCerts(access: ClusterAccess, { target, certificates }: EtcdParameters): Promise<ActivityResult> {
   const key = signerTrigger(target.node);
-  return await onObject(reach, async (api) => {
+  return await retryOnConflict(access, async (api) => {
     const all = await readEtcdSecret(api, allCertsSecret);
     if (!all) throw failure('PreconditionFailed', `secret ${etcdNamespace}/${allCertsSecret} does not exist`);
     if (all.data?.[key] === undefined)
@@ -53,14 +53,14 @@ async function dropFromAllCerts(reach: Reach, { target, certificates }: EtcdPins
   });
 }
 
-async function deleteSecrets(reach: Reach, { target, certificates }: EtcdPins): Promise<ActResult> {
+async function deleteSecrets(access: ClusterAccess, { target, certificates }: EtcdParameters): Promise<ActivityResult> {
   const own = certificateSecrets(target.node);
   const foreign = certificates.secrets.find((name) => !own.includes(name));
   if (foreign !== undefined)
     throw failure('PreconditionFailed', `${foreign} is not a certificate of ${target.node}`);
   const gone: string[] = [];
   for (const name of certificates.secrets) {
-    if (await deleteIfStale(reach, target, name)) gone.push(name);
+    if (await deleteIfStale(access, target, name)) gone.push(name);
   }
   const sentence =
     gone.length === 0
@@ -70,8 +70,8 @@ async function deleteSecrets(reach: Reach, { target, certificates }: EtcdPins): 
 }
 
 /** Deletes only the object that was checked. A secret with the same name and another UID is the operator's new one. */
-async function deleteIfStale(reach: Reach, target: EtcdPins['target'], name: string): Promise<boolean> {
-  return await onObject(reach, async (api) => {
+async function deleteIfStale(access: ClusterAccess, target: EtcdParameters['target'], name: string): Promise<boolean> {
+  return await retryOnConflict(access, async (api) => {
     const secret = await readEtcdSecret(api, name);
     if (!secret) return false;
     const faults = await faultsNow(api, target, undefined, new Date(Date.now() + api.clockOffsetMs()));
@@ -92,7 +92,7 @@ async function deleteIfStale(reach: Reach, target: EtcdPins['target'], name: str
 /** `all`: the `etcd-all-certs` secret, if already read. `now`: the API server's time. */
 async function faultsNow(
   api: Kubernetes,
-  { node, nodeUid, addresses }: EtcdPins['target'],
+  { node, nodeUid, addresses }: EtcdParameters['target'],
   all: SecretObject | undefined,
   now: Date,
 ): Promise<CertificateFault[]> {

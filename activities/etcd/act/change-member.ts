@@ -4,9 +4,9 @@ import {
   membershipOf,
   type MembersSeen,
 } from '../../../domain/etcd-recovery/before-change.ts';
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
-import type { ActResult } from '../../../domain/run/acts.ts';
-import type { NodeLane } from '../../connections/node/lane.ts';
+import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { ActivityResult } from '../../../domain/run/acts.ts';
+import type { NodeTransport } from '../../connections/node/lane.ts';
 import { failure, isFailure, messageOf } from '../../failure.ts';
 import { pause, reportWaiting } from '../../heartbeat.ts';
 import { readAllMembers } from '../observe/read-members.ts';
@@ -17,11 +17,11 @@ const PAUSE_MS = 1000;
 const CHANGE_MS = 60_000;
 
 /** Removes only the approved member, and returns once no surviving member lists it. */
-export async function removeMember(lane: NodeLane, pins: EtcdPins, signal: AbortSignal): Promise<ActResult> {
+export async function removeMember(transport: NodeTransport, pins: EtcdParameters, signal: AbortSignal): Promise<ActivityResult> {
   const { member, node } = pins.target;
   if (!member) return { changed: false, sentence: `${node} had no member, so there is nothing to remove` };
   const from = member.peerUrls;
-  const changed = await change(lane, pins, { how: 'remove', from, to: [], wanted: 'removed' }, signal);
+  const changed = await change(transport, pins, { how: 'remove', from, to: [], wanted: 'removed' }, signal);
   const listed = `${namesOf(pins)} no longer list it`;
   const sentence = changed
     ? `removed member ${member.id} of ${node} through ${pins.executor.node}: ${listed}`
@@ -31,11 +31,11 @@ export async function removeMember(lane: NodeLane, pins: EtcdPins, signal: Abort
 
 /** Sets the approved member's peer URLs to `to`: either the planned URL or, for a rollback, the original URLs. */
 export async function updateMember(
-  lane: NodeLane,
-  pins: EtcdPins,
+  transport: NodeTransport,
+  pins: EtcdParameters,
   to: string[],
   signal: AbortSignal,
-): Promise<ActResult> {
+): Promise<ActivityResult> {
   const { member, newPeerUrl } = pins.target;
   const planned = newPeerUrl === undefined ? [] : [newPeerUrl];
   const forward = sameUrls(to, planned);
@@ -44,7 +44,7 @@ export async function updateMember(
   const from = forward ? member.peerUrls : planned;
   const wanted = forward ? 'updated' : 'listed';
   const how = forward ? 'update' : 'restore';
-  const changed = await change(lane, pins, { how, from, to, wanted }, signal);
+  const changed = await change(transport, pins, { how, from, to, wanted }, signal);
   const sentence = `member ${member.id} of ${pins.target.node} ${changed ? 'now' : 'already'} has the peer URL ${to.join(', ')}: confirmed by ${namesOf(pins)}`;
   return { changed, sentence };
 }
@@ -61,8 +61,8 @@ interface Change {
  * regardless of the script's result: a removal whose response was lost must be neither repeated nor assumed.
  */
 async function change(
-  lane: NodeLane,
-  pins: EtcdPins,
+  transport: NodeTransport,
+  pins: EtcdParameters,
   { how, from, to, wanted }: Change,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -72,7 +72,7 @@ async function change(
     throw failure('PreconditionFailed', 'a member must not change itself');
   const ids = [decimalId(clusterId), decimalId(executor.memberId), how, decimalId(id)];
   const args = [executor.node, ...ids, from.join(','), to.join(',')];
-  const outcome = await lane
+  const outcome = await transport
     .run({ node: executor.node, script: 'change-member.sh', runId, args, timeoutMs: CHANGE_MS, signal })
     .then(
       (values) => ({ changed: values['changed'] === 'yes' }),
@@ -80,22 +80,22 @@ async function change(
     );
   signal.throwIfAborted();
   if ('error' in outcome && isFailure(outcome.error, 'PreconditionFailed')) throw outcome.error;
-  const { membership, seen } = await readBack(lane, pins, wanted, signal);
+  const { membership, seen } = await readBack(transport, pins, wanted, signal);
   if (membership === wanted) return 'error' in outcome || outcome.changed;
-  if (membership === 'unclear') throw unclear(id, seen);
+  if (membership === 'unclear') throw membershipUnclearError(id, seen);
   // All surviving members list the member unchanged, so the next attempt can safely retry.
   if ('error' in outcome) throw outcome.error;
-  throw unclear(id, seen);
+  throw membershipUnclearError(id, seen);
 }
 
 async function readBack(
-  lane: NodeLane,
-  pins: EtcdPins,
+  transport: NodeTransport,
+  pins: EtcdParameters,
   wanted: Membership,
   signal: AbortSignal,
 ): Promise<{ membership: Membership; seen: MembersSeen[] }> {
   for (let tries = 1; ; tries++) {
-    const seen = await readAllMembers(lane, pins, signal);
+    const seen = await readAllMembers(transport, pins, signal);
     const membership = membershipOf(seen, pins);
     if (membership === wanted || tries === MAX_READS) return { membership, seen };
     reportWaiting([`not every healthy member reports the member as ${wanted} yet`]);
@@ -103,15 +103,15 @@ async function readBack(
   }
 }
 
-function unclear(id: string, seen: MembersSeen[]): Error {
-  const answers = seen.map(({ name, view: { members } }) => {
+function membershipUnclearError(id: string, seen: MembersSeen[]): Error {
+  const reports = seen.map(({ name, view: { members } }) => {
     if (!members.known) return `${name} does not respond (${messageOf(new Error(members.why))})`;
     const member = members.value.find((one) => one.id === id);
     return `${name} ${member ? `lists it at ${member.peerUrls.join(', ')}` : 'no longer lists it'}`;
   });
   return failure(
     'MembershipUnclear',
-    `could not determine whether member ${id} was changed: ${answers.join('; ')}`,
+    `could not determine whether member ${id} was changed: ${reports.join('; ')}`,
   );
 }
 
@@ -119,6 +119,6 @@ function sameUrls(left: string[], right: string[]): boolean {
   return left.length > 0 && left.toSorted().join(' ') === right.toSorted().join(' ');
 }
 
-function namesOf({ survivors }: EtcdPins): string {
+function namesOf({ survivors }: EtcdParameters): string {
   return survivors.map(({ node }) => node).join(' and ');
 }

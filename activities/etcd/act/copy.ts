@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { Encrypter } from 'age-encryption';
-import type { EtcdActs, SnapshotTaken } from '../../../domain/etcd-recovery/acts.ts';
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdRecoveryActivities, SnapshotTaken } from '../../../domain/etcd-recovery/acts.ts';
+import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
 import {
   copiesToRemove,
   type CopyRecord,
   shownRecipient,
 } from '../../../domain/etcd-recovery/snapshots/copies.ts';
-import type { Reach } from '../../connections/api/cluster-api.ts';
-import type { ClusterConnection, SnapshotPlace } from '../../connections/cluster.ts';
+import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
+import type { ClusterConnection, SnapshotStorage } from '../../connections/cluster.ts';
 import { type CopyFile, digestOf, listCopies, newCopy, removeCopy } from '../../connections/copy-store.ts';
 import { failure, messageOf } from '../../failure.ts';
 
@@ -20,15 +20,15 @@ const STREAM_MS = 7_200_000;
  * host's disk in plaintext.
  */
 export async function copySnapshot(
-  reach: Reach,
-  pins: EtcdPins,
+  access: ClusterAccess,
+  pins: EtcdParameters,
   snapshot: SnapshotTaken,
-): ReturnType<EtcdActs['copySnapshot']> {
-  const { cluster } = reach;
-  const place = placeOf(cluster, pins);
-  const present = await onDisk(place, () => presentCopy(place, cluster.name, pins, snapshot));
-  const path = present ?? (await makeCopy(reach, place, pins, snapshot));
-  const removed = await onDisk(place, () => applyRetention(place, cluster.name, pins.runId));
+): ReturnType<EtcdRecoveryActivities['copySnapshot']> {
+  const { cluster } = access;
+  const destination = destinationOf(cluster, pins);
+  const present = await onDisk(destination, () => findExistingCopy(destination, cluster.name, pins, snapshot));
+  const path = present ?? (await makeCopy(access, destination, pins, snapshot));
+  const removed = await onDisk(destination, () => applyRetention(destination, cluster.name, pins.runId));
   const retention =
     removed === 0
       ? ''
@@ -39,7 +39,7 @@ export async function copySnapshot(
   return { changed: present === undefined, sentence, path };
 }
 
-function placeOf({ name, snapshots }: ClusterConnection, { recipient }: EtcdPins): SnapshotPlace {
+function destinationOf({ name, snapshots }: ClusterConnection, { recipient }: EtcdParameters): SnapshotStorage {
   if (!snapshots)
     throw failure('PreconditionFailed', `this worker's inventory has no \`snapshots\` for ${name}`);
   if (snapshots.recipient !== recipient)
@@ -50,10 +50,10 @@ function placeOf({ name, snapshots }: ClusterConnection, { recipient }: EtcdPins
   return snapshots;
 }
 
-async function presentCopy(
-  { directory }: SnapshotPlace,
+async function findExistingCopy(
+  { directory }: SnapshotStorage,
   cluster: string,
-  { runId, recipient }: EtcdPins,
+  { runId, recipient }: EtcdParameters,
   { sha256 }: SnapshotTaken,
 ): Promise<string | undefined> {
   const copies = await listCopies(directory, cluster);
@@ -63,24 +63,24 @@ async function presentCopy(
   );
   if (!own) return undefined;
   const { path, record } = own;
-  const is = await digestOf(path);
-  return is.sha256 === record.fileSha256 && is.bytes === record.fileBytes ? path : undefined;
+  const actual = await digestOf(path);
+  return actual.sha256 === record.fileSha256 && actual.bytes === record.fileBytes ? path : undefined;
 }
 
 async function makeCopy(
-  reach: Reach,
-  place: SnapshotPlace,
-  pins: EtcdPins,
+  access: ClusterAccess,
+  destination: SnapshotStorage,
+  pins: EtcdParameters,
   snapshot: SnapshotTaken,
 ): Promise<string> {
-  const key = { cluster: reach.cluster.name, run: pins.runId, time: new Date().toISOString() };
-  const file = await onDisk(place, () => newCopy(place.directory, key));
+  const key = { cluster: access.cluster.name, run: pins.runId, time: new Date().toISOString() };
+  const file = await onDisk(destination, () => newCopy(destination.directory, key));
   try {
-    const written = await encryptInto(file, reach, place, pins, snapshot);
+    const written = await encryptInto(file, access, destination, pins, snapshot);
     const { sha256, bytes, revision } = snapshot;
     const { node } = pins.executor;
     const { recipient } = pins;
-    return await onDisk(place, () =>
+    return await onDisk(destination, () =>
       file.finish({ ...key, node, recipient, sha256, bytes, revision, ...written }),
     );
   } catch (error) {
@@ -92,9 +92,9 @@ async function makeCopy(
 /** Streams the snapshot from the node through age to the disk. */
 async function encryptInto(
   file: CopyFile,
-  { lane, signal }: Reach,
-  place: SnapshotPlace,
-  { executor: { node }, runId, recipient }: EtcdPins,
+  { transport, signal }: ClusterAccess,
+  destination: SnapshotStorage,
+  { executor: { node }, runId, recipient }: EtcdParameters,
   { sha256, bytes }: SnapshotTaken,
 ): Promise<Pick<CopyRecord, 'fileSha256' | 'fileBytes'>> {
   const plain = createHash('sha256');
@@ -103,10 +103,10 @@ async function encryptInto(
   const encrypter = new Encrypter();
   encrypter.addRecipient(recipient);
   const writer = writable.getWriter();
-  const stored = encrypter.encrypt(readable).then((encrypted) => store(encrypted, file, place));
+  const stored = encrypter.encrypt(readable).then((encrypted) => store(encrypted, file, destination));
   // The first side to fail aborts the other, and its error is thrown.
   stored.catch((error: unknown) => void writer.abort(error).catch(() => {}));
-  const sending = lane
+  const sending = transport
     .stream({
       node,
       script: 'stream-snapshot.sh',
@@ -137,34 +137,34 @@ async function encryptInto(
 async function store(
   encrypted: ReadableStream<Uint8Array>,
   file: CopyFile,
-  place: SnapshotPlace,
+  destination: SnapshotStorage,
 ): Promise<Pick<CopyRecord, 'fileSha256' | 'fileBytes'>> {
   const hash = createHash('sha256');
   let fileBytes = 0;
   for await (const chunk of encrypted) {
     hash.update(chunk);
     fileBytes += chunk.length;
-    await onDisk(place, () => file.write(chunk));
+    await onDisk(destination, () => file.write(chunk));
   }
   return { fileSha256: hash.digest('hex'), fileBytes };
 }
 
 /** Deletes the cluster's old copies, except those of this run. Returns the number deleted. */
 async function applyRetention(
-  { directory, keep }: SnapshotPlace,
+  { directory, keep }: SnapshotStorage,
   cluster: string,
   runId: string,
 ): Promise<number> {
   const copies = await listCopies(directory, cluster);
   const records = copies.map(({ record }) => record);
   const old = new Set(copiesToRemove(records, keep, new Date().toISOString()));
-  const going = copies.filter(({ record }) => old.has(record) && record.run !== runId);
-  for (const copy of going) await removeCopy(copy);
-  return going.length;
+  const expired = copies.filter(({ record }) => old.has(record) && record.run !== runId);
+  for (const copy of expired) await removeCopy(copy);
+  return expired.length;
 }
 
 async function onDisk<T>(
-  { directory }: Pick<SnapshotPlace, 'directory'>,
+  { directory }: Pick<SnapshotStorage, 'directory'>,
   work: () => Promise<T>,
 ): Promise<T> {
   try {

@@ -1,8 +1,8 @@
-import type { EtcdActs } from '../../../domain/etcd-recovery/acts.ts';
+import type { EtcdRecoveryActivities } from '../../../domain/etcd-recovery/acts.ts';
 import { membershipOf } from '../../../domain/etcd-recovery/before-change.ts';
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
-import type { ActResult } from '../../../domain/run/acts.ts';
-import type { NodeLane } from '../../connections/node/lane.ts';
+import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { ActivityResult } from '../../../domain/run/acts.ts';
+import type { NodeTransport } from '../../connections/node/lane.ts';
 import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { readAllMembers } from '../observe/read-members.ts';
@@ -12,16 +12,16 @@ const QUARANTINE_MS = 330_000;
 
 /** Moves the target member's data to quarantine. The data stays there after the run, and the report gives the path. */
 export async function quarantineEtcd(
-  lane: NodeLane,
-  { target: { node }, runId }: EtcdPins,
+  transport: NodeTransport,
+  { target: { node }, runId }: EtcdParameters,
   signal: AbortSignal,
-): ReturnType<EtcdActs['quarantineEtcd']> {
+): ReturnType<EtcdRecoveryActivities['quarantineEtcd']> {
   const script = 'quarantine-etcd.sh';
   reportWaiting([`the etcd pod on ${node} is stopping`]);
-  const said = await lane.run({ node, script, runId, args: [node], timeoutMs: QUARANTINE_MS, signal });
-  const directory = said['directory'] ?? '';
-  const changed = said['changed'] === 'yes';
-  if (said['data'] !== 'moved') {
+  const values = await transport.run({ node, script, runId, args: [node], timeoutMs: QUARANTINE_MS, signal });
+  const directory = values['directory'] ?? '';
+  const changed = values['changed'] === 'yes';
+  if (values['data'] !== 'moved') {
     return { changed, directory, sentence: `etcd on ${node} had no data to quarantine` };
   }
   const sentence = `the etcd data on ${node} ${changed ? 'was moved' : 'was already moved'} to ${directory} and stays there until it is deleted manually`;
@@ -33,10 +33,10 @@ export async function quarantineEtcd(
  * restored: in that case this restores only the manifest, which the operator's replacement member needs, and throws
  * `MemberRemoved`. Throws `MembershipUnclear` if a surviving member does not respond.
  */
-export async function restoreEtcd(lane: NodeLane, pins: EtcdPins, signal: AbortSignal): Promise<ActResult> {
+export async function restoreEtcd(transport: NodeTransport, pins: EtcdParameters, signal: AbortSignal): Promise<ActivityResult> {
   const { target, runId } = pins;
   const { node } = target;
-  const membership = membershipOf(await readAllMembers(lane, pins, signal), pins);
+  const membership = membershipOf(await readAllMembers(transport, pins, signal), pins);
   if (membership !== 'listed' && membership !== 'removed') {
     throw failure(
       'MembershipUnclear',
@@ -46,7 +46,7 @@ export async function restoreEtcd(lane: NodeLane, pins: EtcdPins, signal: AbortS
   const script = 'restore-etcd.sh';
   const what = membership === 'removed' ? 'manifest' : 'all';
   const args = [node, what];
-  const { changed, why = '' } = await lane.run({
+  const { changed, why = '' } = await transport.run({
     node,
     script,
     runId,

@@ -1,12 +1,12 @@
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
-import { leaseTargets } from '../../../domain/lease/lease.ts';
-import type { ActResult } from '../../../domain/run/acts.ts';
-import type { Reach } from '../../connections/api/cluster-api.ts';
-import { readLeaseObject } from '../../connections/objects/reads.ts';
+import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
+import { overrideTargets } from '../../../domain/lease/lease.ts';
+import type { ActivityResult } from '../../../domain/run/acts.ts';
+import type { ClusterAccess } from '../../connections/api/cluster-api.ts';
+import { readOverrideTarget } from '../../connections/objects/reads.ts';
 import { failure } from '../../failure.ts';
-import { onObject, patchOnce } from '../../platform/on-object.ts';
+import { retryOnConflict, patchOnce } from '../../platform/on-object.ts';
 
-const path = leaseTargets['etcd-unsafe-override'].object;
+const path = overrideTargets['etcd-unsafe-override'].object;
 
 interface EtcdObject {
   metadata?: { resourceVersion?: string };
@@ -15,12 +15,12 @@ interface EtcdObject {
 
 /** Any new value makes the operator create a revision. The value identifies the run. */
 export async function forceRedeployment(
-  reach: Reach,
-  { runId }: Pick<EtcdPins, 'runId'>,
-): Promise<ActResult> {
+  access: ClusterAccess,
+  { runId }: Pick<EtcdParameters, 'runId'>,
+): Promise<ActivityResult> {
   const reason = `control-plane-recovery run ${runId}`;
-  return await onObject(reach, async (api) => {
-    const read = async () => (await readLeaseObject(api, path)) as EtcdObject;
+  return await retryOnConflict(access, async (api) => {
+    const read = async () => (await readOverrideTarget(api, path)) as EtcdObject;
     const { metadata, spec } = await read();
     if (spec?.forceRedeploymentReason === reason)
       return { changed: false, sentence: `forceRedeploymentReason is already "${reason}"` };

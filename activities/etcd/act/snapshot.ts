@@ -1,8 +1,8 @@
 import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
-import type { EtcdActs } from '../../../domain/etcd-recovery/acts.ts';
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdRecoveryActivities } from '../../../domain/etcd-recovery/acts.ts';
+import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
 import { snapshotFault } from '../../../domain/etcd-recovery/snapshots/snapshot-fault.ts';
-import type { NodeLane } from '../../connections/node/lane.ts';
+import type { NodeTransport } from '../../connections/node/lane.ts';
 import { failure } from '../../failure.ts';
 import { reportWaiting } from '../../heartbeat.ts';
 import { highestRevision, readAllMembers } from '../observe/read-members.ts';
@@ -11,9 +11,9 @@ import { highestRevision, readAllMembers } from '../observe/read-members.ts';
 const SNAPSHOT_MS = 900_000;
 
 /** `survivors`: the members whose revision the snapshot must have reached. */
-export type SnapshotPins = Pick<EtcdPins, 'clusterId' | 'runId'> & {
-  executor: Pick<EtcdPins['executor'], 'node' | 'memberId'>;
-  survivors: Pick<EtcdPins['executor'], 'node'>[];
+export type SnapshotParameters = Pick<EtcdParameters, 'clusterId' | 'runId'> & {
+  executor: Pick<EtcdParameters['executor'], 'node' | 'memberId'>;
+  survivors: Pick<EtcdParameters['executor'], 'node'>[];
 };
 
 /**
@@ -21,37 +21,37 @@ export type SnapshotPins = Pick<EtcdPins, 'clusterId' | 'runId'> & {
  * name. Throws `SnapshotNotVerified` if it is invalid.
  */
 export async function takeSnapshot(
-  lane: NodeLane,
-  pins: SnapshotPins,
+  transport: NodeTransport,
+  pins: SnapshotParameters,
   signal: AbortSignal,
-): ReturnType<EtcdActs['takeSnapshot']> {
+): ReturnType<EtcdRecoveryActivities['takeSnapshot']> {
   const { executor, clusterId, runId } = pins;
   const { node } = executor;
-  const before = highestRevision(await readAllMembers(lane, pins, signal, ['revision']));
+  const before = highestRevision(await readAllMembers(transport, pins, signal, ['revision']));
   const args = [node, decimalId(clusterId), decimalId(executor.memberId), String(before)];
   const script = 'snapshot-etcd.sh';
   reportWaiting([`${node} is saving and verifying the snapshot`]);
-  const said = await lane.run({ node, script, runId, args, timeoutMs: SNAPSHOT_MS, signal });
-  const { path = '', sha256 = '' } = said;
-  const bytes = numberOf(said['bytes']);
-  const revision = numberOf(said['revision']);
+  const values = await transport.run({ node, script, runId, args, timeoutMs: SNAPSHOT_MS, signal });
+  const { path = '', sha256 = '' } = values;
+  const bytes = numberOf(values['bytes']);
+  const revision = numberOf(values['revision']);
   const facts = {
     sizeBytes: bytes,
     sha256,
-    trailerMatches: said['trailer'] === 'yes',
-    pagesIntact: said['pages'] === 'yes',
+    trailerMatches: values['trailer'] === 'yes',
+    pagesIntact: values['pages'] === 'yes',
     revision,
-    totalKeys: numberOf(said['keys']),
+    totalKeys: numberOf(values['keys']),
   };
   // `floor` is the cluster's revision at the start of the attempt that took the snapshot.
-  const fault = snapshotFault(facts, numberOf(said['floor']));
-  if (fault !== undefined || said['placed'] !== 'yes') {
-    const because = [fault ?? 'the script did not move it to its final path', said['pagesError']]
+  const fault = snapshotFault(facts, numberOf(values['floor']));
+  if (fault !== undefined || values['placed'] !== 'yes') {
+    const because = [fault ?? 'the script did not move it to its final path', values['pagesError']]
       .filter(Boolean)
       .join(': ');
     throw failure('SnapshotNotVerified', `snapshot verification failed on ${node}: ${because}`);
   }
-  const changed = said['changed'] === 'yes';
+  const changed = values['changed'] === 'yes';
   const sentence = `${changed ? 'a verified snapshot' : "this run's verified snapshot"} at revision ${revision} is in ${path} on ${node} (${bytes} bytes, SHA-256 ${sha256})`;
   return { changed, sentence, path, sha256, bytes, revision };
 }

@@ -1,27 +1,27 @@
 import type { EtcdOperator } from '../../../domain/cluster/etcd/operator.ts';
-import { rollOutOf } from '../../../domain/cluster/etcd/roll-out.ts';
+import { rolloutOf } from '../../../domain/cluster/etcd/roll-out.ts';
 import type { Reading } from '../../../domain/cluster/reading.ts';
 import {
   missingForRevision,
-  missingForRollOut,
+  missingForRollout,
   missingForVoter,
   waitsForMachine,
 } from '../../../domain/etcd-recovery/goals.ts';
-import type { GoalPins } from '../../../domain/etcd-recovery/plan/pins.ts';
-import { type DataHash, proveEtcdRecovered, unsettledIn } from '../../../domain/etcd-recovery/proof.ts';
-import type { Proved } from '../../../domain/run/proof/claims.ts';
-import { type ApiLook, lookAtApi, read } from '../../cluster/api-look.ts';
+import type { GoalParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
+import { type DataHash, verifyEtcdRecovered, unsettledIn } from '../../../domain/etcd-recovery/proof.ts';
+import type { VerificationResult } from '../../../domain/run/proof/claims.ts';
+import { type ApiSession, openApiSession, read } from '../../cluster/api-look.ts';
 import { createBudget } from '../../connections/api/budget.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
-import type { NodeLane } from '../../connections/node/lane.ts';
+import type { NodeTransport } from '../../connections/node/lane.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { pause } from '../../heartbeat.ts';
 import { parseEtcdOperator } from '../../platform/parse-platform.ts';
-import { missingIn, reportUnmet } from '../../until-held.ts';
+import { describeUnmet, reportUnmet } from '../../until-held.ts';
 import type { AwaitEtcdInput } from '../contract.ts';
 import { parseEtcdPod } from '../parse/master.ts';
-import { askMember } from './look-at-member.ts';
+import { queryMember } from './look-at-member.ts';
 import { observeEtcd, readCertificates, readMaster } from './observe-etcd.ts';
 import { readHashes } from './read-hashes.ts';
 
@@ -38,12 +38,12 @@ const SOAK_MS = 2500;
  * The delay before the next check. `held`: the goal is met and the soak time is running. Polling for a new revision
  * never slows down, because the operator override stays in place until the revision is seen.
  */
-export function pauseBefore(goal: AwaitEtcdInput['goal'], waitedMs: number, held: boolean): number {
+export function pollDelayMs(goal: AwaitEtcdInput['goal'], waitedMs: number, held: boolean): number {
   if (held) return SOAK_MS;
   return (waitedMs < FAST_POLLING_MS ? POLL_MS : SLOW_POLL_MS)[goal];
 }
 
-interface Look extends Proved {
+interface CheckResult extends VerificationResult {
   /** When all mutable state had been read. Defaults to the end of the check. */
   seenAt?: number;
   /** Why the goal cannot be met until the Machine is corrected. */
@@ -53,95 +53,95 @@ interface Look extends Proved {
 }
 
 /** `full`: check everything even if a condition is already unmet, so that the error lists all of them. */
-type Looker<Result = Look> = (whole: boolean) => Promise<Result>;
+type Checker<Result = CheckResult> = (full: boolean) => Promise<Result>;
 
 /** Waits until the goal is met; for `recovered`, until it has held continuously for `soakMs`. */
 export async function awaitEtcd(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   input: AwaitEtcdInput,
   signal: AbortSignal,
 ): Promise<{ proofs: string[] }> {
   const { goal, timeoutMs } = input;
   const soakMs = goal === 'recovered' ? input.soakMs : 0;
-  const lookOnce = createLooker(cluster, lane, input, signal);
+  const checkOnce = createChecker(cluster, transport, input, signal);
   const deadline = Date.now() + timeoutMs;
   let waitsSince = Date.now();
   let heldSince: number | undefined;
   for (;;) {
-    const began = Date.now();
-    let look = await lookOnce(false);
-    if (Date.now() >= deadline && look.only !== undefined) look = await lookOnce(true);
+    const startedAt = Date.now();
+    let result = await checkOnce(false);
+    if (Date.now() >= deadline && result.only !== undefined) result = await checkOnce(true);
     const now = Date.now();
-    const { seenAt } = look;
-    if (look.missing.length > 0) heldSince = undefined;
+    const { seenAt } = result;
+    if (result.missing.length > 0) heldSince = undefined;
     else {
       heldSince ??= seenAt;
-      if (seenAt - heldSince >= soakMs) return { proofs: look.proofs };
+      if (seenAt - heldSince >= soakMs) return { proofs: result.proofs };
     }
-    if (now >= deadline) throw notYet(input, look);
-    reportUnmet(look, soakMs);
-    if (look.only === 'api') waitsSince = now;
-    const usual = pauseBefore(goal, now - waitsSince, heldSince !== undefined);
-    const pauseMs = look.only === 'api' ? API_POLL_MS : usual;
-    const lastLookAt =
-      heldSince === undefined ? deadline : startOfLastLook(heldSince + soakMs, seenAt - began);
-    await pause(Math.min(pauseMs, Math.max(50, Math.min(deadline, lastLookAt) - now)), signal);
+    if (now >= deadline) throw timeoutError(input, result);
+    reportUnmet(result, soakMs);
+    if (result.only === 'api') waitsSince = now;
+    const usual = pollDelayMs(goal, now - waitsSince, heldSince !== undefined);
+    const pauseMs = result.only === 'api' ? API_POLL_MS : usual;
+    const lastCheckAt =
+      heldSince === undefined ? deadline : startOfLastCheck(heldSince + soakMs, seenAt - startedAt);
+    await pause(Math.min(pauseMs, Math.max(50, Math.min(deadline, lastCheckAt) - now)), signal);
   }
 }
 
 /** When to start the last check so that it finishes just after the soak time. */
-function startOfLastLook(endsAt: number, lookTakesMs: number): number {
-  return endsAt - 0.75 * lookTakesMs;
+function startOfLastCheck(endsAt: number, checkDurationMs: number): number {
+  return endsAt - 0.75 * checkDurationMs;
 }
 
 /** A check that throws counts as an unmet condition and is retried. */
-function createLooker(
+function createChecker(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   input: AwaitEtcdInput,
   signal: AbortSignal,
-): Looker<Look & { seenAt: number }> {
-  const lookOnce = lookerFor(cluster, lane, input, signal);
-  return async (whole) => {
-    const look = await lookOnce(whole).catch((error: unknown): Look => {
+): Checker<CheckResult & { seenAt: number }> {
+  const checkOnce = checkerFor(cluster, transport, input, signal);
+  return async (full) => {
+    const result = await checkOnce(full).catch((error: unknown): CheckResult => {
       signal.throwIfAborted();
       return { proofs: [], missing: [messageOf(error)] };
     });
-    return { seenAt: Date.now(), ...look };
+    return { seenAt: Date.now(), ...result };
   };
 }
 
-function lookerFor(
+function checkerFor(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   input: AwaitEtcdInput,
   signal: AbortSignal,
-): Looker {
-  const throughApi = (how: (api: ApiLook) => Promise<Look>) => () => withApiLook(cluster, lane, signal, how);
-  if (input.goal === 'revision') return throughApi((api) => lookForRevision(api, input));
-  if (input.goal === 'rolled-out') return throughApi((api) => lookForRollOut(api, input));
+): Checker {
+  const throughApi = (work: (api: ApiSession) => Promise<CheckResult>) => () => withApiReader(cluster, transport, signal, work);
+  if (input.goal === 'revision') return throughApi((api) => checkRevision(api, input));
+  if (input.goal === 'rolled-out') return throughApi((api) => checkRollout(api, input));
   if (input.goal === 'voter')
-    return (whole) =>
-      whole ? lookForMachineToo(cluster, lane, input, signal) : lookForVoter(lane, input, signal);
-  return recoveredLooker(cluster, lane, input, signal);
+    return (full) =>
+      full ? checkVoterAndMachine(cluster, transport, input, signal) : checkVoter(transport, input, signal);
+  return createRecoveryChecker(cluster, transport, input, signal);
 }
 
-async function withApiLook<T>(
+async function withApiReader<T>(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   signal: AbortSignal,
-  how: (api: ApiLook) => Promise<T>,
+  work: (api: ApiSession) => Promise<T>,
 ): Promise<T> {
-  const look = await lookAtApi(cluster, lane, createBudget(), signal);
+  const result = await openApiSession(cluster, transport, createBudget(), signal);
   try {
-    return await how(look);
+    return await work(result);
   } finally {
-    look.api?.close();
+    result.api?.close();
   }
 }
 
-async function lookForRevision(api: ApiLook, { pins, after = 0 }: AwaitEtcdInput): Promise<Look> {
+async function checkRevision(api: ApiSession, { pins, after = 0 }: AwaitEtcdInput): Promise<CheckResult> {
   const { node: name } = pins.target;
   const at = new Date().toISOString();
   const [operator, node, certificates] = await Promise.all([
@@ -154,7 +154,7 @@ async function lookForRevision(api: ApiLook, { pins, after = 0 }: AwaitEtcdInput
   return { missing, proofs: [`revision ${newest} is available`] };
 }
 
-async function lookForRollOut(api: ApiLook, { pins }: AwaitEtcdInput): Promise<Look> {
+async function checkRollout(api: ApiSession, { pins }: AwaitEtcdInput): Promise<CheckResult> {
   const { node } = pins.target;
   const [operator, pod] = await Promise.all([
     readOperator(api),
@@ -162,40 +162,40 @@ async function lookForRollOut(api: ApiLook, { pins }: AwaitEtcdInput): Promise<L
       parseEtcdPod(await platform.listEtcdPods(kubernetes), node),
     ),
   ]);
-  const proof = `pod etcd-${node} is at the latest revision and is configured with ${pins.target.addresses.join(', ')}`;
-  return { missing: missingForRollOut(operator, pod, pins), proofs: [proof] };
+  const verification = `pod etcd-${node} is at the latest revision and is configured with ${pins.target.addresses.join(', ')}`;
+  return { missing: missingForRollout(operator, pod, pins), proofs: [verification] };
 }
 
-function readOperator(api: ApiLook) {
+function readOperator(api: ApiSession) {
   return read(api, 'GET etcds/cluster', async (kubernetes) =>
     parseEtcdOperator(await platform.readStaticPodOperator(kubernetes, 'etcds')),
   );
 }
 
 /** Queries only the surviving members. The cause of a delay is investigated only after the timeout. */
-async function lookForVoter(lane: NodeLane, { pins }: AwaitEtcdInput, signal: AbortSignal): Promise<Look> {
+async function checkVoter(transport: NodeTransport, { pins }: AwaitEtcdInput, signal: AbortSignal): Promise<CheckResult> {
   const survivors = await Promise.all(
-    pins.survivors.map(async ({ node: name }) => ({ name, view: await askMember(lane, name, signal) })),
+    pins.survivors.map(async ({ node: name }) => ({ name, view: await queryMember(transport, name, signal) })),
   );
   signal.throwIfAborted();
   return { ...voterAmong(survivors, pins), only: 'survivors' };
 }
 
-async function lookForMachineToo(
+async function checkVoterAndMachine(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   { pins }: AwaitEtcdInput,
   signal: AbortSignal,
-): Promise<Look> {
-  const { masters } = await observeEtcd(cluster, lane, { signal });
-  const look = voterAmong(masters, pins);
-  if (look.missing.length === 0) return look;
-  return { ...look, machine: waitsForMachine(masters, pins) };
+): Promise<CheckResult> {
+  const { masters } = await observeEtcd(cluster, transport, { signal });
+  const result = voterAmong(masters, pins);
+  if (result.missing.length === 0) return result;
+  return { ...result, machine: waitsForMachine(masters, pins) };
 }
 
-function voterAmong(masters: Parameters<typeof missingForVoter>[0], pins: GoalPins): Look {
-  const proof = `every surviving member reaches a voting member at ${pins.target.addresses.join(' or ')}`;
-  return { missing: missingForVoter(masters, pins), proofs: [proof] };
+function voterAmong(masters: Parameters<typeof missingForVoter>[0], pins: GoalParameters): CheckResult {
+  const verification = `every surviving member reaches a voting member at ${pins.target.addresses.join(' or ')}`;
+  return { missing: missingForVoter(masters, pins), proofs: [verification] };
 }
 
 /**
@@ -203,49 +203,49 @@ function voterAmong(masters: Parameters<typeof missingForVoter>[0], pins: GoalPi
  * failure: data that is equal at a revision stays equal. A rollout takes minutes, so only the operator is queried until
  * it has settled.
  */
-function recoveredLooker(
+function createRecoveryChecker(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   { pins }: AwaitEtcdInput,
   signal: AbortSignal,
-): Looker {
+): Checker {
   const { raftGapAtMost } = cluster.etcd;
   const expected = { pins, raftGapAtMost };
   let hashes: DataHash[] = [];
   let isSettled = true;
-  const lookWhole = async (): Promise<Look> => {
-    const observation = await observeEtcd(cluster, lane, { signal });
+  const checkAll = async (): Promise<CheckResult> => {
+    const observation = await observeEtcd(cluster, transport, { signal });
     const seenAt = Date.now();
     isSettled = unsettled(cluster, observation.operator).length === 0;
-    const proof = proveEtcdRecovered(observation, hashes, expected);
+    const verification = verifyEtcdRecovered(observation, hashes, expected);
     // Without hashes, the check that they match always fails.
-    if (hashes.length > 0 || proof.missing.length > 1) {
-      if (proof.missing.length > 0) hashes = [];
+    if (hashes.length > 0 || verification.missing.length > 1) {
+      if (verification.missing.length > 0) hashes = [];
       const isVoter = missingForVoter(observation.masters, pins).length === 0;
-      return { ...proof, machine: isVoter ? undefined : waitsForMachine(observation.masters, pins) };
+      return { ...verification, machine: isVoter ? undefined : waitsForMachine(observation.masters, pins) };
     }
-    const fresh = await readHashes(lane, observation, signal);
-    const all = proveEtcdRecovered(observation, fresh, expected);
+    const fresh = await readHashes(transport, observation, signal);
+    const all = verifyEtcdRecovered(observation, fresh, expected);
     if (all.missing.length === 0) hashes = fresh;
     return { ...all, seenAt };
   };
-  return async (whole) => {
-    if (whole || isSettled) return await lookWhole();
-    const operator = await withApiLook(cluster, lane, signal, readOperator);
+  return async (full) => {
+    if (full || isSettled) return await checkAll();
+    const operator = await withApiReader(cluster, transport, signal, readOperator);
     const missing = unsettled(cluster, operator);
-    return missing.length > 0 ? { missing, proofs: [], only: 'api' } : await lookWhole();
+    return missing.length > 0 ? { missing, proofs: [], only: 'api' } : await checkAll();
   };
 }
 
 function unsettled({ masters }: ClusterConnection, operator: Reading<EtcdOperator>): string[] {
   if (!operator.known) return [`etcds/cluster could not be read (${operator.why})`];
-  return unsettledIn(operator.value, rollOutOf(operator.value, Object.keys(masters)));
+  return unsettledIn(operator.value, rolloutOf(operator.value, Object.keys(masters)));
 }
 
-function notYet({ goal, timeoutMs, soakMs, pins }: AwaitEtcdInput, { missing, machine }: Look): Error {
+function timeoutError({ goal, timeoutMs, soakMs, pins }: AwaitEtcdInput, { missing, machine }: CheckResult): Error {
   const what = `etcd on ${pins.target.node}: ${notReached[goal]} after ${timeoutMs / 1000} s`;
   return machine === undefined
-    ? failure('NotYetHealthy', `${what}: ${missingIn({ missing }, soakMs)}`)
+    ? failure('NotYetHealthy', `${what}: ${describeUnmet({ missing }, soakMs)}`)
     : failure('MachineNotFollowing', `${what}: ${machine}`);
 }
 

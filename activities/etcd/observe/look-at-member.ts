@@ -1,13 +1,13 @@
 import type { EtcdHost, MemberView } from '../../../domain/cluster/etcd/observation.ts';
 import { type Reading, type Unknown, unknown } from '../../../domain/cluster/reading.ts';
 import { parsedReading, unreadable } from '../../cluster/readings.ts';
-import type { NodeLane } from '../../connections/node/lane.ts';
+import type { NodeTransport } from '../../connections/node/lane.ts';
 import type { Values } from '../../connections/node/script-values.ts';
 import { messageOf } from '../../failure.ts';
-import { parseHost, parseRoom } from '../parse/host.ts';
+import { parseHost, parseFreeSpace } from '../parse/host.ts';
 import { parseView, unknownView } from '../parse/member-view.ts';
 
-export interface MemberLook {
+export interface MemberObservation {
   view: MemberView;
   host: Reading<EtcdHost>;
   room: Reading<{ freeBytes: number }>;
@@ -17,9 +17,9 @@ export interface MemberLook {
 const TIMEOUT_MS = 35_000;
 
 /** Queries only the member on one master. Throws only if `signal` aborts. */
-export async function askMember(lane: NodeLane, node: string, signal: AbortSignal): Promise<MemberView> {
+export async function queryMember(transport: NodeTransport, node: string, signal: AbortSignal): Promise<MemberView> {
   try {
-    return parseView(await observe(lane, [node, 'member'], signal), `etcdctl on ${node}`);
+    return parseView(await observe(transport, [node, 'member'], signal), `etcdctl on ${node}`);
   } catch (error) {
     signal.throwIfAborted();
     return unknownView(unreadable(error, `${node}: observe-etcd.sh`));
@@ -27,28 +27,28 @@ export async function askMember(lane: NodeLane, node: string, signal: AbortSigna
 }
 
 /** Queries the member on one master and inspects its disk. Throws only if `signal` aborts. */
-export async function lookAtMember(lane: NodeLane, node: string, signal: AbortSignal): Promise<MemberLook> {
+export async function observeMember(transport: NodeTransport, node: string, signal: AbortSignal): Promise<MemberObservation> {
   const source = `${node}: observe-etcd.sh`;
   try {
-    const values = await observe(lane, [node], signal);
+    const values = await observe(transport, [node], signal);
     return {
       view: parseView(values, `etcdctl on ${node}`),
       host: hostOf(values, source),
-      room: parsedReading(() => parseRoom(values), source),
+      room: parsedReading(() => parseFreeSpace(values), source),
     };
   } catch (error) {
     signal.throwIfAborted();
-    return unseenMember(unreadable(error, source));
+    return unknownMember(unreadable(error, source));
   }
 }
 
-export function unseenMember(why: Unknown): MemberLook {
+export function unknownMember(why: Unknown): MemberObservation {
   return { view: unknownView(why), host: why, room: why };
 }
 
-function observe(lane: NodeLane, args: [node: string, ...only: string[]], signal: AbortSignal) {
+function observe(transport: NodeTransport, args: [node: string, ...only: string[]], signal: AbortSignal) {
   const script = 'observe-etcd.sh';
-  return lane.run({ node: args[0], script, runId: 'observe', args, timeoutMs: TIMEOUT_MS, signal });
+  return transport.run({ node: args[0], script, runId: 'observe', args, timeoutMs: TIMEOUT_MS, signal });
 }
 
 /** Logs are unavailable without the container runtime, and missing evidence must not look like a healthy host. */

@@ -7,12 +7,12 @@ import type {
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
 import { known, type Reading, valueOf } from '../../../domain/cluster/reading.ts';
-import { type ApiLook, lookAtApi, reachedBy, read } from '../../cluster/api-look.ts';
+import { type ApiSession, openApiSession, finalEndpoint, read } from '../../cluster/api-look.ts';
 import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import { createBudget } from '../../connections/api/budget.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
-import type { NodeLane } from '../../connections/node/lane.ts';
+import type { NodeTransport } from '../../connections/node/lane.ts';
 import type { NodeObject } from '../../connections/objects/objects.ts';
 import type { EtcdPodObject, MachineObject } from '../../connections/objects/platform-objects.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
@@ -23,11 +23,11 @@ import {
   parsePool,
   parseRemediators,
 } from '../../platform/parse-platform.ts';
-import type { Silent } from '../contract.ts';
+import type { UnreachableEndpoints } from '../contract.ts';
 import { factsInAllCerts, factsOfSecret } from '../parse/certificates.ts';
 import { parseEtcdPod, parseKubeletLease, parseMachine, parseNode } from '../parse/master.ts';
-import { lookAtMember, type MemberLook, unseenMember } from './look-at-member.ts';
-import { readCopyPlace } from './read-copy-place.ts';
+import { observeMember, type MemberObservation, unknownMember } from './look-at-member.ts';
+import { readCopyDestination } from './read-copy-place.ts';
 
 /** Three masters need about thirty calls and half a megabyte. */
 const limits = { apiCalls: 120, bytes: 32 * 1024 * 1024 };
@@ -35,30 +35,30 @@ const limits = { apiCalls: 120, bytes: 32 * 1024 * 1024 };
 /** Unreadable values are returned as unknown, with the reason. Throws only if `signal` aborts. */
 export async function observeEtcd(
   cluster: ClusterConnection,
-  lane: NodeLane,
+  transport: NodeTransport,
   {
     before,
     silent,
     signal,
-  }: { before?: Sighting | undefined; silent?: Silent | undefined; signal: AbortSignal },
+  }: { before?: Sighting | undefined; silent?: UnreachableEndpoints | undefined; signal: AbortSignal },
 ): Promise<EtcdObservation> {
   const at = new Date().toISOString();
   const budget = createBudget(limits);
-  const look = silent?.api
+  const reader = silent?.api
     ? { api: undefined, endpoint: Promise.resolve(silent.api) }
-    : await lookAtApi(cluster, lane, budget, signal);
+    : await openApiSession(cluster, transport, budget, signal);
   try {
-    const [around, masters, copies] = await Promise.all([
-      lookAround(look),
-      lookAtMasters(cluster, look, silent?.masters ?? {}, (name) => lookAtMember(lane, name, signal)),
-      readCopyPlace(cluster),
+    const [clusterObjects, masters, copies] = await Promise.all([
+      readClusterObjects(reader),
+      observeMasters(cluster, reader, silent?.masters ?? {}, (name) => observeMember(transport, name, signal)),
+      readCopyDestination(cluster),
     ]);
     signal.throwIfAborted();
-    const { checks, ...readings } = around;
+    const { checks, ...readings } = clusterObjects;
     return {
       cluster: cluster.name,
       at,
-      api: await reachedBy(look),
+      api: await finalEndpoint(reader),
       masters: masters.map(({ master }) => master),
       ...readings,
       remediators: remediatorsOf(checks, masters),
@@ -67,26 +67,26 @@ export async function observeEtcd(
       cost: budget.cost(),
     };
   } finally {
-    look.api?.close();
+    reader.api?.close();
   }
 }
 
 /** Reads the cluster-wide objects. */
-async function lookAround(look: ApiLook) {
+async function readClusterObjects(reader: ApiSession) {
   const [operator, version, pools, topology, checks] = await Promise.all([
-    read(look, 'GET etcds/cluster', async (api) =>
+    read(reader, 'GET etcds/cluster', async (api) =>
       parseEtcdOperator(await platform.readStaticPodOperator(api, 'etcds')),
     ),
-    read(look, 'GET clusterversions/version', async (api) =>
+    read(reader, 'GET clusterversions/version', async (api) =>
       parseClusterVersion(await platform.readClusterVersion(api)),
     ),
-    read(look, 'GET machineconfigpools', async (api) => (await platform.listPools(api)).map(parsePool)),
-    read(look, 'GET infrastructures/cluster', async (api) => {
+    read(reader, 'GET machineconfigpools', async (api) => (await platform.listPools(api)).map(parsePool)),
+    read(reader, 'GET infrastructures/cluster', async (api) => {
       const { status } = await platform.readInfrastructure(api);
       if (!status?.controlPlaneTopology) throw new Error('the control plane topology is not set');
       return { controlPlane: status.controlPlaneTopology };
     }),
-    read(look, 'GET machinehealthchecks, nodehealthchecks', readHealthChecks),
+    read(reader, 'GET machinehealthchecks, nodehealthchecks', readHealthChecks),
   ]);
   return { operator, version, pools, topology, checks };
 }
@@ -101,7 +101,7 @@ async function readHealthChecks(api: Kubernetes) {
 
 type HealthChecks = Awaited<ReturnType<typeof readHealthChecks>>;
 
-interface SeenMaster {
+interface ObservedMaster {
   master: EtcdMaster;
   node: Reading<NodeObject>;
   /** Undefined when the cluster has no Machine API. */
@@ -109,7 +109,7 @@ interface SeenMaster {
 }
 
 /** A health check can remediate a master if its selector matches the master's labels. */
-function remediatorsOf(checks: Reading<HealthChecks>, seen: SeenMaster[]): Reading<Remediator[]> {
+function remediatorsOf(checks: Reading<HealthChecks>, seen: ObservedMaster[]): Reading<Remediator[]> {
   if (!checks.known) return checks;
   const nodeLabels = seen.map(({ node }) => valueOf(node)?.metadata?.labels);
   const machineLabels = seen.map(({ master, machines }) => {
@@ -123,31 +123,31 @@ function remediatorsOf(checks: Reading<HealthChecks>, seen: SeenMaster[]): Readi
 
 /** Undefined if any value is missing, because a health check might select exactly that master. */
 function allOf<T>(values: (T | undefined)[]): T[] | undefined {
-  const there = values.filter((value) => value !== undefined);
-  return there.length === values.length ? there : undefined;
+  const present = values.filter((value) => value !== undefined);
+  return present.length === values.length ? present : undefined;
 }
 
-function lookAtMasters(
+function observeMasters(
   cluster: ClusterConnection,
-  look: ApiLook,
-  silent: Silent['masters'],
-  lookAt: (name: string) => Promise<MemberLook>,
-): Promise<SeenMaster[]> {
+  reader: ApiSession,
+  silent: UnreachableEndpoints['masters'],
+  observeOne: (name: string) => Promise<MemberObservation>,
+): Promise<ObservedMaster[]> {
   // Read once for all masters.
-  const pods = read(look, 'GET pods in openshift-etcd', platform.listEtcdPods);
-  const machines = read(look, 'GET machines', platform.listMachines);
-  const allCerts = readAllCerts(look);
+  const pods = read(reader, 'GET pods in openshift-etcd', platform.listEtcdPods);
+  const machines = read(reader, 'GET machines', platform.listMachines);
+  const allCerts = readAllCerts(reader);
   return Promise.all(
-    Object.keys(cluster.masters).map(async (name): Promise<SeenMaster> => {
-      const object = readNodeObject(look, name);
+    Object.keys(cluster.masters).map(async (name): Promise<ObservedMaster> => {
+      const object = readNodeObject(reader, name);
       const own = object.then((seen) => mapReading(seen, parseNode));
       const [kubelet, secrets, seen] = await Promise.all([
-        readKubeletLease(look, name),
-        readOwnSecrets(look, name),
-        silent[name] ? unseenMember(silent[name]) : lookAt(name),
+        readKubeletLease(reader, name),
+        readOwnSecrets(reader, name),
+        silent[name] ? unknownMember(silent[name]) : observeOne(name),
       ]);
       const node = await object;
-      const whole = await machines;
+      const allMachines = await machines;
       const master: EtcdMaster = {
         name,
         node: await own,
@@ -159,17 +159,17 @@ function lookAtMasters(
         certificates: certificatesOf(name, secrets, await allCerts),
         room: seen.room,
       };
-      return { master, node, machines: whole };
+      return { master, node, machines: allMachines };
     }),
   );
 }
 
-function readNodeObject(look: ApiLook, name: string): Promise<Reading<NodeObject>> {
-  return read(look, `GET nodes/${name}`, (api) => readNode(api, name));
+function readNodeObject(reader: ApiSession, name: string): Promise<Reading<NodeObject>> {
+  return read(reader, `GET nodes/${name}`, (api) => readNode(api, name));
 }
 
-export async function readMaster(look: ApiLook, name: string): Promise<EtcdMaster['node']> {
-  return mapReading(await readNodeObject(look, name), parseNode);
+export async function readMaster(reader: ApiSession, name: string): Promise<EtcdMaster['node']> {
+  return mapReading(await readNodeObject(reader, name), parseNode);
 }
 
 async function machineOf(
@@ -187,27 +187,27 @@ async function machineOf(
   );
 }
 
-function readKubeletLease(look: ApiLook, name: string): Promise<EtcdMaster['kubelet']> {
-  return read(look, `GET leases/${name} in kube-node-lease`, async (api) => {
+function readKubeletLease(reader: ApiSession, name: string): Promise<EtcdMaster['kubelet']> {
+  return read(reader, `GET leases/${name} in kube-node-lease`, async (api) => {
     const lease = await readLease(api, 'kube-node-lease', name);
     return parseKubeletLease(lease, Date.now() + api.clockOffsetMs());
   });
 }
 
-function readOwnSecrets(look: ApiLook, node: string): Promise<Reading<NodeCertificates['secrets']>> {
+function readOwnSecrets(reader: ApiSession, node: string): Promise<Reading<NodeCertificates['secrets']>> {
   const names = certificateSecrets(node);
-  return read(look, `GET secrets ${names.join(', ')}`, (api) =>
+  return read(reader, `GET secrets ${names.join(', ')}`, (api) =>
     Promise.all(names.map(async (name) => factsOfSecret(name, await platform.readEtcdSecret(api, name)))),
   );
 }
 
 /** Contains private keys: only the result of `factsInAllCerts` may leave this file. */
-function readAllCerts(look: ApiLook) {
-  return read(look, `GET secrets/${allCertsSecret}`, (api) => platform.readEtcdSecret(api, allCertsSecret));
+function readAllCerts(reader: ApiSession) {
+  return read(reader, `GET secrets/${allCertsSecret}`, (api) => platform.readEtcdSecret(api, allCertsSecret));
 }
 
-export async function readCertificates(look: ApiLook, node: string): Promise<EtcdMaster['certificates']> {
-  const [secrets, allCerts] = await Promise.all([readOwnSecrets(look, node), readAllCerts(look)]);
+export async function readCertificates(reader: ApiSession, node: string): Promise<EtcdMaster['certificates']> {
+  const [secrets, allCerts] = await Promise.all([readOwnSecrets(reader, node), readAllCerts(reader)]);
   return certificatesOf(node, secrets, allCerts);
 }
 

@@ -1,7 +1,7 @@
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { valueOf } from '../../../domain/cluster/reading.ts';
 import type { DataHash } from '../../../domain/etcd-recovery/proof.ts';
-import type { NodeLane } from '../../connections/node/lane.ts';
+import type { NodeTransport } from '../../connections/node/lane.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { parseHash } from '../parse/etcdctl.ts';
 
@@ -10,23 +10,23 @@ const TIMEOUT_MS = 60_000;
 
 /** The hash of each member's data at the latest revision common to all members. Transport errors propagate. */
 export async function readHashes(
-  lane: NodeLane,
+  transport: NodeTransport,
   { masters }: EtcdObservation,
   signal: AbortSignal,
 ): Promise<DataHash[]> {
   const revision = Math.min(...masters.map(({ view }) => valueOf(view.status)?.revision ?? 0));
   if (!(revision > 0)) throw failure('OutcomeUnknown', 'a member did not report its revision');
-  return Promise.all(masters.map(({ name }) => readHash(lane, name, revision, signal)));
+  return Promise.all(masters.map(({ name }) => readHash(transport, name, revision, signal)));
 }
 
 export async function readHash(
-  lane: NodeLane,
+  transport: NodeTransport,
   node: string,
   revision: number,
   signal: AbortSignal,
 ): Promise<DataHash> {
   const call = { node, script: 'hash-etcd.sh' as const, runId: 'observe', args: [node, String(revision)] };
-  const { hash = '' } = await lane.run({ ...call, timeoutMs: TIMEOUT_MS, signal });
+  const { hash = '' } = await transport.run({ ...call, timeoutMs: TIMEOUT_MS, signal });
   try {
     return parseHash(hash, revision);
   } catch (error) {

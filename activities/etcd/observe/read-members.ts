@@ -3,8 +3,8 @@ import { memberId } from '../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdMember } from '../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import type { MembersSeen } from '../../../domain/etcd-recovery/before-change.ts';
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
-import type { NodeLane } from '../../connections/node/lane.ts';
+import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { NodeTransport } from '../../connections/node/lane.ts';
 import { failure, failureTypeOf, messageOf } from '../../failure.ts';
 import { withoutLogLines } from '../parse/lossless.ts';
 
@@ -17,18 +17,18 @@ interface MembersRead extends MembersSeen {
 
 /** Queries every surviving member on its own master. An unresponsive member's view is unknown. */
 export async function readAllMembers(
-  lane: NodeLane,
-  { survivors, runId }: { survivors: Pick<EtcdPins['executor'], 'node'>[]; runId: string },
+  transport: NodeTransport,
+  { survivors, runId }: { survivors: Pick<EtcdParameters['executor'], 'node'>[]; runId: string },
   signal: AbortSignal,
   also: 'revision'[] = [],
 ): Promise<MembersRead[]> {
   return await Promise.all(
-    survivors.map(({ node }) => readMembers(lane, [node, ...also], { runId, signal })),
+    survivors.map(({ node }) => readMembers(transport, [node, ...also], { runId, signal })),
   );
 }
 
 async function readMembers(
-  lane: NodeLane,
+  transport: NodeTransport,
   args: [node: string, ...also: 'revision'[]],
   { runId, signal }: { runId: string; signal: AbortSignal },
 ): Promise<MembersRead> {
@@ -36,13 +36,13 @@ async function readMembers(
   const source = `etcdctl member list on ${node}`;
   try {
     const script = 'read-members.sh';
-    const said = await lane.run({ node, script, runId, args, timeoutMs: READ_MS, signal });
-    const { self, members } = parseMembers(said['members'] ?? '');
-    const revision = Number(said['revision'] ?? '');
+    const values = await transport.run({ node, script, runId, args, timeoutMs: READ_MS, signal });
+    const { self, members } = parseMembers(values['members'] ?? '');
+    const revision = Number(values['revision'] ?? '');
     return {
       name: node,
       view: { self: known(self, source), members: known(members, source) },
-      ...(said['revision'] && Number.isSafeInteger(revision) ? { revision } : {}),
+      ...(values['revision'] && Number.isSafeInteger(revision) ? { revision } : {}),
     };
   } catch (error) {
     signal.throwIfAborted();

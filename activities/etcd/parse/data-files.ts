@@ -12,8 +12,8 @@ const metaEnds = 80;
 /** The database can be opened from either of its two meta pages. One may be invalid because it was read mid-write. */
 export function databaseFault(pages: string): string | undefined {
   if (pages === 'missing') return 'there is no database in /var/lib/etcd/member/snap';
-  const isWhole = pages.trim().split(' ').some(isMetaPage);
-  return isWhole ? undefined : 'neither meta page of /var/lib/etcd/member/snap/db is valid';
+  const isIntact = pages.trim().split(' ').some(isMetaPage);
+  return isIntact ? undefined : 'neither meta page of /var/lib/etcd/member/snap/db is valid';
 }
 
 function isMetaPage(hexadecimal: string): boolean {
@@ -29,10 +29,10 @@ function fnv1a(bytes: Uint8Array): bigint {
 }
 
 /** Each WAL file starts with a checksum record: an 8-byte length, then type 4. */
-export function logFault(bytes: string): string | undefined {
+export function walFault(bytes: string): string | undefined {
   if (bytes === 'missing') return 'there is no file in /var/lib/etcd/member/wal';
-  const begins = Buffer.from(bytes, 'hex');
-  const isRecord = begins.length >= 10 && begins[8] === 0x08 && begins[9] === 0x04;
+  const header = Buffer.from(bytes, 'hex');
+  const isRecord = header.length >= 10 && header[8] === 0x08 && header[9] === 0x04;
   return isRecord
     ? undefined
     : 'the newest file in /var/lib/etcd/member/wal does not start with a valid record';

@@ -43,16 +43,16 @@ export function parseStatus(text: string): { self: Self; status: MemberStatus } 
 }
 
 export function parseMembers(text: string): { self: Self; members: EtcdMember[] } {
-  const answer = fieldsOf(parseLossless(text), 'member list');
-  const members = listOf(answer['members'], 'members').map(memberIn);
+  const response = fieldsOf(parseLossless(text), 'member list');
+  const members = listOf(response['members'], 'members').map(memberIn);
   const ids = new Set(members.map(({ id }) => id));
   if (members.length === 0 || ids.size < members.length)
     throw new Error('members: the list is empty or has a duplicate member');
-  return { self: selfIn(answer), members };
+  return { self: selfIn(response), members };
 }
 
-function memberIn(written: Lossless): EtcdMember {
-  const member = fieldsOf(written, 'member');
+function memberIn(raw: Lossless): EtcdMember {
+  const member = fieldsOf(raw, 'member');
   const urls = (key: string) => (listIn(member[key]) ?? []).map((url) => verbatim(textIn(url), 300));
   return {
     id: idOf(member['ID'], 'ID'),
@@ -77,10 +77,10 @@ const alarmTypes: Record<string, EtcdAlarm['type']> = {
 };
 
 export function parseAlarms(text: string): EtcdAlarm[] {
-  const answer = fieldsOf(parseLossless(text), 'alarm list');
-  selfIn(answer);
-  return (listIn(answer['alarms']) ?? []).map((written) => {
-    const alarm = fieldsOf(written, 'alarm');
+  const response = fieldsOf(parseLossless(text), 'alarm list');
+  selfIn(response);
+  return (listIn(response['alarms']) ?? []).map((raw) => {
+    const alarm = fieldsOf(raw, 'alarm');
     return {
       memberId: idOf(alarm['memberID'], 'memberID'),
       type: alarmTypes[textIn(alarm['alarm'])] ?? 'OTHER',
@@ -92,15 +92,15 @@ export function parseAlarms(text: string): EtcdAlarm[] {
  * While any alarm is active, etcdctl reports a member as unhealthy even if the linearizable read succeeded. Alarms are
  * read separately, so such a member counts as healthy here.
  */
-const answeredUnderAlarm = /^Active Alarm\(s\): /;
+const activeAlarmPattern = /^Active Alarm\(s\): /;
 
 /**
  * `endpoint health` for all client URLs; `observe-etcd.sh` adds those that refuse connections. A member is reachable if
  * it responds at any of its URLs.
  */
-export function parseReach(text: string, members: EtcdMember[]): ({ memberId: string } & Health)[] {
-  const endpoints = listOf(parseLossless(text), 'endpoint health').map((written) => {
-    const { endpoint, health, took, error } = fieldsOf(written, 'endpoint health');
+export function parseReachability(text: string, members: EtcdMember[]): ({ memberId: string } & Health)[] {
+  const endpoints = listOf(parseLossless(text), 'endpoint health').map((raw) => {
+    const { endpoint, health, took, error } = fieldsOf(raw, 'endpoint health');
     const url = textIn(endpoint);
     if (hostOf(url) === '' || typeof health !== 'boolean')
       throw new Error('endpoint health: an entry has no endpoint');
@@ -108,56 +108,56 @@ export function parseReach(text: string, members: EtcdMember[]): ({ memberId: st
       throw new Error('endpoint health: the membership changed during the check');
     const why = textIn(error);
     const detail = health ? `took ${redact(textIn(took), 30)}` : redact(why || 'no response', 200);
-    return { url, healthy: health || answeredUnderAlarm.test(why), detail };
+    return { url, healthy: health || activeAlarmPattern.test(why), detail };
   });
   return members.flatMap(({ id, clientUrls }) => {
     const own = endpoints.filter(({ url }) => clientUrls.includes(url));
-    const said = own.find(({ healthy }) => healthy) ?? own[0];
-    return said ? [{ memberId: id, healthy: said.healthy, detail: said.detail }] : [];
+    const best = own.find(({ healthy }) => healthy) ?? own[0];
+    return best ? [{ memberId: id, healthy: best.healthy, detail: best.detail }] : [];
   });
 }
 
 /** `endpoint hashkv --rev` for one endpoint. etcd 3.5 omits the revision from the response. */
 export function parseHash(text: string, revision: number): DataHash {
   const [only, ...more] = listOf(parseLossless(text), 'endpoint hashkv');
-  const answer = fieldsOf(fieldsOf(only, 'endpoint hashkv')['HashKV'], 'HashKV');
+  const response = fieldsOf(fieldsOf(only, 'endpoint hashkv')['HashKV'], 'HashKV');
   if (more.length > 0) throw new Error('endpoint hashkv: more than one endpoint responded');
-  const hash = textIn(answer['hash']);
+  const hash = textIn(response['hash']);
   if (!/^\d{1,20}$/.test(hash)) throw new Error('endpoint hashkv: no hash');
-  const at = answer['hash_revision'];
+  const at = response['hash_revision'];
   if (at !== undefined && count(at, 'hash_revision') !== revision)
     throw new Error('endpoint hashkv: the hash is for a different revision');
   return {
-    memberId: selfIn(answer).memberId,
+    memberId: selfIn(response).memberId,
     revision,
-    compactRevision: compacted(answer['compact_revision']),
+    compactRevision: compacted(response['compact_revision']),
     hash,
   };
 }
 
 /** The responding member, from the response header. */
-function selfIn(answer: Fields): Self {
-  const header = fieldsOf(answer['header'], 'header');
+function selfIn(response: Fields): Self {
+  const header = fieldsOf(response['header'], 'header');
   return {
     clusterId: idOf(header['cluster_id'], 'cluster_id'),
     memberId: idOf(header['member_id'], 'member_id'),
   };
 }
 
-function idOf(written: Lossless | undefined, what: string): string {
-  const id = memberId(textIn(written), 'decimal');
-  if (id === undefined) throw new Error(`${what}: expected an ID, got '${redact(textIn(written), 40)}'`);
+function idOf(raw: Lossless | undefined, what: string): string {
+  const id = memberId(textIn(raw), 'decimal');
+  if (id === undefined) throw new Error(`${what}: expected an ID, got '${redact(textIn(raw), 40)}'`);
   return id;
 }
 
 /** -1 when nothing has been compacted yet. */
-function compacted(written: Lossless | undefined): number {
-  return textIn(written) === '-1' ? -1 : count(written, 'compact_revision');
+function compacted(raw: Lossless | undefined): number {
+  return textIn(raw) === '-1' ? -1 : count(raw, 'compact_revision');
 }
 
-function count(written: Lossless | undefined, what: string): number {
-  if (written === undefined) return 0;
-  const text = textIn(written);
+function count(raw: Lossless | undefined, what: string): number {
+  if (raw === undefined) return 0;
+  const text = textIn(raw);
   const value = /^\d{1,16}$/.test(text) ? Number(text) : Number.NaN;
   if (!Number.isSafeInteger(value)) throw new Error(`${what}: expected a number, got '${redact(text, 40)}'`);
   return value;

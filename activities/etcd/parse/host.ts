@@ -1,49 +1,49 @@
 import { parse } from 'yaml';
-import type { DataDirectory, EtcdHost, EtcdLogSign } from '../../../domain/cluster/etcd/observation.ts';
-import { count, hash, linesOf, need, type Values } from '../../connections/node/script-values.ts';
+import type { DataDirectory, EtcdHost, EtcdLogSignature } from '../../../domain/cluster/etcd/observation.ts';
+import { count, hash, linesOf, requireValue, type Values } from '../../connections/node/script-values.ts';
 import { redact } from '../../redact.ts';
-import { databaseFault, logFault } from './data-files.ts';
+import { databaseFault, walFault } from './data-files.ts';
 
 /** Throws on a missing or invalid key, so partial output is never used. */
 export function parseHost(values: Values): EtcdHost {
   return {
     data: parseData(values),
     manifest: parseManifest(values),
-    certificates: parseCertificateFiles(need(values, 'certificates')),
-    log: parseLog(need(values, 'log')),
+    certificates: parseCertificateFiles(requireValue(values, 'certificates')),
+    log: parseLog(requireValue(values, 'log')),
     ...(isDatabaseDamaged(values) && { databaseDamaged: true }),
   };
 }
 
 /** Free space under /var/lib. `snapshot-etcd.sh` avoids etcd's own disk if that disk is too small. */
-export function parseRoom(values: Values): { freeBytes: number } {
-  return { freeBytes: count(need(values, 'room'), 'room') };
+export function parseFreeSpace(values: Values): { freeBytes: number } {
+  return { freeBytes: count(requireValue(values, 'room'), 'room') };
 }
 
 /** True for any evidence of corruption outside the WAL. */
 function isDatabaseDamaged(values: Values): boolean {
-  const log = need(values, 'log');
+  const log = requireValue(values, 'log');
   const ofWal = Number(/^walCorrupt=(\d+)$/m.exec(log)?.[1] ?? 0);
   return (
     values['data.state'] === 'present' &&
-    (parseLog(log).dataCorrupt > ofWal || databaseFault(need(values, 'data.database')) !== undefined)
+    (parseLog(log).dataCorrupt > ofWal || databaseFault(requireValue(values, 'data.database')) !== undefined)
   );
 }
 
 function parseData(values: Values): DataDirectory {
-  const state = need(values, 'data.state');
+  const state = requireValue(values, 'data.state');
   if (state !== 'present' && state !== 'empty' && state !== 'missing')
     throw new Error(`data.state: '${redact(state, 40)}' is not a valid state`);
   const found =
     state === 'present'
-      ? [databaseFault(need(values, 'data.database')), logFault(need(values, 'data.log'))]
+      ? [databaseFault(requireValue(values, 'data.database')), walFault(requireValue(values, 'data.log'))]
       : [];
   return {
     state,
     faults: found.filter((fault) => fault !== undefined),
-    freeBytes: count(need(values, 'data.free'), 'data.free'),
-    writable: need(values, 'data.writable') === 'yes',
-    ownMount: need(values, 'data.ownMount') === 'yes',
+    freeBytes: count(requireValue(values, 'data.free'), 'data.free'),
+    writable: requireValue(values, 'data.writable') === 'yes',
+    ownMount: requireValue(values, 'data.ownMount') === 'yes',
   };
 }
 
@@ -54,10 +54,10 @@ function parseData(values: Values): DataDirectory {
 function parseManifest(values: Values): EtcdHost['manifest'] {
   const body = values['manifest.body'];
   if (body === undefined) return { state: 'missing' };
-  const sha256 = hash(need(values, 'manifest.sha256'), 'manifest.sha256');
+  const sha256 = hash(requireValue(values, 'manifest.sha256'), 'manifest.sha256');
   const revision = revisionIn(body);
   if (revision === undefined) return { state: 'unparsable', sha256 };
-  const copies = need(values, 'manifest.copies').split('\n');
+  const copies = requireValue(values, 'manifest.copies').split('\n');
   const copy = copies.find((line) => line.startsWith(`${revision} `));
   return { state: copy === undefined || copy === `${revision} ${sha256}` ? 'present' : 'differs', sha256 };
 }
@@ -87,12 +87,12 @@ function parseCertificateFiles(text: string): EtcdHost['certificates'] {
   const files = linesOf(text).map((line) => line.split(' '));
   if (files.length === 0 || files.some(([state]) => !fileStates.some((one) => one === state)))
     throw new Error(`certificates: '${redact(text, 80)}' is not a list of states`);
-  const state = fileStates.find((one) => files.some(([said]) => said === one)) ?? 'missing';
-  const named = files.filter(([said]) => said === state && state !== 'usable');
+  const state = fileStates.find((one) => files.some(([fileState]) => fileState === one)) ?? 'missing';
+  const named = files.filter(([fileState]) => fileState === state && state !== 'usable');
   return { state, detail: named.map(([, name = '']) => redact(name, 260)).join(', ') };
 }
 
-const signs: readonly EtcdLogSign[] = [
+const logSignatures: readonly EtcdLogSignature[] = [
   'dataDestroyed',
   'dataCorrupt',
   'addressRefused',
@@ -109,5 +109,5 @@ function parseLog(text: string): EtcdHost['log'] {
       return [name, count(number, name)];
     }),
   );
-  return Object.fromEntries(signs.map((sign) => [sign, counts.get(sign) ?? 0])) as EtcdHost['log'];
+  return Object.fromEntries(logSignatures.map((signature) => [signature, counts.get(signature) ?? 0])) as EtcdHost['log'];
 }

@@ -4,8 +4,8 @@ import { known, type Reading, unknown, type Unknown } from '../../../domain/clus
 import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import type { Values } from '../../connections/node/script-values.ts';
 import { redact } from '../../redact.ts';
-import { type Answer, readAnswers } from './answers.ts';
-import { parseAlarms, parseMembers, parseReach, parseRead, parseStatus, type Self } from './etcdctl.ts';
+import { type EtcdctlResponse, parseResponses } from './answers.ts';
+import { parseAlarms, parseMembers, parseReachability, parseRead, parseStatus, type Self } from './etcdctl.ts';
 
 /** Parses the member's responses from the output of `observe-etcd.sh`. Never throws. */
 export function parseView(values: Values, source: string): MemberView {
@@ -16,12 +16,12 @@ export function parseView(values: Values, source: string): MemberView {
     const detail = 'the etcd container is not running';
     return { ...unknownView(unknown(detail, source)), read: known({ healthy: false, detail }, source) };
   }
-  const answers = readAnswers(values['member'] ?? '');
+  const responses = parseResponses(values['member'] ?? '');
   const none = redact(values['memberError'] ?? '', 300);
-  const ask = <T>(name: string, parse: (said: string) => T): Reading<T> =>
-    readingOf(answers.get(name), parse, { source, none });
-  const status = ask('status', parseStatus);
-  const members = agreeing(ask('members', parseMembers), status);
+  const readResponse = <T>(name: string, parse: (stdout: string) => T): Reading<T> =>
+    readingOf(responses.get(name), parse, { source, none });
+  const status = readResponse('status', parseStatus);
+  const members = fromSameMember(readResponse('members', parseMembers), status);
   return {
     // Every response identifies its member, so one timeout does not hide which member sent the others.
     self: mapReading<{ self: Self }, Self>(
@@ -30,9 +30,9 @@ export function parseView(values: Values, source: string): MemberView {
     ),
     status: mapReading(status, (value) => value.status),
     members: mapReading(members, (value) => value.members),
-    read: readHealth(answers.get('read'), { source, none }),
-    alarms: ask('alarms', parseAlarms),
-    reach: members.known ? reachOf(answers.get('reach'), members.value.members, { source, none }) : members,
+    read: readHealth(responses.get('read'), { source, none }),
+    alarms: readResponse('alarms', parseAlarms),
+    reach: members.known ? reachabilityOf(responses.get('reach'), members.value.members, { source, none }) : members,
   };
 }
 
@@ -48,61 +48,61 @@ export function unknownView(because: Unknown): MemberView {
   };
 }
 
-interface From {
+interface ResponseOrigin {
   source: string;
   /** Why some queries have no response, if known. */
   none: string;
 }
 
 function readingOf<T>(
-  answer: Answer | undefined,
-  parse: (said: string) => T,
-  { source, none }: From,
+  response: EtcdctlResponse | undefined,
+  parse: (stdout: string) => T,
+  { source, none }: ResponseOrigin,
 ): Reading<T> {
-  if (!answer)
+  if (!response)
     return unknown(none === '' ? 'the query was not sent, or the response was truncated' : none, source);
-  if (answer.code !== 0) return unknown(redact(answer.error, 300) || `exit code ${answer.code}`, source);
-  return parsedReading(() => parse(answer.said), source);
+  if (response.code !== 0) return unknown(redact(response.error, 300) || `exit code ${response.code}`, source);
+  return parsedReading(() => parse(response.stdout), source);
 }
 
 /** etcdctl failed before it connected, so these errors do not reflect the member's health. */
 const etcdctlFaults = /private key does not match|no such file or directory|failed to find any PEM data/;
 
 /** A member without quorum rejects a linearizable read or times out. */
-function readHealth(answer: Answer | undefined, from: From): Reading<Health> {
+function readHealth(response: EtcdctlResponse | undefined, from: ResponseOrigin): Reading<Health> {
   const { source } = from;
-  if (!answer || (answer.code !== 0 && etcdctlFaults.test(answer.error))) {
-    return readingOf(answer, () => ({ healthy: false, detail: '' }), from);
+  if (!response || (response.code !== 0 && etcdctlFaults.test(response.error))) {
+    return readingOf(response, () => ({ healthy: false, detail: '' }), from);
   }
-  if (answer.code !== 0)
-    return known({ healthy: false, detail: redact(answer.error, 200) || `exit code ${answer.code}` }, source);
+  if (response.code !== 0)
+    return known({ healthy: false, detail: redact(response.error, 200) || `exit code ${response.code}` }, source);
   return mapReading(
-    parsedReading(() => parseRead(answer.said), source),
+    parsedReading(() => parseRead(response.stdout), source),
     () => ({ healthy: true, detail: 'responded' }),
   );
 }
 
 /** The exit code is ignored, because it only indicates whether all members are healthy. */
-function reachOf(
-  answer: Answer | undefined,
-  members: Parameters<typeof parseReach>[1],
-  from: From,
+function reachabilityOf(
+  response: EtcdctlResponse | undefined,
+  members: Parameters<typeof parseReachability>[1],
+  from: ResponseOrigin,
 ): MemberView['reach'] {
-  if (!answer?.said.startsWith('['))
-    return readingOf(answer && { ...answer, code: answer.code || 1 }, () => [], from);
-  return parsedReading(() => parseReach(answer.said, members), from.source);
+  if (!response?.stdout.startsWith('['))
+    return readingOf(response && { ...response, code: response.code || 1 }, () => [], from);
+  return parsedReading(() => parseReachability(response.stdout, members), from.source);
 }
 
 /** Unknown if the member list and the status came from different members. */
-function agreeing<T extends { self: { clusterId: string; memberId: string } }>(
+function fromSameMember<T extends { self: { clusterId: string; memberId: string } }>(
   list: Reading<T>,
   status: Reading<ReturnType<typeof parseStatus>>,
 ): Reading<T> {
   if (!list.known || !status.known) return list;
-  const [mine, its] = [status.value.self, list.value.self];
-  if (mine.memberId === its.memberId && mine.clusterId === its.clusterId) return list;
+  const [statusSender, listSender] = [status.value.self, list.value.self];
+  if (statusSender.memberId === listSender.memberId && statusSender.clusterId === listSender.clusterId) return list;
   return unknown(
-    `the status came from ${mine.memberId}, but the member list from ${its.memberId}`,
+    `the status came from ${statusSender.memberId}, but the member list from ${listSender.memberId}`,
     list.source,
   );
 }

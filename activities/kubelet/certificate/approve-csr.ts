@@ -1,9 +1,9 @@
 import { matchCsr } from '../../../domain/cluster/kubelet/csr.ts';
 import type { ClientCsr } from '../../../domain/cluster/observation.ts';
-import type { ApproveCsrInput, KubeletActs } from '../../../domain/kubelet-auth-recovery/acts.ts';
+import type { ApproveCsrInput, KubeletActivities } from '../../../domain/kubelet-auth-recovery/acts.ts';
 import { certificateFault } from '../../../domain/kubelet-auth-recovery/proof.ts';
 import { conditionOf, parseCsr } from '../../cluster/parse-objects.ts';
-import { type Reach, withApi } from '../../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import { isConflict } from '../../connections/api/kubernetes-errors.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
 import type { Condition, CsrObject } from '../../connections/objects/objects.ts';
@@ -11,12 +11,12 @@ import { readCsr } from '../../connections/objects/reads.ts';
 import { putApproval } from '../../connections/objects/writes.ts';
 import { failure, isFailure } from '../../failure.ts';
 import { pause, reportWaiting } from '../../heartbeat.ts';
-import { lookAtNode } from '../observe-kubelet.ts';
-import { listRequests } from './read-requests.ts';
+import { observeNode } from '../observe-kubelet.ts';
+import { listParsedClientCsrs } from './read-requests.ts';
 
 const POLL_MS = 300;
-const LOOK_MS = 15_000;
-const WAIT_FOR_REQUEST_MS = 30_000;
+const NODE_TIMEOUT_MS = 15_000;
+const WAIT_FOR_CSR_MS = 30_000;
 const WAIT_FOR_CERTIFICATE_MS = 20_000;
 /**
  * The first match may not be the last. The previous kubelet process, or anyone with the token that every node holds,
@@ -31,25 +31,25 @@ const APPROVAL_REASON = 'ApprovedByControlPlaneRecovery';
  * certificate. Does nothing if the node has a valid certificate. `by` is recorded in the approval message for auditing.
  */
 export async function approveKubeletCsr(
-  reach: Reach,
+  access: ClusterAccess,
   input: ApproveCsrInput,
   { by, settleMs = SETTLE_MS }: { by: string; settleMs?: number },
-): ReturnType<KubeletActs['approveKubeletCsr']> {
-  const { signal } = reach;
-  const over = new AbortController();
-  return await withApi(reach, async (api) => {
+): ReturnType<KubeletActivities['approveKubeletCsr']> {
+  const { signal } = access;
+  const search = new AbortController();
+  return await withApi(access, async (api) => {
     // Check the node during the settle time, because a delayed certificate slows the kubelet's recovery considerably.
     // Nothing is approved until both results are in.
-    const found = findRequest(api, input, AbortSignal.any([signal, over.signal]), settleMs);
+    const found = findCsr(api, input, AbortSignal.any([signal, search.signal]), settleMs);
     found.catch(() => {});
-    if (await hasOwnCertificate(reach, input)) {
-      over.abort();
+    if (await hasOwnCertificate(access, input)) {
+      search.abort();
       const sentence = `${input.node} already has a valid client certificate: no CSR to approve`;
       return { changed: false, sentence, name: '', uid: '' };
     }
     const { name, uid } = await found;
     const isApproved = (csr: CsrObject) => matchCsr([parseCsr(csr)], input).match === 'one';
-    const changed = await approveNamed(api, { name, uid }, isApproved, by);
+    const changed = await approveCsr(api, { name, uid }, isApproved, by);
     await waitUntilIssued(api, { name, uid }, signal);
     const sentence = changed
       ? `approved CSR ${name} for ${input.commonName}; its certificate is issued`
@@ -62,9 +62,9 @@ export async function approveKubeletCsr(
  * The CSR may have been approved manually while the step was blocked. The kubelet then creates no new CSR, so waiting
  * for one would never finish. If the node cannot be checked, continue: the CSR is in the API.
  */
-async function hasOwnCertificate({ lane, signal }: Reach, { node }: ApproveCsrInput): Promise<boolean> {
+async function hasOwnCertificate({ transport, signal }: ClusterAccess, { node }: ApproveCsrInput): Promise<boolean> {
   try {
-    const { kubelet } = await lookAtNode(lane, node, { signal, timeoutMs: LOOK_MS });
+    const { kubelet } = await observeNode(transport, node, { signal, timeoutMs: NODE_TIMEOUT_MS });
     return certificateFault(kubelet.clientCertificate, node, kubelet.nodeTime) === undefined;
   } catch {
     signal.throwIfAborted();
@@ -73,20 +73,20 @@ async function hasOwnCertificate({ lane, signal }: Reach, { node }: ApproveCsrIn
 }
 
 /** Returns the only matching CSR. If it is pending, it must still be the only match after `settleMs`. */
-async function findRequest(
+async function findCsr(
   api: Kubernetes,
   input: ApproveCsrInput,
   signal: AbortSignal,
   settleMs: number,
 ): Promise<ClientCsr> {
-  const deadline = Date.now() + WAIT_FOR_REQUEST_MS;
-  let seen: string | undefined;
+  const deadline = Date.now() + WAIT_FOR_CSR_MS;
+  let previousUid: string | undefined;
   for (;;) {
-    const found = matchCsr(await listRequests(api), input);
+    const found = matchCsr(await listParsedClientCsrs(api), input);
     if (found.match === 'several') throw severalMatch(found.csrs);
     if (found.match === 'one') {
-      if (found.csr.uid === seen || found.csr.state === 'Approved') return found.csr;
-      seen = found.csr.uid;
+      if (found.csr.uid === previousUid || found.csr.state === 'Approved') return found.csr;
+      previousUid = found.csr.uid;
       await pause(settleMs, signal);
       continue;
     }
@@ -106,19 +106,19 @@ function severalMatch(csrs: ClientCsr[]): Error {
 }
 
 /** A name can be reused by another CSR; a UID cannot. */
-type Named = Pick<ClientCsr, 'name' | 'uid'>;
+type CsrRef = Pick<ClientCsr, 'name' | 'uid'>;
 
 /**
  * Returns false if the CSR was already approved. `isApproved` checks that the exact object to be sent back still
  * matches the approved plan.
  */
-export async function approveNamed(
+export async function approveCsr(
   api: Kubernetes,
-  named: Named,
+  ref: CsrRef,
   isApproved: (csr: CsrObject) => boolean,
   by: string,
 ): Promise<boolean> {
-  const { name } = named;
+  const { name } = ref;
   const approval: Condition = {
     type: 'Approved',
     status: 'True',
@@ -126,7 +126,7 @@ export async function approveNamed(
     message: `approved on behalf of a person by ${by}`,
   };
   for (let tries = 1; ; tries++) {
-    const csr = await readNamed(api, named);
+    const csr = await readCsrByRef(api, ref);
     if (!isApproved(csr))
       throw failure('PreconditionFailed', `CSR ${name} no longer matches the approved plan`);
     if (conditionOf(csr.status?.conditions, 'Approved')) return false;
@@ -136,7 +136,7 @@ export async function approveNamed(
     } catch (error) {
       if (isConflict(error) && tries < MAX_TRIES) continue;
       // The response was lost, but the approval may have been applied.
-      if (isFailure(error, 'ApiUnreachable') && (await isApprovedByUs(api, named, approval))) return true;
+      if (isFailure(error, 'ApiUnreachable') && (await isApprovedByUs(api, ref, approval))) return true;
       throw isConflict(error)
         ? failure('ApiUnreachable', `CSR ${name} keeps changing: too many conflicts`)
         : error;
@@ -144,14 +144,14 @@ export async function approveNamed(
   }
 }
 
-async function readNamed(api: Kubernetes, { name, uid }: Named): Promise<CsrObject> {
+async function readCsrByRef(api: Kubernetes, { name, uid }: CsrRef): Promise<CsrObject> {
   const csr = await readCsr(api, name);
   if (!csr) throw failure('CsrNotYetThere', `CSR ${name} no longer exists`);
   if (csr.metadata?.uid === uid) return csr;
   throw failure('PreconditionFailed', `CSR ${name} was replaced by another with the same name`);
 }
 
-async function isApprovedByUs(api: Kubernetes, { name, uid }: Named, approval: Condition): Promise<boolean> {
+async function isApprovedByUs(api: Kubernetes, { name, uid }: CsrRef, approval: Condition): Promise<boolean> {
   const csr = await readCsr(api, name).catch(() => undefined);
   if (csr?.metadata?.uid !== uid) return false;
   const found = conditionOf(csr?.status?.conditions, 'Approved');
@@ -161,7 +161,7 @@ async function isApprovedByUs(api: Kubernetes, { name, uid }: Named, approval: C
 /** Throws `CsrNotIssued` if the CSR is not signed in time, and `CsrDenied` if it was denied or failed. */
 export async function waitUntilIssued(
   api: Kubernetes,
-  { name, uid }: Named,
+  { name, uid }: CsrRef,
   signal: AbortSignal,
 ): Promise<void> {
   const deadline = Date.now() + WAIT_FOR_CERTIFICATE_MS;

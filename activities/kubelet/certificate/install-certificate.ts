@@ -1,8 +1,8 @@
-import { ownRequestName } from '../../../domain/cluster/kubelet/names.ts';
-import type { KubeletActs, OwnRequestInput } from '../../../domain/kubelet-auth-recovery/acts.ts';
-import type { PinnedFile } from '../../../domain/kubelet-auth-recovery/plan/pins.ts';
+import { manualCsrName } from '../../../domain/cluster/kubelet/names.ts';
+import type { KubeletActivities, ManualCsrInput } from '../../../domain/kubelet-auth-recovery/acts.ts';
+import type { FileWithHash } from '../../../domain/kubelet-auth-recovery/plan/pins.ts';
 import type { RunRef } from '../../../domain/run/acts.ts';
-import { type Reach, withApi } from '../../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import { readCsr } from '../../connections/objects/reads.ts';
 import { failure } from '../../failure.ts';
 import { runScript } from '../run-script.ts';
@@ -10,10 +10,10 @@ import { runScript } from '../run-script.ts';
 /** Installs a kubelet client certificate: either an existing one on the node, or the one issued for a manual CSR. */
 
 export async function relinkCertificate(
-  reach: Reach,
-  { kept, ...run }: RunRef & { kept: PinnedFile },
-): ReturnType<KubeletActs['relinkCertificate']> {
-  const { changed } = await runScript(reach, run, 'relink-certificate.sh', [kept.path, kept.sha256]);
+  access: ClusterAccess,
+  { kept, ...run }: RunRef & { kept: FileWithHash },
+): ReturnType<KubeletActivities['relinkCertificate']> {
+  const { changed } = await runScript(access, run, 'relink-certificate.sh', [kept.path, kept.sha256]);
   const sentence = changed
     ? `the kubelet's client certificate on ${run.node} is now a link to ${kept.path}`
     : `the kubelet's client certificate on ${run.node} was already linked`;
@@ -21,18 +21,18 @@ export async function relinkCertificate(
 }
 
 export async function installKubeletCertificate(
-  reach: Reach,
-  input: OwnRequestInput & { uid: string },
-): ReturnType<KubeletActs['installKubeletCertificate']> {
+  access: ClusterAccess,
+  input: ManualCsrInput & { uid: string },
+): ReturnType<KubeletActivities['installKubeletCertificate']> {
   const { node, runId, publicKeySha256, uid } = input;
-  const name = ownRequestName(runId, node);
-  const csr = await withApi(reach, (api) => readCsr(api, name));
+  const name = manualCsrName(runId, node);
+  const csr = await withApi(access, (api) => readCsr(api, name));
   if (!csr) throw failure('PreconditionFailed', `CSR ${name} no longer exists`);
   if (csr.metadata?.uid !== uid)
     throw failure('PreconditionFailed', `CSR ${name} was replaced by another with the same name`);
   const certificate = Buffer.from(csr.status?.certificate ?? '', 'base64').toString('utf8');
   if (certificate === '') throw failure('CsrNotIssued', `CSR ${name} has no certificate`);
-  const { changed } = await runScript(reach, input, 'install-certificate.sh', [publicKeySha256], {
+  const { changed } = await runScript(access, input, 'install-certificate.sh', [publicKeySha256], {
     input: certificate,
   });
   const sentence = `the certificate from CSR ${name} ${changed ? 'is now' : 'was already'} installed for the kubelet on ${node}`;

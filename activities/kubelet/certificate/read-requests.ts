@@ -1,22 +1,22 @@
-import { startByApi } from '../../../domain/cluster/kubelet/clocks.ts';
+import { kubeletStartOnApiClock } from '../../../domain/cluster/kubelet/clocks.ts';
 import { mismatchesOf } from '../../../domain/cluster/kubelet/csr.ts';
 import { type CsrPredicate, nodeCommonName } from '../../../domain/cluster/kubelet/names.ts';
 import type { ClientCsr } from '../../../domain/cluster/observation.ts';
-import type { KubeletActs } from '../../../domain/kubelet-auth-recovery/acts.ts';
+import type { KubeletActivities } from '../../../domain/kubelet-auth-recovery/acts.ts';
 import type { NodeRef } from '../../../domain/run/acts.ts';
 import { parseCsrs } from '../../cluster/parse-objects.ts';
-import { type Reach, withApi } from '../../connections/api/cluster-api.ts';
+import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
 import { listClientCsrs } from '../../connections/objects/reads.ts';
 import { failure } from '../../failure.ts';
-import { lookAtNode } from '../observe-kubelet.ts';
+import { observeNode } from '../observe-kubelet.ts';
 
-export async function listRequests(api: Kubernetes): Promise<ClientCsr[]> {
+export async function listParsedClientCsrs(api: Kubernetes): Promise<ClientCsr[]> {
   return parseCsrs(await listClientCsrs(api));
 }
 
-export async function recordCsrs(reach: Reach, { node }: NodeRef): ReturnType<KubeletActs['recordCsrs']> {
-  const requests = await withApi(reach, listRequests);
+export async function recordCsrs(access: ClusterAccess, { node }: NodeRef): ReturnType<KubeletActivities['recordCsrs']> {
+  const requests = await withApi(access, listParsedClientCsrs);
   const own = requests.filter(({ commonName }) => commonName === nodeCommonName(node));
   return { uids: own.map(({ uid }) => uid), at: new Date().toISOString() };
 }
@@ -26,19 +26,19 @@ export async function recordCsrs(reach: Reach, { node }: NodeRef): ReturnType<Ku
  * ones, the newest cannot be determined.
  */
 export async function noteWaitingRequest(
-  reach: Reach,
+  access: ClusterAccess,
   { node, csr }: NodeRef & { csr: CsrPredicate },
-): ReturnType<KubeletActs['noteWaitingRequest']> {
-  return await withApi(reach, async (api) => {
-    const asked = Date.now();
+): ReturnType<KubeletActivities['noteWaitingRequest']> {
+  return await withApi(access, async (api) => {
+    const requestedAt = Date.now();
     const [{ kubelet }, requests] = await Promise.all([
-      lookAtNode(reach.lane, node, { signal: reach.signal }),
-      listRequests(api),
+      observeNode(access.transport, node, { signal: access.signal }),
+      listParsedClientCsrs(api),
     ]);
     const { startedAt } = kubelet.unit;
     if (startedAt === undefined) throw failure('PreconditionFailed', `the kubelet on ${node} is not running`);
     const own = requests.filter((request) => request.commonName === csr.commonName);
-    const since = startByApi(kubelet, asked + api.clockOffsetMs());
+    const since = kubeletStartOnApiClock(kubelet, requestedAt + api.clockOffsetMs());
     const waiting = own.filter(
       (request) =>
         Date.parse(request.createdAt) >= since &&

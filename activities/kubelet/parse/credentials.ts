@@ -5,7 +5,7 @@ import type {
   KubeletIdentity,
 } from '../../../domain/cluster/observation.ts';
 import { readCertificate } from '../../cluster/parse-certificates.ts';
-import { hash, linesOf, need, type Values } from '../../connections/node/script-values.ts';
+import { hash, linesOf, requireValue, type Values } from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
 
 /**
@@ -17,20 +17,20 @@ export function parseCredentials(
 ): Pick<KubeletEvidence, 'identity' | 'clientFiles' | 'adminKubeconfigs'> {
   return {
     identity: parseIdentity(values),
-    clientFiles: numbered(values, 'client', (field) => parseClientFile(field, need(values, 'nodeTime'))),
+    clientFiles: numbered(values, 'client', (field) => parseClientFile(field, requireValue(values, 'nodeTime'))),
     adminKubeconfigs: numbered(values, 'admin', parseAdminKubeconfig),
   };
 }
 
 function parseIdentity(values: Values): KubeletIdentity {
-  const accepted = answerOf(need(values, 'identity.accepted'));
+  const accepted = parseAccepted(requireValue(values, 'identity.accepted'));
   const detail = redact(values['identity.detail'] ?? '', 200);
   if (accepted !== 'yes') return { accepted, detail };
   const groups = linesOf(values['identity.groups'] ?? '');
   return {
     accepted,
     detail,
-    username: verbatim(need(values, 'identity.username')),
+    username: verbatim(requireValue(values, 'identity.username')),
     groups: groups.map((group) => verbatim(group)),
   };
 }
@@ -63,7 +63,7 @@ function parseClientFile(
     isCurrent: field('current') === 'yes',
     ...(certificate ? { certificate } : {}),
     ...(isExpired ? {} : { keyMatches: field('keyMatches') === 'yes' }),
-    accepted: answerOf(field('accepted')),
+    accepted: parseAccepted(field('accepted')),
   };
 }
 
@@ -85,6 +85,6 @@ function parseAdminKubeconfig(field: (name: string) => string | undefined): Admi
   };
 }
 
-function answerOf(text: string | undefined): KubeletIdentity['accepted'] {
+function parseAccepted(text: string | undefined): KubeletIdentity['accepted'] {
   return text === 'yes' || text === 'rejected' ? text : 'unknown';
 }

@@ -9,20 +9,20 @@ import type {
   Snapshot,
 } from '../../../domain/cluster/observation.ts';
 import { readCertificate } from '../../cluster/parse-certificates.ts';
-import { count, hash, linesOf, need, time, type Values } from '../../connections/node/script-values.ts';
+import { count, hash, linesOf, requireValue, time, type Values } from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
 import { parseCredentials } from './credentials.ts';
 import { parseLog } from './log.ts';
 import { parseManifests } from './manifests.ts';
 import { parseMember } from './member.ts';
-import { parseTraces } from './traces.ts';
+import { parseLeftovers } from './traces.ts';
 
 export interface NodeHealth {
   etcd: Health;
   apiServer: Health;
 }
 
-export interface NodeLook extends NodeHealth {
+export interface NodeObservation extends NodeHealth {
   kubelet: KubeletEvidence;
   /** The etcd member's own view. Older scripts omit this and `snapshot`. */
   member?: MemberView;
@@ -31,25 +31,25 @@ export interface NodeLook extends NodeHealth {
 }
 
 /** Throws an Error that names a missing or invalid key; the entire observation is then discarded. */
-export function parseNodeLook(values: Values): NodeLook {
+export function parseNodeObservation(values: Values): NodeObservation {
   const member = parseMember(values);
   return {
     kubelet: {
-      nodeName: verbatim(need(values, 'nodeName')),
-      nodeTime: time(need(values, 'nodeTime'), 'nodeTime'),
-      unit: parseUnit(need(values, 'unit')),
+      nodeName: verbatim(requireValue(values, 'nodeName')),
+      nodeTime: time(requireValue(values, 'nodeTime'), 'nodeTime'),
+      unit: parseUnit(requireValue(values, 'unit')),
       clientCertificate: parseClientCertificate(values),
       ...parseCredentials(values),
       kubeconfig: parseKubeconfig(values, 'kubeconfig'),
       bootstrap: parseBootstrap(values),
       ...parseLog(values),
       ...parseManifests(values),
-      adminCredentials: shownLines(need(values, 'admin')),
-      temporaryCredentials: shownLines(need(values, 'temporary')),
-      traces: parseTraces(values),
+      adminCredentials: shownLines(requireValue(values, 'admin')),
+      temporaryCredentials: shownLines(requireValue(values, 'temporary')),
+      traces: parseLeftovers(values),
       disk: {
-        freeBytes: count(need(values, 'disk'), 'disk'),
-        writable: need(values, 'diskWritable').trim() === 'yes',
+        freeBytes: count(requireValue(values, 'disk'), 'disk'),
+        writable: requireValue(values, 'diskWritable').trim() === 'yes',
       },
       ...parseHealthz(values['health.kubelet.code'] ?? ''),
       ...parseServing(values['servingPem']),
@@ -67,7 +67,7 @@ export function parseNodeHealth(values: Values): NodeHealth {
   };
 }
 
-function parseSnapshot({ snapshot, snapshotTaken = '', nodeName = '' }: Values): Pick<NodeLook, 'snapshot'> {
+function parseSnapshot({ snapshot, snapshotTaken = '', nodeName = '' }: Values): Pick<NodeObservation, 'snapshot'> {
   if (snapshot === undefined) return {};
   if (snapshot === '') return { snapshot: 'none' };
   if (!/^\d{1,12}$/.test(snapshotTaken)) return {};
@@ -119,19 +119,19 @@ export function parseSystemdTime(text: string): string | undefined {
 }
 
 export function parseClientCertificate(values: Values): ClientCertificate {
-  const state = need(values, 'certState');
+  const state = requireValue(values, 'certState');
   if (state === 'missing') return { state };
   if (state === 'dangling') return { state, target: redact(values['certLink'] ?? '', 300) };
   if (state === 'corrupt') return { state, detail: redact(values['certDetail'] ?? '', 200) };
   if (state !== 'present') throw new Error(`certState: '${redact(state, 40)}' is not a valid state`);
-  const certificate = readCertificate(need(values, 'certPem'));
+  const certificate = readCertificate(requireValue(values, 'certPem'));
   if (!certificate) return { state: 'corrupt', detail: 'the certificate cannot be parsed' };
   return { state, isSymlink: values['certLink'] !== undefined, ...certificate };
 }
 
 function parseKubeconfig(values: Values, prefix: 'kubeconfig' | 'bootstrap'): Kubeconfig {
   const field = (name: string) => values[`${prefix}.${name}`] ?? '';
-  const state = need(values, `${prefix}.state`);
+  const state = requireValue(values, `${prefix}.state`);
   if (state === 'missing') return { state };
   if (state === 'unreadable') return { state, detail: redact(field('detail'), 200) };
   if (state !== 'present') throw new Error(`${prefix}.state: '${redact(state, 40)}' is not a valid state`);
@@ -176,7 +176,7 @@ function credentialOf(
 }
 
 function parseBootstrap(values: Values): BootstrapFile {
-  const accepted = need(values, 'accepted');
+  const accepted = requireValue(values, 'accepted');
   const subject = values['bootstrap.tokenSubject'] ?? '';
   const expires = values['bootstrap.tokenExpires'] ?? '';
   return {
@@ -191,30 +191,30 @@ function parseBootstrap(values: Values): BootstrapFile {
 
 /** Uses OpenShift's readyz sidecar, or etcd's metrics endpoint if there is no sidecar. */
 function parseEtcd(values: Values): Health {
-  const beside = healthOf(values, 'etcd', () => true);
-  if (beside.detail !== 'connection refused') return beside;
+  const sidecar = healthOf(values, 'etcd', () => true);
+  if (sidecar.detail !== 'connection refused') return sidecar;
   return healthOf(values, 'metrics', (body) => /"health"\s*:\s*"true"/.test(body));
 }
 
 /** Parses the HTTP status, and curl's exit code if it failed: `200`, `000 exit 7`. */
-function healthOf(values: Values, name: string, isGood: (body: string) => boolean): Health {
+function healthOf(values: Values, name: string, isHealthy: (body: string) => boolean): Health {
   const body = values[`health.${name}.body`] ?? '';
   const [, status = '', exit] =
-    /^(\d{3})(?: exit (\d+))?\s*$/.exec(need(values, `health.${name}.code`)) ?? [];
-  if (status === '200' && exit === undefined && isGood(body)) return { healthy: true, detail: 'ok' };
+    /^(\d{3})(?: exit (\d+))?\s*$/.exec(requireValue(values, `health.${name}.code`)) ?? [];
+  if (status === '200' && exit === undefined && isHealthy(body)) return { healthy: true, detail: 'ok' };
   return {
     healthy: false,
-    detail: exit === undefined && status !== '' ? refusalOf(status, body) : noAnswer(exit),
+    detail: exit === undefined && status !== '' ? describeHttpError(status, body) : describeCurlError(exit),
   };
 }
 
 /** After 401 or 403 the health is unknown, which counts as unhealthy. */
-function refusalOf(status: string, body: string): string {
+function describeHttpError(status: string, body: string): string {
   if (status === '401' || status === '403') return `HTTP ${status}: responding, but not reporting its health`;
   return redact(`HTTP ${status}: ${body}`, 120);
 }
 
-function noAnswer(exit = '?'): string {
+function describeCurlError(exit = '?'): string {
   if (exit === '7') return 'connection refused';
   return exit === '28' ? 'no response within 3 s' : `curl: exit code ${exit}`;
 }

@@ -1,5 +1,5 @@
 import type { ApiFaults, JournalCounts, KubeletEvidence } from '../../../domain/cluster/observation.ts';
-import { count, linesOf, need, type Values } from '../../connections/node/script-values.ts';
+import { count, linesOf, requireValue, type Values } from '../../connections/node/script-values.ts';
 import { redact } from '../../redact.ts';
 
 const journalNames = [
@@ -21,14 +21,14 @@ const faultNames = ['dns', 'timedOut', 'refused', 'unroutable', 'certificate', '
 /** Parses kubelet log counts computed on the node. Older scripts do not count API faults. */
 export function parseLog(values: Values): Pick<KubeletEvidence, 'journal' | 'apiFaults'> {
   const sent = new Map(
-    linesOf(need(values, 'journal')).map((line) => redact(line, 300).split('=') as [string, string]),
+    linesOf(requireValue(values, 'journal')).map((line) => redact(line, 300).split('=') as [string, string]),
   );
   const counted = (names: readonly string[], prefix = '') =>
     Object.fromEntries(names.map((name) => [name, count(sent.get(`${prefix}${name}`) ?? '0', name)]));
   return {
     journal: {
       ...(values['journalCounted'] === 'yes' ? {} : { incomplete: true as const }),
-      windowMinutes: count(need(values, 'journalWindow'), 'journalWindow'),
+      windowMinutes: count(requireValue(values, 'journalWindow'), 'journalWindow'),
       ...(counted(journalNames) as Omit<JournalCounts, 'windowMinutes' | 'incomplete'>),
     },
     ...(values['faultsCounted'] === 'yes' ? { apiFaults: counted(faultNames, 'api.') as ApiFaults } : {}),

@@ -28,7 +28,7 @@ interface Sandbox {
 export function parseManifests(
   values: Values,
 ): Pick<KubeletEvidence, 'manifests' | 'orphanPods' | 'runtime'> {
-  const runtime = isSilent(values) ? 'silent' : 'answers';
+  const runtime = isRuntimeUnresponsive(values) ? 'silent' : 'answers';
   const sandboxes = runtime === 'silent' ? [] : parseSandboxes(values['pods'], values['podsFailed']);
   const node = values['nodeName'] ?? '';
   const manifests: StaticPodManifest[] = [];
@@ -53,7 +53,7 @@ export function parseManifests(
 }
 
 /** 124 is the exit code of `timeout`. Other errors may come from crictl itself and say nothing about the runtime. */
-function isSilent({ pods, podsFailed = '' }: Values): boolean {
+function isRuntimeUnresponsive({ pods, podsFailed = '' }: Values): boolean {
   return (
     pods === undefined &&
     /^exit code 124:|deadline ?exceeded|connection refused|connect: no such file/i.test(podsFailed)

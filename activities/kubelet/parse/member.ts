@@ -13,13 +13,13 @@ import { redact } from '../../redact.ts';
 export function parseMember(values: Values): MemberView | undefined {
   if (values['member'] === undefined) return undefined;
   const source = `etcd on ${redact(values['nodeName'] ?? '', 253)}`;
-  const ask = <T>(name: string, parse: (said: string) => T): Reading<T> => {
-    const why = refusalOf(values, name);
+  const readResponse = <T>(name: string, parse: (body: string) => T): Reading<T> => {
+    const why = requestError(values, name);
     if (why !== undefined) return unknown(why, source);
     return parsedReading(() => parse(values[`member.${name}.body`] ?? ''), source);
   };
-  const status = ask('status', (said) => parseStatus(`[{"Status":${said}}]`));
-  const members = ask('members', parseMembers);
+  const status = readResponse('status', (body) => parseStatus(`[{"Status":${body}}]`));
+  const members = readResponse('members', parseMembers);
   return {
     self: mapReading<
       { self: { clusterId: string; memberId: string } },
@@ -27,22 +27,22 @@ export function parseMember(values: Values): MemberView | undefined {
     >(status.known ? status : members, ({ self }) => self),
     status: mapReading(status, (value) => value.status),
     members: mapReading(members, (value) => value.members),
-    read: readHealth(values, ask('read', parseRead)),
-    alarms: ask('alarms', parseAlarms),
+    read: readHealth(values, readResponse('read', parseRead)),
+    alarms: readResponse('alarms', parseAlarms),
     reach: unknown('other members are queried only in an etcd observation', source),
   };
 }
 
 /** Returns why the request failed, or undefined if it succeeded. */
-function refusalOf(values: Values, name: string): string | undefined {
+function requestError(values: Values, name: string): string | undefined {
   const [, status = '', exit = ''] = /^(\d{3}) exit (\d+)$/.exec(values[`member.${name}.code`] ?? '') ?? [];
-  if (exit === '0') return status === '200' ? undefined : saidBy(values[`member.${name}.body`] ?? '', status);
+  if (exit === '0') return status === '200' ? undefined : errorMessageIn(values[`member.${name}.body`] ?? '', status);
   if (exit === '') return 'this master has no etcd certificate to authenticate with';
   if (exit === '7') return 'connection refused';
   return exit === '28' ? 'no response within 4 s' : `curl: exit code ${exit}`;
 }
 
-function saidBy(body: string, status: string): string {
+function errorMessageIn(body: string, status: string): string {
   const message = /"message"\s*:\s*"([^"]*)"/.exec(body)?.[1];
   return redact(message ?? `HTTP ${status}: ${body}`, 200);
 }

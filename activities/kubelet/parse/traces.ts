@@ -1,26 +1,26 @@
-import type { KeptOfEtcd, RunOnNode, Traces } from '../../../domain/cluster/observation.ts';
-import { count, linesOf, need, type Values } from '../../connections/node/script-values.ts';
+import type { RetainedEtcdData, RunOnNode, NodeLeftovers } from '../../../domain/cluster/observation.ts';
+import { count, linesOf, requireValue, type Values } from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
 
 const MAX_ROWS = 200;
 
 /** Parses what runs left on the node. Throws if the output is missing, so that it is not mistaken for "nothing". */
-export function parseTraces(values: Values): Traces {
+export function parseLeftovers(values: Values): NodeLeftovers {
   const runs = new Map<string, RunOnNode>();
-  for (const line of rowsOf(need(values, 'runs'))) {
+  for (const line of rowsOf(requireValue(values, 'runs'))) {
     const run = parseRun(line);
     runs.set(run.runId, run);
   }
-  for (const [name = '', path = ''] of rowsOf(need(values, 'halfWritten'))) {
+  for (const [name = '', path = ''] of rowsOf(requireValue(values, 'halfWritten'))) {
     const runId = verbatim(name, 63);
     const run = runs.get(runId) ?? emptyRun(runId);
     run.halfWritten.push(redact(path, 300));
     runs.set(runId, run);
   }
-  const etcd = rowsOf(need(values, 'etcdKept')).map(parseKept);
+  const etcd = rowsOf(requireValue(values, 'etcdKept')).map(parseKept);
   return {
     runs: [...runs.values()],
-    lockHeld: need(values, 'lockHeld') !== 'no',
+    lockHeld: requireValue(values, 'lockHeld') !== 'no',
     ...(etcd.length === 0 ? {} : { etcd }),
   };
 }
@@ -33,7 +33,7 @@ function parseKept([
   changed = '',
   manifest,
   content,
-]: string[]): KeptOfEtcd {
+]: string[]): RetainedEtcdData {
   if (!isKindOfKept(kind)) throw new Error(`etcdKept: '${redact(kind ?? '', 40)}' is not a known kind`);
   if (!/^\d{1,15}$/.test(bytes) || !/^\d{1,12}$/.test(changed))
     throw new Error(`etcdKept: expected numbers, got '${redact(`${bytes} ${changed}`, 60)}'`);
@@ -48,13 +48,13 @@ function parseKept([
   };
 }
 
-function isKindOfKept(kind: string | undefined): kind is KeptOfEtcd['kind'] {
+function isKindOfKept(kind: string | undefined): kind is RetainedEtcdData['kind'] {
   return kind === 'quarantine' || kind === 'snapshot' || kind === 'archive';
 }
 
 function parseRun([
   name = '',
-  word = '',
+  conclusion = '',
   aborted,
   holdsBootstrap,
   restarts,
@@ -63,7 +63,7 @@ function parseRun([
   return {
     ...emptyRun(verbatim(name, 63)),
     hasDirectory: true,
-    ...(word === '' ? {} : { concluded: redact(word, 40) }),
+    ...(conclusion === '' ? {} : { concluded: redact(conclusion, 40) }),
     aborted: aborted === 'yes',
     holdsBootstrap: holdsBootstrap === 'yes',
     restarts: count(restarts ?? '', 'runs'),

@@ -4,8 +4,8 @@ import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { connectFor } from '../../inventory/require-known.ts';
 import { confirmPlan } from '../../people/confirm-plan.ts';
 import type { StatementOptions } from '../../people/options.ts';
-import { noGate, sendMessage, sendTo, voteMessage } from '../../people/send-message.ts';
-import { renderGrave, renderPlanOf } from '../../render/plan.ts';
+import { notWaitingForApproval, sendMessage, sendTo, approvalMessage } from '../../people/send-message.ts';
+import { renderDangerousSteps, renderPlanOf } from '../../render/plan.ts';
 import { renderEnd } from '../../render/run-end.ts';
 import { SHORT_DIGEST } from '../../render/view.ts';
 import { requireOpenRun } from '../../runs/find-run.ts';
@@ -20,7 +20,7 @@ export interface ApproveOptions extends StatementOptions {
   wait?: boolean;
 }
 
-const approval = voteMessage('approve');
+const approval = approvalMessage('approve');
 
 /** With `--from` the plan is unavailable, so this only signs the copied JSON for pasting into the Web UI. */
 export function approvePlan(context: Context, cluster: string, options: ApproveOptions): Promise<ExitCode> {
@@ -33,12 +33,12 @@ async function approve(context: Context, cluster: string, options: ApproveOption
   const gateway = await connectFor(context, cluster);
   const { run, state } = await requireOpenRun(gateway, cluster);
   const { plan, digest, phase } = state;
-  if (phase !== 'waiting-for-approval' || !plan || !digest) throw noGate(state);
+  if (phase !== 'waiting-for-approval' || !plan || !digest) throw notWaitingForApproval(state);
   const view = viewOf(context, gateway, run);
   if (options.digest === undefined) {
     // Also with `-o json`: the approver must see the plan before confirming it.
     if (view.wide) context.io.err(`${renderPlanOf(state, view)}\n\n`);
-    context.io.err(`${renderGrave(state, view)}\n\n`);
+    context.io.err(`${renderDangerousSteps(state, view)}\n\n`);
   }
   const by = state.approvals === 'signed' ? options.by : claimedName(context, options.by);
   await confirmPlan(context, { cluster, risk: riskOf(plan), digest, quoted: options.digest, by });

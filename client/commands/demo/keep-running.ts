@@ -5,9 +5,9 @@ import { sleep } from '../../terminal/interruptible.ts';
 import { FAULT } from './incident.ts';
 import type { Narrator } from './narrator.ts';
 import { STATE_FILE } from './simulated-stage.ts';
-import type { Stage } from './stage.ts';
+import type { DemoEnvironment } from './stage.ts';
 
-export async function keepRunning(context: Context, narrator: Narrator, stage: Stage): Promise<void> {
+export async function keepRunning(context: Context, narrator: Narrator, stage: DemoEnvironment): Promise<void> {
   const { cluster, inventory, temporal, lab } = stage;
   narrator.chapter('Running until you press Ctrl-C');
   narrator.say('To continue in another terminal:');

@@ -9,23 +9,23 @@ export interface Narrator {
   say(sentence: string): void;
   /** Prints preformatted text, such as a table or a report. */
   show(text: string): void;
-  typed(command: string): void;
+  showCommand(command: string): void;
 }
 
 /** Prints the demo's narration. With `-o json` it goes to stderr, so that stdout has only the final result. */
-export function narratorFor(context: Context): Narrator {
+export function createNarrator(context: Context): Narrator {
   const { io } = context;
   const style = styleOf(context);
-  const began = io.now();
+  const startedAt = io.now();
   const print = isText(context) ? io.out : io.err;
   let number = 0;
   return {
     chapter(title) {
       number++;
-      print(`\n${style.bold(`${number}. ${title}`)}  ${style.dim(`at ${elapsed(io.now() - began)}`)}\n`);
+      print(`\n${style.bold(`${number}. ${title}`)}  ${style.dim(`at ${elapsed(io.now() - startedAt)}`)}\n`);
     },
     say: (sentence) => print(`${wrap(sentence, '   ', Math.min(io.columns, 80))}\n`),
     show: (text) => print(`${text.trimEnd()}\n`),
-    typed: (command) => print(`\n   ${style.bold(`$ ${command}`)}\n\n`),
+    showCommand: (command) => print(`\n   ${style.bold(`$ ${command}`)}\n\n`),
   };
 }

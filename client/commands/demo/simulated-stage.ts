@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Stage, type StageOptions, withTemporal } from './stage.ts';
+import { type DemoEnvironment, type DemoEnvironmentOptions, withTemporal } from './stage.ts';
 
 export const STATE_FILE = 'practice.db';
 const CLUSTER = 'simulated-prod';
@@ -12,7 +12,7 @@ const INVENTORY = `clusters:
 `;
 
 /** Runs the demo without a lab: the control plane is simulated in a file, and everything else is real. */
-export function onSimulatedStage<T>(options: StageOptions, play: (stage: Stage) => Promise<T>): Promise<T> {
+export function withSimulatedEnvironment<T>(options: DemoEnvironmentOptions, runScenario: (stage: DemoEnvironment) => Promise<T>): Promise<T> {
   return withTemporal(
     options,
     async (directory) => {
@@ -20,6 +20,6 @@ export function onSimulatedStage<T>(options: StageOptions, play: (stage: Stage) 
       await writeFile(inventory, INVENTORY);
       return { cluster: CLUSTER, inventory };
     },
-    play,
+    runScenario,
   );
 }

@@ -5,44 +5,44 @@ import { cacheDir } from '../../../lab/host/cache.ts';
 import type { Progress } from '../../../lab/host/progress.ts';
 import { type Lab, labDown, labUp, openLab } from '../../../lab/lab.ts';
 import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
-import { type DevPlace, runDev } from '../../../lab/temporal/dev.ts';
+import { type DevServerInfo, runDev } from '../../../lab/temporal/dev.ts';
 import { freePorts } from '../../../lab/temporal/ports.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory } from '../../../worker/config/inventory.ts';
 import { createLogger } from '../../../worker/logger.ts';
 
 /** The demo's control plane, Temporal server and worker. */
-export interface Stage extends Scene {
-  temporal: DevPlace;
+export interface DemoEnvironment extends DemoCluster {
+  temporal: DevServerInfo;
   workerLog: string;
 }
 
 /** The control plane and its inventory. */
-interface Scene {
+interface DemoCluster {
   cluster: string;
   inventory: string;
   /** Absent if the control plane is simulated. */
   lab?: Lab;
   /** The lab was already running before the demo, so it is left running. */
-  borrowed?: boolean;
+  labWasRunning?: boolean;
 }
 
-export interface StageOptions {
+export interface DemoEnvironmentOptions {
   progress: Progress;
   signal: AbortSignal;
   chooseSource?: ChooseSource;
 }
 
 /** Sets up the environment, runs the demo, and always tears down. A lab that was already running is left running. */
-export async function onStage<T>(options: StageOptions, play: (stage: Stage) => Promise<T>): Promise<T> {
+export async function withLabEnvironment<T>(options: DemoEnvironmentOptions, runScenario: (stage: DemoEnvironment) => Promise<T>): Promise<T> {
   const { progress, signal, chooseSource } = options;
   const wasUp = (await openLab()) !== undefined;
   // Build first: it takes twice as long while the masters are running.
   await resolveTemporalBinary({ progress, signal });
   const lab = await labUp({ progress, signal, chooseSource });
   try {
-    const scene = { cluster: lab.name, inventory: lab.inventory, lab, borrowed: wasUp };
-    return await withTemporal(options, async () => scene, play);
+    const demoCluster = { cluster: lab.name, inventory: lab.inventory, lab, labWasRunning: wasUp };
+    return await withTemporal(options, async () => demoCluster, runScenario);
   } finally {
     // Do not pass `signal`: it may already be aborted.
     if (!wasUp) await labDown({ progress });
@@ -51,20 +51,20 @@ export async function onStage<T>(options: StageOptions, play: (stage: Stage) => 
 
 /** `prepareCluster` receives a temporary directory that is removed afterward. */
 export async function withTemporal<T>(
-  { progress, signal }: StageOptions,
-  sceneIn: (directory: string) => Promise<Scene>,
-  play: (stage: Stage) => Promise<T>,
+  { progress, signal }: DemoEnvironmentOptions,
+  prepareCluster: (directory: string) => Promise<DemoCluster>,
+  runScenario: (stage: DemoEnvironment) => Promise<T>,
 ): Promise<T> {
   const parent = join(cacheDir(), 'demo');
   await mkdir(parent, { recursive: true });
   // Use a new directory, so that runs from an earlier demo do not interfere.
   const directory = await mkdtemp(join(parent, 'run-'));
   const workerLog = join(parent, 'worker.log');
-  const scene = await sceneIn(directory);
-  const inventory = await loadInventory(scene.inventory);
+  const demoCluster = await prepareCluster(directory);
+  const inventory = await loadInventory(demoCluster.inventory);
   const [grpc = 0, ui = 0] = await freePorts(2);
   const ended = new AbortController();
-  const ready = Promise.withResolvers<DevPlace>();
+  const ready = Promise.withResolvers<DevServerInfo>();
   const running = runDev({
     inventory,
     activities: createActivities(inventory),
@@ -76,14 +76,14 @@ export async function withTemporal<T>(
     signal: AbortSignal.any([signal, ended.signal]),
     onReady: ready.resolve,
   });
-  const gone = running.then(() => {
+  const workerExited = running.then(() => {
     signal.throwIfAborted();
     throw new Error(`The worker exited unexpectedly. See ${workerLog}.`);
   });
-  gone.catch(() => {});
+  workerExited.catch(() => {});
   try {
-    const temporal = await Promise.race([ready.promise, gone]);
-    return await Promise.race([play({ ...scene, temporal, workerLog }), gone]);
+    const temporal = await Promise.race([ready.promise, workerExited]);
+    return await Promise.race([runScenario({ ...demoCluster, temporal, workerLog }), workerExited]);
   } finally {
     ended.abort();
     await running.catch(() => {});

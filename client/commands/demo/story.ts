@@ -15,12 +15,12 @@ import { chooseSource, type SourceOptions } from '../lab/kubernetes-source.ts';
 import { progressOf, requireLabSupport } from '../lab/lab-work.ts';
 import { breakKubelet, FAULT, NODE, podsOn } from './incident.ts';
 import { keepRunning } from './keep-running.ts';
-import { type Narrator, narratorFor } from './narrator.ts';
+import { type Narrator, createNarrator } from './narrator.ts';
 import { saveReport } from './save-report.ts';
-import { onSimulatedStage } from './simulated-stage.ts';
-import { onStage, type Stage } from './stage.ts';
+import { withSimulatedEnvironment } from './simulated-stage.ts';
+import { withLabEnvironment, type DemoEnvironment } from './stage.ts';
 import { realTexts, simulatedTexts } from './texts.ts';
-import { demoContext, typeCommand } from './type-command.ts';
+import { demoContext, runDemoCommand } from './type-command.ts';
 import { waitForDecision } from './wait-for-decision.ts';
 
 export interface DemoOptions extends SourceOptions {
@@ -34,9 +34,9 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
   const { io } = context;
   const { signal } = io;
   const texts = options.simulated ? simulatedTexts : realTexts;
-  const play = options.simulated ? onSimulatedStage : onStage;
+  const withEnvironment = options.simulated ? withSimulatedEnvironment : withLabEnvironment;
   if (!options.simulated) requireLabSupport('DemoFailed');
-  const narrator = narratorFor(context);
+  const narrator = createNarrator(context);
   narrator.show(`${texts.title}\n`);
   for (const sentence of texts.introduction) narrator.say(sentence);
   const progress = progressOf(context);
@@ -47,12 +47,12 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
   narrator.chapter(texts.opening);
   const source = chooseSource(io, options);
   try {
-    return await play({ progress, signal, chooseSource: source }, async (stage) => {
-      const code = await tellStory(context, options, narrator, stage);
-      if (options.keep) await keepRunning(context, narrator, stage);
+    return await withEnvironment({ progress, signal, chooseSource: source }, async (environment) => {
+      const code = await runScenario(context, options, narrator, environment);
+      if (options.keep) await keepRunning(context, narrator, environment);
       narrator.chapter('Shutting down');
       narrator.say(
-        stage.borrowed
+        environment.labWasRunning
           ? 'Stopping Temporal and the worker. The lab was already running and stays up.'
           : texts.ending,
       );
@@ -70,7 +70,7 @@ export async function demo(context: Context, options: DemoOptions): Promise<Exit
 }
 
 /** The running demo and its own Temporal connection. */
-interface Scene {
+interface DemoSession {
   /** Context for the commands that the demo runs. */
   inner: Context;
   narrator: Narrator;
@@ -78,45 +78,45 @@ interface Scene {
   cluster: string;
 }
 
-async function tellStory(
+async function runScenario(
   context: Context,
   options: DemoOptions,
   narrator: Narrator,
-  stage: Stage,
+  environment: DemoEnvironment,
 ): Promise<ExitCode> {
-  const { cluster, temporal } = stage;
-  const inner = demoContext(context, stage);
+  const { cluster, temporal } = environment;
+  const inner = demoContext(context, environment);
   const gateway = await openGateway({ address: temporal.address, env: inner.io.env });
-  const scene: Scene = { inner, narrator, gateway, cluster };
+  const session: DemoSession = { inner, narrator, gateway, cluster };
   try {
-    await breakKubelet(context, narrator, stage);
-    if (stage.borrowed)
+    await breakKubelet(context, narrator, environment);
+    if (environment.labWasRunning)
       narrator.say(
         `The lab was already running and stays up. If the demo exits early, repair the lab with \`cpr lab heal ${FAULT} ${NODE}\`.`,
       );
     narrator.chapter('Diagnosis: cpr inspects the cluster without changing it');
-    await requireCode(scene, `diagnose ${cluster}`, exitCodes.findings);
+    await runExpecting(session, `diagnose ${cluster}`, exitCodes.findings);
     narrator.chapter('Planning: the recovery makes a plan and waits for approval');
-    await requireCode(scene, `recover ${cluster}`, exitCodes.waiting);
+    await runExpecting(session, `recover ${cluster}`, exitCodes.waiting);
     const run = await gateway.newestRun(cluster);
     if (!run) throw failure('DemoFailed', { what: 'Cannot find the recovery that was just started.' });
     const planned = await gateway.state(run);
-    await decide(scene, options, run, planned);
-    const last = await heal(scene, run, planned);
-    return await conclude(context, scene, stage, run, last);
+    await obtainApproval(session, options, run, planned);
+    const last = await followRecovery(session, run, planned);
+    return await showOutcome(context, session, environment, run, last);
   } finally {
     await gateway.close();
   }
 }
 
-async function requireCode({ inner, narrator }: Scene, line: string, expected: ExitCode): Promise<void> {
-  const code = await typeCommand(inner, narrator, line);
+async function runExpecting({ inner, narrator }: DemoSession, line: string, expected: ExitCode): Promise<void> {
+  const code = await runDemoCommand(inner, narrator, line);
   if (code !== expected)
     throw failure('DemoFailed', { what: `cpr ${line} exited with code ${code} instead of ${expected}.` });
 }
 
-async function decide(scene: Scene, { yes }: DemoOptions, run: RunRef, state: RunState): Promise<void> {
-  const { inner, narrator, gateway, cluster } = scene;
+async function obtainApproval(session: DemoSession, { yes }: DemoOptions, run: RunRef, state: RunState): Promise<void> {
+  const { inner, narrator, gateway, cluster } = session;
   const page = `   ${runPage(gateway.place, run) ?? ''}`;
   narrator.chapter('Approval');
   if (yes) {
@@ -134,22 +134,22 @@ async function decide(scene: Scene, { yes }: DemoOptions, run: RunRef, state: Ru
     narrator.show(page);
   }
   const digest = state.digest?.slice(0, SHORT_DIGEST);
-  await requireCode(scene, `approve ${cluster} --digest ${digest}`, exitCodes.done);
+  await runExpecting(session, `approve ${cluster} --digest ${digest}`, exitCodes.done);
 }
 
-async function heal({ inner, narrator, gateway }: Scene, run: RunRef, from: RunState): Promise<RunState> {
+async function followRecovery({ inner, narrator, gateway }: DemoSession, run: RunRef, from: RunState): Promise<RunState> {
   narrator.chapter('Recovery: each step is verified before the next starts');
-  narrator.typed(`cpr watch ${run.cluster}`);
+  narrator.showCommand(`cpr watch ${run.cluster}`);
   const last = await watchRun(inner, gateway, run, { from, until: ({ phase }) => phase === 'blocked' });
   if (last.outcome) return last;
   const { stepId = '', error = '', errorType } = last.blocked ?? {};
   throw failure('DemoFailed', { what: `Step ${stepId} failed: ${error}`, reason: errorType });
 }
 
-async function conclude(
+async function showOutcome(
   context: Context,
-  { inner, narrator, gateway, cluster }: Scene,
-  { lab, workerLog }: Stage,
+  { inner, narrator, gateway, cluster }: DemoSession,
+  { lab, workerLog }: DemoEnvironment,
   run: RunRef,
   { outcome }: RunState,
 ): Promise<ExitCode> {
@@ -159,7 +159,7 @@ async function conclude(
   if (lab) {
     narrator.say(`Pods that the API server now lists on ${NODE}:`);
     narrator.show(await podsOn(lab));
-  } else await typeCommand(inner, narrator, `diagnose ${cluster}`);
+  } else await runDemoCommand(inner, narrator, `diagnose ${cluster}`);
   narrator.chapter('Incident report');
   const { report } = await gateway.result(run);
   const path = await saveReport(report, new Date(context.io.now()));

@@ -2,10 +2,10 @@ import type { Context } from '../../context.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { isText } from '../../terminal/output.ts';
 import type { Narrator } from './narrator.ts';
-import type { Stage } from './stage.ts';
+import type { DemoEnvironment } from './stage.ts';
 
 /** Context for the commands that the demo runs: it uses the demo's Temporal server and inventory, never the user's. */
-export function demoContext(context: Context, { inventory, temporal }: Stage): Context {
+export function demoContext(context: Context, { inventory, temporal }: DemoEnvironment): Context {
   const { io, options } = context;
   const inherited = Object.entries(io.env).filter(([name]) => !name.startsWith('TEMPORAL_'));
   const env = {
@@ -21,9 +21,9 @@ export function demoContext(context: Context, { inventory, temporal }: Stage): C
   return { ...context, io: { ...io, env, out }, options: { output: 'text', color: options.color } };
 }
 
-export async function typeCommand(inner: Context, narrator: Narrator, line: string): Promise<ExitCode> {
+export async function runDemoCommand(inner: Context, narrator: Narrator, line: string): Promise<ExitCode> {
   const { io, options } = inner;
-  narrator.typed(`cpr ${line}`);
+  narrator.showCommand(`cpr ${line}`);
   const code = await inner.runCommand([...line.split(' '), ...(options.color ? [] : ['--no-color'])], io);
   io.signal.throwIfAborted();
   return code;

@@ -9,7 +9,7 @@ export async function waitForDecision(context: Context, gateway: Gateway, run: R
   const decided = new AbortController();
   const signal = AbortSignal.any([context.io.signal, decided.signal]);
   try {
-    return await Promise.race([keyPressed(context, signal), votedElsewhere(context, gateway, run, signal)]);
+    return await Promise.race([keyPressed(context, signal), respondedElsewhere(context, gateway, run, signal)]);
   } finally {
     decided.abort();
   }
@@ -23,7 +23,7 @@ async function keyPressed({ io }: Context, signal: AbortSignal): Promise<Decisio
   }
 }
 
-async function votedElsewhere(
+async function respondedElsewhere(
   { pollMs }: Context,
   gateway: Gateway,
   run: RunRef,

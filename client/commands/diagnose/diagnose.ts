@@ -33,9 +33,9 @@ export const declareDiagnose: Declare = (parent, withContext) => {
       withContext(async (context, cluster: string, { timeout }: { timeout: number }) => {
         if (isPath(cluster)) {
           const { diagnoseMustGather, renderMustGather } = await import('./must-gather.ts');
-          const seen = await diagnoseMustGather(context, cluster);
-          await printResult(context, { data: seen, text: () => renderMustGather(seen, viewOf(context)) });
-          return exitCodeOf(seen);
+          const diagnosis = await diagnoseMustGather(context, cluster);
+          await printResult(context, { data: diagnosis, text: () => renderMustGather(diagnosis, viewOf(context)) });
+          return exitCodeOf(diagnosis);
         }
         const gateway = await connectFor(context, cluster);
         const result = await showWaiting(context, `Inspecting ${cluster}`, () =>

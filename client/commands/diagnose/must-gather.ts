@@ -1,10 +1,10 @@
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { sentenceCase } from '../../../domain/text.ts';
 import { type Gap, gapsIn } from '../../../must-gather/gaps.ts';
-import { lookAtMustGather } from '../../../must-gather/look.ts';
+import { readMustGather } from '../../../must-gather/look.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { Context } from '../../context.ts';
-import { labelled } from '../../render/labelled.ts';
+import { labeled } from '../../render/labelled.ts';
 import { formatBytes } from '../../render/text.ts';
 import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
@@ -31,12 +31,12 @@ export async function diagnoseMustGather(context: Context, path: string): Promis
     done =
       of === 0 ? `, ${formatBytes(bytes)}` : `, ${Math.floor((bytes / of) * 100)} % of ${formatBytes(of)}`;
   };
-  const look = await showWaiting(
+  const gathered = await showWaiting(
     context,
     () => `Reading ${path}${done}`,
-    () => lookAtMustGather(path, { signal: io.signal, progress }),
+    () => readMustGather(path, { signal: io.signal, progress }),
   );
-  const { observation, open, etcd, damage, bytes } = look;
+  const { observation, open, etcd, damage, bytes } = gathered;
   const findings = diagnose(observation, open, etcd);
   return {
     cluster: observation.cluster,
@@ -44,7 +44,7 @@ export async function diagnoseMustGather(context: Context, path: string): Promis
     healthy: damage.length === 0 && findings.every(({ severity }) => severity === 'info'),
     findings,
     cost: { apiCalls: 0, bytes, milliseconds: Math.max(1, io.now() - since) },
-    mustGather: { path, damage, notKnown: gapsIn(look, findings) },
+    mustGather: { path, damage, notKnown: gapsIn(gathered, findings) },
   };
 }
 
@@ -52,25 +52,25 @@ export function renderMustGather(result: MustGatherResult, view: View): string {
   const { cluster, at, mustGather } = result;
   const { path, damage, notKnown } = mustGather;
   const about = [
-    labelled(
+    labeled(
       'Collected',
       `${formatTime(at, view.now)}${cluster === '' ? '' : `, cluster ${cluster}`}.`,
       view.style,
     ),
-    labelled('Damaged', damageIn(damage, view), view.style),
+    labeled('Damaged', describeDamage(damage, view), view.style),
     ...notKnown
-      .slice(0, view.wide ? undefined : MOST_GAPS)
+      .slice(0, view.wide ? undefined : MAX_GAPS)
       .map(({ what, ask }) =>
-        labelled('Unknown', `${sentenceCase(what)}. To find out, run:`, view.style, [ask]),
+        labeled('Unknown', `${sentenceCase(what)}. To find out, run:`, view.style, [ask]),
       ),
   ].filter((note) => note !== '');
   return `${renderHealth({ ...result, cluster: path }, view)}\n\n${about.join('\n')}`;
 }
 
 /** A longer list would bury the diagnosis. */
-const MOST_GAPS = 2;
+const MAX_GAPS = 2;
 
-function damageIn(damage: string[], { wide }: View): string {
+function describeDamage(damage: string[], { wide }: View): string {
   const [first, ...more] = damage;
   if (first === undefined) return '';
   if (wide) return damage.map((what) => `${what}.`).join(' ');

@@ -7,10 +7,10 @@ import type { View } from '../../render/view.ts';
 export function renderEvidence({ at, cost, findings }: HealthCheckResult, { now, style }: View): string {
   const cut = cost.cutShort === undefined ? '' : ` The observation is incomplete: ${cost.cutShort}.`;
   // A must-gather or a simulated cluster involves no API calls.
-  const asked =
+  const apiUsage =
     cost.apiCalls === 0 ? '' : `: ${plural(cost.apiCalls, 'API call')}, ${formatBytes(cost.bytes)}`;
   return [
-    style.dim(`Observed at ${formatTime(at, now)}${asked}.${cut}`),
+    style.dim(`Observed at ${formatTime(at, now)}${apiUsage}.${cut}`),
     ...findings.map((finding) => renderFinding(finding, style)),
   ].join('\n\n');
 }

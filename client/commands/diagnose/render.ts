@@ -1,34 +1,34 @@
 import { basename } from 'node:path';
 import { chooseRunbook } from '../../../domain/choose-runbook.ts';
-import { isCause, isCausedBy, isMendedBy } from '../../../domain/diagnosis/causes.ts';
+import { isCause, isCausedBy, isFixedBy } from '../../../domain/diagnosis/causes.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { commandOf } from '../../../domain/pages/what-now.ts';
 import { runbookNamed, runbooks } from '../../../domain/runbooks.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import { pausedLine } from '../../render/brake.ts';
-import { labelled } from '../../render/labelled.ts';
+import { labeled } from '../../render/labelled.ts';
 import { oneLine, PAGE_WIDTH, type Style, wrap } from '../../render/text.ts';
 import { withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { renderEvidence } from './render-evidence.ts';
 
 /** For a must-gather, `cluster` is the path. */
-type Shown = HealthCheckResult & { mustGather?: unknown };
+type DisplayedResult = HealthCheckResult & { mustGather?: unknown };
 
 /** Shows the primary cause, its effects and the fix; with `wide`, also the evidence. */
-export function renderHealth(seen: Shown, view: View): string {
-  const result = { ...seen, findings: seen.findings.map((finding) => inLocalTime(finding, view)) };
+export function renderHealth(diagnosis: DisplayedResult, view: View): string {
+  const result = { ...diagnosis, findings: diagnosis.findings.map((finding) => inLocalTime(finding, view)) };
   const causes = result.findings.filter(isCause);
   const notes = causes.filter(({ severity }) => severity === 'info');
   const faults = causes.filter(({ severity }) => severity !== 'info');
-  const first = firstToFix(result, faults);
+  const first = primaryFault(result, faults);
   const others = faults.filter((fault) => fault !== first);
   const blocks = [
     renderHeadline(result, first, view.style),
     first ? renderCause(first, result, view.style) : '',
     first ? renderFix(result, first, view) : '',
     renderOthers(result, others, view.style),
-    notes.map((note) => labelled('Note', note.sentence, view.style, [explain(note)])).join('\n'),
+    notes.map((note) => labeled('Note', note.sentence, view.style, [explain(note)])).join('\n'),
     result.paused ? renderPaused(result, result.paused, view) : '',
     view.wide ? renderEvidence(result, view) : '',
   ];
@@ -42,17 +42,17 @@ function inLocalTime(finding: Finding, { now }: View): Finding {
 
 /** Right-aligns the duration of the diagnosis if there is room. */
 function renderHeadline(
-  { cluster, healthy, cost, mustGather }: Shown,
+  { cluster, healthy, cost, mustGather }: DisplayedResult,
   first: Finding | undefined,
   style: Style,
 ) {
   // No worker was available, or the cluster is not in the worker's inventory.
   if (cost.milliseconds === 0) return style.bold(style.red(`${cluster} could not be inspected`));
   const name = oneLine(mustGather ? basename(cluster) : cluster);
-  const said = oneLine(first ? headlineOf(first) : stateOf(healthy, mustGather !== undefined));
-  const line = `${name}: ${said}`;
+  const summary = oneLine(first ? headlineOf(first) : stateOf(healthy, mustGather !== undefined));
+  const line = `${name}: ${summary}`;
   // After a long name, start a new line instead of splitting the summary.
-  const headline = line.length <= PAGE_WIDTH ? line : `${name}:\n${wrap(said, '  ')}`;
+  const headline = line.length <= PAGE_WIDTH ? line : `${name}:\n${wrap(summary, '  ')}`;
   const took = `${(cost.milliseconds / 1000).toFixed(1)} s`;
   const room = PAGE_WIDTH - headline.length - took.length;
   const painted = style.bold(healthy ? style.green(headline) : style.red(headline));
@@ -69,43 +69,43 @@ function renderCause(first: Finding, { findings }: HealthCheckResult, style: Sty
   const { sentence, consequences = [], working = [] } = first;
   const elsewhere = findings.filter((one) => isCausedBy(one, first));
   return [
-    labelled('Cause', sentence, style),
-    labelled('Effects', sentenceOf([...consequences, ...headlinesOf(elsewhere)], '; '), style),
-    labelled('Ruled out', sentenceOf(working, ', '), style),
+    labeled('Cause', sentence, style),
+    labeled('Effects', joinAsSentence([...consequences, ...headlinesOf(elsewhere)], '; '), style),
+    labeled('Ruled out', joinAsSentence(working, ', '), style),
   ]
     .filter((part) => part !== '')
     .join('\n');
 }
 
-function sentenceOf(parts: readonly string[], between: string): string {
+function joinAsSentence(parts: readonly string[], between: string): string {
   return parts.length === 0 ? '' : `${parts.join(between)}.`;
 }
 
 /** The most severe fault, unless `cpr recover` must fix another fault first. */
-function firstToFix({ findings }: HealthCheckResult, faults: Finding[]): Finding | undefined {
+function primaryFault({ findings }: HealthCheckResult, faults: Finding[]): Finding | undefined {
   const [worst] = faults;
   if (!worst || 'page' in worst.remedy) return worst;
   const chosen = chooseRunbook(findings)?.finding;
   return faults.find((fault) => fault === chosen) ?? worst;
 }
 
-function renderFix(result: Shown, first: Finding, { now, wide, style }: View): string {
+function renderFix(result: DisplayedResult, first: Finding, { now, wide, style }: View): string {
   const { cluster, recovery, notProposed = '' } = result;
   const { remedy } = first;
   return [
     'page' in remedy
-      ? labelled('Fix', 'Manual repair required. For instructions, run:', style, [explain(first)])
-      : labelled(
+      ? labeled('Fix', 'Manual repair required. For instructions, run:', style, [explain(first)])
+      : labeled(
           'Fix',
-          `${remedy.runbook} ${runbookNamed(remedy.runbook)?.does ?? 'fixes this'}. The plan requires approval.`,
+          `${remedy.runbook} ${runbookNamed(remedy.runbook)?.purpose ?? 'fixes this'}. The plan requires approval.`,
           style,
           [commandFor(result, first)],
         ),
     recovery
-      ? labelled('Recovery', withLocalTimes(recovery.sentence, now), style, [`cpr status ${cluster}`])
+      ? labeled('Recovery', withLocalTimes(recovery.sentence, now), style, [`cpr status ${cluster}`])
       : '',
-    labelled('On hold', withLocalTimes(notProposed, now), style),
-    wide ? '' : labelled('Evidence', '', style, [`cpr diagnose ${cluster} -o wide`]),
+    labeled('On hold', withLocalTimes(notProposed, now), style),
+    wide ? '' : labeled('Evidence', '', style, [`cpr diagnose ${cluster} -o wide`]),
   ]
     .filter((part) => part !== '')
     .join('\n');
@@ -121,37 +121,37 @@ function headlinesOf(findings: Finding[]): string[] {
 }
 
 /** The remaining causes, grouped by the suggested command. */
-function renderOthers(result: Shown, others: Finding[], style: Style): string {
-  const ways = Map.groupBy(others, (finding) =>
+function renderOthers(result: DisplayedResult, others: Finding[], style: Style): string {
+  const byCommand = Map.groupBy(others, (finding) =>
     'page' in finding.remedy ? explain(finding) : commandFor(result, finding),
   );
-  return [...ways]
-    .map(([way, findings]) =>
-      labelled('Also', `${sentenceOf(headlinesOf(findings), '; ')}${runbooksFor(findings)}`, style, [way]),
+  return [...byCommand]
+    .map(([command, findings]) =>
+      labeled('Also', `${joinAsSentence(headlinesOf(findings), '; ')}${runbooksFor(findings)}`, style, [command]),
     )
     .join('\n');
 }
 
 function runbooksFor(findings: Finding[]): string {
   const names = runbooks
-    .filter(({ name }) => findings.some((finding) => isMendedBy(name, finding)))
+    .filter(({ name }) => findings.some((finding) => isFixedBy(name, finding)))
     .map(({ name }) => name);
   return names.length > 0 ? ` Next: ${names.join(', then ')}.` : '';
 }
 
 /** Adds `--node` only if there is more than one candidate. */
-function commandFor({ cluster: name, findings, mustGather }: Shown, { node, remedy }: Finding): string {
+function commandFor({ cluster: name, findings, mustGather }: DisplayedResult, { node, remedy }: Finding): string {
   if ('page' in remedy) return '';
   // A must-gather does not record the cluster's inventory name.
   const cluster = mustGather ? '<cluster>' : name;
   const command = commandOf({ runbook: remedy.runbook, cluster });
-  const isSole = findings.every(
+  const isOnlyTarget = findings.every(
     ({ remedy: other }) =>
       'page' in other ||
       commandOf({ runbook: other.runbook, cluster }) !== command ||
       other.target === remedy.target,
   );
-  return `${command}${remedy.target !== node || isSole ? '' : ` --node ${node}`}`;
+  return `${command}${remedy.target !== node || isOnlyTarget ? '' : ` --node ${node}`}`;
 }
 
 function explain({ code }: Finding): string {
@@ -165,8 +165,8 @@ function renderPaused(
 ) {
   const paused = oneLine(pausedLine(brake, view.now)).replace(/^Paused /, '');
   // An unreadable pause state counts as paused, so there may be nothing to resume.
-  if (brake.assumed) return labelled('Paused', `${paused}.`, view.style);
-  return labelled('Paused', `${paused}. No changes are made until recoveries are resumed.`, view.style, [
+  if (brake.assumed) return labeled('Paused', `${paused}.`, view.style);
+  return labeled('Paused', `${paused}. No changes are made until recoveries are resumed.`, view.style, [
     `cpr resume ${cluster} --reason '…'`,
   ]);
 }

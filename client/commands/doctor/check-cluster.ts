@@ -3,7 +3,7 @@ import type { Context } from '../../context.ts';
 import { CommandFailure } from '../../failure.ts';
 import type { Gateway, RunningWorker, ScheduleView } from '../../gateway.ts';
 import { formatDuration } from '../../render/time.ts';
-import { wrongBy } from './check-site.ts';
+import { checkFromError } from './check-site.ts';
 
 /** Longer than the worker needs to check a completely unreachable cluster. */
 const TIMEOUT_MS = 45_000;
@@ -13,11 +13,11 @@ export async function checkCluster(
   context: Context,
   gateway: Gateway,
   cluster: string,
-  runners: RunningWorker[] | undefined,
+  workflowWorkers: RunningWorker[] | undefined,
 ): Promise<Check[]> {
   const [schedule, access] = await Promise.all([
     checkSchedule(context, gateway, cluster),
-    checkWorker(context, gateway, cluster, runners),
+    checkWorker(context, gateway, cluster, workflowWorkers),
   ]);
   return [...access, schedule];
 }
@@ -26,7 +26,7 @@ async function checkWorker(
   { io }: Context,
   { doctor }: Gateway,
   cluster: string,
-  runners: RunningWorker[] | undefined,
+  workflowWorkers: RunningWorker[] | undefined,
 ): Promise<Check[]> {
   try {
     const workers = await doctor.workersOf(cluster);
@@ -36,25 +36,25 @@ async function checkWorker(
     }
     const served = good('worker', `Served by ${workers?.map(({ name }) => name).join(', ') ?? 'a worker'}`);
     // Without a workflow worker, the access check would never start.
-    if (runners?.length === 0) return [served];
+    if (workflowWorkers?.length === 0) return [served];
     return [served, ...(await doctor.checkAccess(cluster, { signal: io.signal, timeoutMs: TIMEOUT_MS }))];
   } catch (error) {
     io.signal.throwIfAborted();
-    return [wrongBy('access', error)];
+    return [checkFromError('access', error)];
   }
 }
 
 async function checkSchedule({ io }: Context, gateway: Gateway, cluster: string): Promise<Check> {
   try {
-    return judgeSchedule(await gateway.schedule.show(cluster), io.now());
+    return evaluateSchedule(await gateway.schedule.show(cluster), io.now());
   } catch (error) {
-    if (!(error instanceof CommandFailure) || error.code !== 'NoSchedule') return wrongBy('schedule', error);
+    if (!(error instanceof CommandFailure) || error.code !== 'NoSchedule') return checkFromError('schedule', error);
     const remedy = `Run \`cpr schedule set ${cluster} --every 5m\` to detect faults and prepare plans automatically.`;
     return warning('schedule', 'No scheduled health check', remedy);
   }
 }
 
-function judgeSchedule({ cluster, everyMs, paused, note, recent, said }: ScheduleView, now: number): Check {
+function evaluateSchedule({ cluster, everyMs, paused, note, recent, said }: ScheduleView, now: number): Check {
   const name = 'schedule';
   const every = `Health check every ${formatDuration(everyMs)}`;
   if (paused) return warning(name, `${every}: paused (${note})`, `Run \`cpr schedule resume ${cluster}\`.`);

@@ -48,12 +48,12 @@ export async function checkServer(context: Context): Promise<CheckedServer> {
     const [checks, workers] = await Promise.all([gateway.doctor.checkTemporal(), gateway.doctor.workers()]);
     return { checks: [...checks, checkWorkers(workers)], gateway, workers };
   } catch (error) {
-    return { checks: [wrongBy('server', error)] };
+    return { checks: [checkFromError('server', error)] };
   }
 }
 
 /** Converts a command failure into a failed check. */
-export function wrongBy(name: string, error: unknown): Check {
+export function checkFromError(name: string, error: unknown): Check {
   const {
     what,
     where,

@@ -24,7 +24,7 @@ function renderCheck({ state, sentence, remedy }: Check, style: Style): string {
 }
 
 /** The overall result, printed last so that it stays on screen. */
-export function renderSum(checks: readonly Check[], named: string | undefined, style: Style): string {
+export function renderSummary(checks: readonly Check[], named: string | undefined, style: Style): string {
   const count = (state: CheckState) => checks.filter((check) => check.state === state).length;
   const [wrong, warnings] = [count('wrong'), count('warning')];
   const again = `\`cpr doctor${named === undefined ? '' : ` ${named}`}\``;

@@ -2,18 +2,18 @@ import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
-import { sideBySide } from '../status/partial-answer.ts';
+import { mapConcurrently } from '../status/partial-answer.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkInventory, checkServer } from './check-site.ts';
-import { type Group, renderSum } from './render.ts';
-import { screenFor } from './screen.ts';
+import { type Group, renderSummary } from './render.ts';
+import { createScreen } from './screen.ts';
 
-const CLUSTERS_AT_ONCE = 16;
+const CLUSTER_CONCURRENCY = 16;
 
 export async function runDoctor(context: Context, named?: string): Promise<ExitCode> {
   const groups: Group[] = [];
   let order: string[] = [];
-  const screen = screenFor(context);
+  const screen = createScreen(context);
   const add = (group: Group) => {
     groups.push(group);
     screen.show(group);
@@ -32,7 +32,7 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
         const waiting = new Set(clusters);
         screen.wait(waiting);
         // Show results as they arrive, so that an unreachable cluster does not delay the others.
-        await sideBySide(clusters, CLUSTERS_AT_ONCE, async (cluster) => {
+        await mapConcurrently(clusters, CLUSTER_CONCURRENCY, async (cluster) => {
           const found = await checkCluster(context, gateway, cluster, workers);
           waiting.delete(cluster);
           add({ title: cluster, cluster, checks: found });
@@ -42,18 +42,18 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
   } finally {
     screen.close();
   }
-  const all = inOrder(groups, order).flatMap(({ cluster, checks }) =>
+  const all = sortGroups(groups, order).flatMap(({ cluster, checks }) =>
     checks.map((check) => ({ ...(cluster === undefined ? {} : { cluster }), ...check })),
   );
   const ready = all.every(({ state }) => state !== 'wrong');
   await printResult(context, {
     data: { ready, checks: all },
-    text: () => renderSum(all, named, styleOf(context)),
+    text: () => renderSummary(all, named, styleOf(context)),
   });
   return ready ? exitCodes.done : exitCodes.findings;
 }
 
 /** Gives machine-readable output a stable order. */
-function inOrder(groups: Group[], clusters: string[]): Group[] {
+function sortGroups(groups: Group[], clusters: string[]): Group[] {
   return groups.toSorted((one, other) => clusters.indexOf(one.title) - clusters.indexOf(other.title));
 }

@@ -11,7 +11,7 @@ export interface Screen {
 }
 
 /** Text output shows each group as soon as it completes; JSON and YAML are printed at the end. */
-export function screenFor(context: Context): Screen {
+export function createScreen(context: Context): Screen {
   const line = liveLine(context.io, isText(context));
   const since = context.io.now();
   let waiting: Iterable<string> = [];

@@ -35,10 +35,10 @@ export const declareExplain: Declare = (parent, withContext) => {
         const found = findTopics(manual, words.join(' '));
         const [first] = found;
         if (!first) throw unknownTopic(manual, words.join(' '));
-        const textIn = (painted: Style) =>
+        const renderWith = (painted: Style) =>
           found.map((topic) => renderTopic(manual, topic, painted)).join('\n\n');
-        const data = { topic: first.name, page: first.page, text: textIn(plain) };
-        await printResult(context, { data, text: () => textIn(style) });
+        const data = { topic: first.name, page: first.page, text: renderWith(plain) };
+        await printResult(context, { data, text: () => renderWith(style) });
         return exitCodes.done;
       }),
     );

@@ -1,7 +1,7 @@
 import { PAGE_WIDTH, type Style, wrapKeepingCode } from '../../render/text.ts';
 
 /** Returns the plain-text replacement for a link that follows `before`, or undefined to keep only the link text. */
-type Link = (target: string, words: string, before: string) => string | undefined;
+type Link = (target: string, linkText: string, before: string) => string | undefined;
 
 /** Renders the Markdown of the project's own pages for a terminal. Other Markdown may not work. */
 export function renderMarkdown(text: string, link: Link, style: Style): string {
@@ -96,7 +96,7 @@ function inline(text: string, link: Link): string {
   return text
     .replace(
       /\[([^\]]*)\]\(([^)]*)\)/g,
-      (_, words: string, target: string, at: number) => link(target, words, text.slice(0, at)) ?? words,
+      (_, linkText: string, target: string, at: number) => link(target, linkText, text.slice(0, at)) ?? linkText,
     )
     .split(/(`[^`]*`)/)
     .map((part, index) =>

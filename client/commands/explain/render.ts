@@ -45,6 +45,6 @@ function renderGroup(title: string, topics: readonly Topic[], style: Style): str
 
 /** The first paragraph: the title of a page, or the description of a command. */
 function summaryOf({ text }: Topic): string {
-  const [begins = ''] = renderMarkdown(text, () => undefined, plain).split('\n\n');
-  return oneLine(begins.replace(/^`cpr [^`]*`:? /, '').replaceAll('`', ''));
+  const [firstParagraph = ''] = renderMarkdown(text, () => undefined, plain).split('\n\n');
+  return oneLine(firstParagraph.replace(/^`cpr [^`]*`:? /, '').replaceAll('`', ''));
 }

@@ -1,9 +1,9 @@
-import type { GatheredLook } from '../../../must-gather/gathered-look.ts';
+import type { GatheredObservation } from '../../../must-gather/gathered-look.ts';
 import { type Declare, durationOption, examples } from '../../declare-command.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { connectFor } from '../../inventory/require-known.ts';
-import { labelled } from '../../render/labelled.ts';
+import { labeled } from '../../render/labelled.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 
@@ -43,12 +43,12 @@ export const declareGather: Declare = (parent, withContext) => {
     .action(
       withContext(async (context, cluster: string, { check, out, timeout }: Options) => {
         const gateway = await connectFor(context, cluster);
-        const look = await showWaiting(context, `Inspecting ${cluster}`, () =>
+        const gathered = await showWaiting(context, `Inspecting ${cluster}`, () =>
           gateway.gather(cluster, { check, timeoutMs: timeout, signal: context.io.signal }),
         );
-        const { at } = look.observation;
+        const { at } = gathered.observation;
         const path = out ?? `must-gather-${cluster}-${at.slice(0, 19).replaceAll(/[-:]/g, '')}Z.tar.gz`;
-        await write(path, look);
+        await write(path, gathered);
         const next = `cpr diagnose ${path.includes('/') ? path : `./${path}`}`;
         await printResult(context, {
           data: { cluster, at, path },
@@ -56,7 +56,7 @@ export const declareGather: Declare = (parent, withContext) => {
             [
               `Saved to ${path}`,
               '',
-              labelled(
+              labeled(
                 'Next',
                 'Attach the output to the ticket. To diagnose it on any machine, run:',
                 styleOf(context),
@@ -69,10 +69,10 @@ export const declareGather: Declare = (parent, withContext) => {
     );
 };
 
-async function write(path: string, look: GatheredLook): Promise<void> {
+async function write(path: string, gathered: GatheredObservation): Promise<void> {
   const { writeMustGather } = await import('../../../must-gather/write/write.ts');
   try {
-    await writeMustGather(look, path);
+    await writeMustGather(gathered, path);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;

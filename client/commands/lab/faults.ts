@@ -107,12 +107,12 @@ async function requireTarget(name: string, argument?: string, option?: string): 
   const node = chooseNode(argument, option);
   const lab = await requireLab();
   requireNode(lab, node);
-  requireFit(lab, node, fault);
+  requireApplicableFault(lab, node, fault);
   return { fault, lab, node };
 }
 
 /** A worker node has a kubelet but no control plane components to break. */
-export function requireFit(
+export function requireApplicableFault(
   { masters, workers }: Pick<Lab, 'masters' | 'workers'>,
   node: string,
   { name, onWorkers }: Pick<Fault, 'name' | 'onWorkers'>,

@@ -1,6 +1,6 @@
 import { messageOf } from '../../../lab/host/message.ts';
 import { type Progress, silentProgress, terminalProgress } from '../../../lab/host/progress.ts';
-import { noLabHere, thisMachine } from '../../../lab/host/requirements.ts';
+import { unsupportedHostReason, thisMachine } from '../../../lab/host/requirements.ts';
 import type { Context, Io } from '../../context.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import { cancelled } from '../../terminal/interruptible.ts';
@@ -8,7 +8,7 @@ import { isText } from '../../terminal/output.ts';
 
 /** Fails fast if this machine cannot run a lab. */
 export function requireLabSupport(code: 'LabFailed' | 'DemoFailed'): void {
-  const what = noLabHere(thisMachine());
+  const what = unsupportedHostReason(thisMachine());
   if (what === undefined) return;
   throw failure(code, {
     what,

@@ -60,7 +60,7 @@ const declareUp: Declare = (lab, withContext) => {
       ),
     )
     .action(
-      withContext(async (context, options: UpCommand) => {
+      withContext(async (context, options: UpCommandOptions) => {
         requireLabSupport('LabFailed');
         requirePlatformFor(options);
         const { labUp } = await import('../../../lab/lab.ts');
@@ -83,13 +83,13 @@ const declareUp: Declare = (lab, withContext) => {
     );
 };
 
-interface UpCommand extends SourceOptions {
+interface UpCommandOptions extends SourceOptions {
   platform?: Platform;
   operator?: EtcdOperator;
   worker?: boolean;
 }
 
-function requirePlatformFor({ platform = 'none', operator }: UpCommand): void {
+function requirePlatformFor({ platform = 'none', operator }: UpCommandOptions): void {
   if (operator === undefined || platform !== 'none') return;
   throw failure('BadUsage', {
     what: '--operator requires --platform: without a platform, the lab has no etcd operator.',

@@ -12,21 +12,21 @@ const kinds: Record<NotifierKind, string> = {
   json: 'JSON webhook',
 };
 
-const nobody = (cluster: string) =>
+const noTargetsMessage = (cluster: string) =>
   `No notification targets are configured for ${cluster}.\n\nSee \`cpr explain notifications\` to set them up.`;
 
 /** `failed` is undefined if Temporal could not be queried. */
 export function renderNotifiers(
   cluster: string,
-  told: readonly KnownNotifier[],
+  notifiers: readonly KnownNotifier[],
   failed: readonly Undelivered[] | undefined,
   now: number,
 ): string {
-  if (told.length === 0) return nobody(cluster);
-  const width = widest(told);
+  if (notifiers.length === 0) return noTargetsMessage(cluster);
+  const width = longestNameLength(notifiers);
   return [
     `Notification targets for ${cluster}:`,
-    ...told.map(({ name, kind }) => `  ${name.padEnd(width)}  ${kinds[kind]}`),
+    ...notifiers.map(({ name, kind }) => `  ${name.padEnd(width)}  ${kinds[kind]}`),
     ...(failed === undefined
       ? ['', 'Delivery status is unknown: cannot query Temporal.', 'Run `cpr doctor` to find out why.']
       : []),
@@ -40,17 +40,17 @@ export function renderNotifiers(
 }
 
 export function renderDeliveries(cluster: string, deliveries: readonly Delivery[], style: Style): string {
-  if (deliveries.length === 0) return nobody(cluster);
-  const width = widest(deliveries);
+  if (deliveries.length === 0) return noTargetsMessage(cluster);
+  const width = longestNameLength(deliveries);
   const failed = deliveries.filter(({ state }) => state === 'failed').length;
   return [
     ...deliveries.map(({ name, kind, state, because }) => {
-      const arrived = state !== 'failed';
-      const mark = arrived ? style.green('✓') : style.red('✗');
-      const said = arrived
+      const delivered = state !== 'failed';
+      const mark = delivered ? style.green('✓') : style.red('✗');
+      const result = delivered
         ? `test notification delivered${kind ? ` (${kinds[kind]})` : ''}`
         : (because ?? '');
-      return wrap(said, ' '.repeat(width + 4), undefined, `${mark} ${name.padEnd(width)}  `);
+      return wrap(result, ' '.repeat(width + 4), undefined, `${mark} ${name.padEnd(width)}  `);
     }),
     '',
     failed === 0
@@ -59,6 +59,6 @@ export function renderDeliveries(cluster: string, deliveries: readonly Delivery[
   ].join('\n');
 }
 
-function widest(named: readonly { name: string }[]): number {
+function longestNameLength(named: readonly { name: string }[]): number {
   return Math.max(...named.map(({ name }) => name.length));
 }

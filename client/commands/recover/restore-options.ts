@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { choicesFault, type RestoreChoices, ways } from '../../../domain/etcd-quorum-restore/choices.ts';
+import { validateRestoreChoices, type RestoreChoices, restoreMethods } from '../../../domain/etcd-quorum-restore/choices.ts';
 import { failure } from '../../failure.ts';
 
 export const restoreRunbook = 'EtcdQuorumRestore';
@@ -14,7 +14,7 @@ export function addRestoreOptions(command: Command): Command {
     .optionsGroup(`Quorum loss options (each selects ${restoreRunbook}):`)
     .option(
       '--way <way>',
-      `Restore method: ${ways.join(', ')} (default: the one with the least data loss); --node selects the source master`,
+      `Restore method: ${restoreMethods.join(', ')} (default: the one with the least data loss); --node selects the source master`,
     )
     .option('--snapshot <path>', 'Snapshot file to restore, located on one of the masters')
     .option(
@@ -46,7 +46,7 @@ export function restoreChoices(options: RestoreChoices & { runbook?: string }): 
   const choices = Object.fromEntries(given);
   const fault =
     runbook === restoreRunbook
-      ? choicesFault(choices, flagOf)
+      ? validateRestoreChoices(choices, flagOf)
       : `${flagOf(first[0])} applies only to ${restoreRunbook}`;
   if (fault === undefined) return choices;
   throw failure('BadUsage', {

@@ -31,8 +31,8 @@ export async function startRecovery(
   const named = restore ? restoreRunbook : options.runbook;
   const runbook = named ?? (await chooseRunbook(context, gateway, cluster, options));
   // The inventory lists only masters. The run itself checks whether a worker node exists.
-  const andNot = named ? '' : ', and no worker node with that name is known to need recovery';
-  if (!runbookNamed(runbook)?.alsoWorkers) await requireKnown(context, cluster, options.node, andNot);
+  const errorSuffix = named ? '' : ', and no worker node with that name is known to need recovery';
+  if (!runbookNamed(runbook)?.includesWorkers) await requireKnown(context, cluster, options.node, errorSuffix);
   if (options.supersede) await supersedeOpenRun(context, gateway, cluster, options);
   else if (restore) await requireNoneOpen(gateway, cluster);
   return startRun(context, runbook, cluster, { ...options, ...(restore && { restore }) });

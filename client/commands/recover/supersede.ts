@@ -2,11 +2,11 @@ import type { AbortRequest, RunState } from '../../../domain/run/run.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
-import { SHORT_EXPIRY_MS, statementTo } from '../../people/statement.ts';
+import { SHORT_EXPIRY_MS, buildStatement } from '../../people/statement.ts';
 import { sleep } from '../../terminal/interruptible.ts';
 import { printNote } from '../../terminal/output.ts';
 
-const ENDS_WITHIN_MS = 10_000;
+const CLOSE_TIMEOUT_MS = 10_000;
 
 /**
  * Ends the open recovery, if any, and waits for it to close. The recovery must be waiting for approval: one that has
@@ -21,31 +21,31 @@ export async function supersedeOpenRun(
   const run = await gateway.newestRun(cluster);
   if (run?.status !== 'RUNNING') return;
   const state = await gateway.state(run);
-  requireAtGate(run, state);
+  requireWaitingForApproval(run, state);
   const options = { by, key, reason, expires: SHORT_EXPIRY_MS };
-  const statement = await statementTo(context, state, { kind: 'supersede' }, options);
+  const statement = await buildStatement(context, state, { kind: 'supersede' }, options);
   const request = { by: '', reason, ...statement } satisfies AbortRequest;
   printNote(context, await gateway.supersede(run, request));
-  await untilEnded(context, gateway, run);
+  await waitUntilClosed(context, gateway, run);
 }
 
-function requireAtGate({ runbook, workflowId, startedAt }: RunSummary, state: RunState): void {
+function requireWaitingForApproval({ runbook, workflowId, startedAt }: RunSummary, state: RunState): void {
   const { phase, cluster, steps } = state;
   if (phase === 'waiting-for-approval') return;
-  const hasActed = steps.some((step) => step.startedAt !== undefined);
+  const hasStartedSteps = steps.some((step) => step.startedAt !== undefined);
   throw failure('CannotSupersede', {
-    what: hasActed
+    what: hasStartedSteps
       ? `${runbook} on ${cluster} has already started its steps (phase: ${phase}). Only a run that is waiting for approval can be superseded.`
       : `${runbook} on ${cluster} is not waiting for approval (phase: ${phase}).`,
     where: `${workflowId}, since ${startedAt.toISOString()}`,
-    next: hasActed
+    next: hasStartedSteps
       ? `Run \`cpr watch ${cluster}\` to follow it, or \`cpr abort ${cluster} --reason '…'\` to roll back its reversible changes.`
       : `Run \`cpr watch ${cluster}\` to follow it, and try again when it is waiting for approval.`,
   });
 }
 
-async function untilEnded(context: Context, gateway: Gateway, run: RunSummary): Promise<void> {
-  const signal = AbortSignal.any([context.io.signal, AbortSignal.timeout(ENDS_WITHIN_MS)]);
+async function waitUntilClosed(context: Context, gateway: Gateway, run: RunSummary): Promise<void> {
+  const signal = AbortSignal.any([context.io.signal, AbortSignal.timeout(CLOSE_TIMEOUT_MS)]);
   while (!signal.aborted) {
     const newest = await gateway.newestRun(run.cluster);
     if (newest?.runId !== run.runId || newest.status !== 'RUNNING') return;

@@ -11,7 +11,7 @@ export function renderSchedule(schedule: ScheduleView, now: number, style: Style
   const lines = [`${style.bold(cluster)}: health check every ${formatDuration(everyMs)}, ${state}`];
   if (note) lines.push(`note   ${oneLine(note)}`);
   lines.push(last ? `last   ${formatTime(last.at, now)} (${formatRelative(last.at, now)})` : 'last   never');
-  if (said) lines.push(...saidLines(said, now));
+  if (said) lines.push(...resultLines(said, now));
   const upcoming = next[0];
   if (!paused && upcoming)
     lines.push(`next   ${formatTime(upcoming, now)} (${formatRelative(upcoming, now)})`);
@@ -19,7 +19,7 @@ export function renderSchedule(schedule: ScheduleView, now: number, style: Style
 }
 
 /** The findings, and the proposed recovery or the reason why none was proposed. */
-function saidLines(
+function resultLines(
   { findings, recovery, notProposed }: NonNullable<ScheduleView['said']>,
   now: number,
 ): string[] {

@@ -1,4 +1,4 @@
-import { isToDo, type Step } from '../../../setup/step.ts';
+import { needsChange, type Step } from '../../../setup/step.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import { cancelled } from '../../terminal/interruptible.ts';
@@ -19,25 +19,25 @@ export async function confirm(context: Context, question: string, yes: boolean |
 }
 
 /** Applies the steps in order. Each is idempotent, so running the command again continues after an interruption. */
-export async function carryOut(context: Context, steps: readonly Step[]): Promise<void> {
+export async function applySteps(context: Context, steps: readonly Step[]): Promise<void> {
   const { signal } = context.io;
-  for (const step of steps.filter(isToDo)) {
-    const carryingOut = async () => {
+  for (const step of steps.filter(needsChange)) {
+    const apply = async () => {
       signal.throwIfAborted();
-      await step.carryOut();
+      await step.apply();
     };
-    await showWaiting(context, `${step.change} ${step.what}`, carryingOut).catch((error: unknown) => {
+    await showWaiting(context, `${step.change} ${step.what}`, apply).catch((error: unknown) => {
       if (!signal.aborted) throw error;
       throw cancelled(
         'Interrupted. No step was left partially applied.',
         'Run the same command again to continue.',
       );
     });
-    printNote(context, `${done[step.change]} ${step.what}`);
+    printNote(context, `${pastTense[step.change]} ${step.what}`);
   }
 }
 
-const done: Record<Step['change'], string> = {
+const pastTense: Record<Step['change'], string> = {
   create: 'Created',
   change: 'Changed',
   remove: 'Removed',

@@ -1,6 +1,6 @@
 import { shortListOf } from '../../../domain/text.ts';
 import type { SetupPlan } from '../../../setup/plan-setup.ts';
-import { isToDo, type Step } from '../../../setup/step.ts';
+import { needsChange, type Step } from '../../../setup/step.ts';
 import { PAGE_WIDTH, plural, type Style, wrap, wrapKeepingCode } from '../../render/text.ts';
 
 export function renderCluster(
@@ -38,7 +38,7 @@ function renderKeys(hostKeys: SetupPlan['hostKeys']): string {
   return [wrapKeepingCode(how), ...rows].join('\n');
 }
 
-const places: [Step['where'], string][] = [
+const sections: [Step['where'], string][] = [
   ['cluster', 'In the cluster'],
   ['host', 'On this machine'],
   ['temporal', 'In Temporal'],
@@ -46,7 +46,7 @@ const places: [Step['where'], string][] = [
 
 /** Lists the steps that differ from the current state, and counts the rest. */
 export function renderSteps(steps: readonly Step[], style: Style): string {
-  const blocks = places.flatMap(([where, title]) => {
+  const blocks = sections.flatMap(([where, title]) => {
     const here = steps.filter((step) => step.where === where);
     if (here.length === 0) return [];
     const same = here.filter(({ change }) => change === 'already so').length;
@@ -74,6 +74,6 @@ export function stepData({ where, what, change, details }: Step) {
 }
 
 export function summary(steps: readonly Step[]): string {
-  const count = steps.filter(isToDo).length;
+  const count = steps.filter(needsChange).length;
   return count === 0 ? 'no changes needed' : `${plural(count, 'change')} made`;
 }

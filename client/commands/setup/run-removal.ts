@@ -1,17 +1,17 @@
 import { type Admin, connectAsAdmin } from '../../../setup/cluster/admin.ts';
 import { readClusters } from '../../../setup/inventory/read-entry.ts';
 import { planLocalRemoval, planObjectRemoval } from '../../../setup/plan-removal.ts';
-import { isToDo, type Step } from '../../../setup/step.ts';
+import { needsChange, type Step } from '../../../setup/step.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
-import { labelled } from '../../render/labelled.ts';
+import { labeled } from '../../render/labelled.ts';
 import { wrap } from '../../render/text.ts';
 import { printNote, printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 import { asFailures } from './as-failure.ts';
-import { carryOut, confirm } from './carry-out.ts';
+import { applySteps, confirm } from './carry-out.ts';
 import { inventoryFor, type SetupOptions } from './options.ts';
 import { renderSteps, stepData, summary } from './render.ts';
 import { refuseWhileOpen, temporalRemoval } from './temporal-steps.ts';
@@ -22,19 +22,19 @@ export function runRemoval(context: Context, cluster: string, options: SetupOpti
     const masters = Object.keys((await readClusters(inventory))[cluster]?.masters ?? {});
     const gateway = await connectOrRefuse(context, cluster);
     await refuseWhileOpen(gateway, cluster, masters);
-    const looking = () => lookInCluster(context, cluster, inventory, options);
-    const found = await showWaiting(context, `finding the resources of ${cluster}`, looking);
+    const inspect = () => findClusterResources(context, cluster, inventory, options);
+    const found = await showWaiting(context, `finding the resources of ${cluster}`, inspect);
     try {
       const schedule = await temporalRemoval(gateway, cluster);
       const rest = [...found.steps, ...(await planLocalRemoval(cluster, inventory))];
       const steps = [...schedule, ...rest];
       const style = styleOf(context);
-      const text = [renderSteps(steps, style), ...(found.unseen ? [wrap(found.unseen)] : [])]
+      const text = [renderSteps(steps, style), ...(found.skipReason ? [wrap(found.skipReason)] : [])]
         .join('\n\n')
         .trim();
       const result = { data: { cluster, steps: steps.map(stepData) } };
-      if (!steps.some(isToDo)) {
-        const first = `Nothing to remove for ${cluster}${found.unseen ? ' outside the cluster' : ''}.`;
+      if (!steps.some(needsChange)) {
+        const first = `Nothing to remove for ${cluster}${found.skipReason ? ' outside the cluster' : ''}.`;
         await printResult(context, { ...result, text: () => `${first}\n${text}`.trim() });
         return exitCodes.done;
       }
@@ -44,39 +44,39 @@ export function runRemoval(context: Context, cluster: string, options: SetupOpti
       }
       printNote(context, `${text}\n`);
       await confirm(context, `Remove the cpr setup for ${cluster}?`, options.yes);
-      await carryOut(context, schedule);
+      await applySteps(context, schedule);
       // The last health check may have started a recovery.
       await refuseWhileOpen(gateway, cluster, masters);
-      await carryOut(context, rest);
-      const next = found.unseen
+      await applySteps(context, rest);
+      const next = found.skipReason
         ? `If the cluster still exists, run \`cpr setup ${cluster} --remove --kubeconfig FILE\` to remove the account and roles.`
         : 'Restart the workers that served this cluster.';
-      const end = [`Removed the cpr setup for ${cluster}: ${summary(steps)}.`, labelled('Next', next, style)];
+      const end = [`Removed the cpr setup for ${cluster}: ${summary(steps)}.`, labeled('Next', next, style)];
       await printResult(context, { ...result, text: () => end.join('\n') });
-      return found.unseen ? exitCodes.findings : exitCodes.done;
+      return found.skipReason ? exitCodes.findings : exitCodes.done;
     } finally {
       found.admin?.api.close();
     }
   });
 }
 
-interface InCluster {
+interface ClusterResources {
   admin?: Admin;
   steps: Step[];
   /** Why the in-cluster resources are not removed. */
-  unseen?: string;
+  skipReason?: string;
 }
 
 /**
  * An explicit kubeconfig must reach the cluster. The default one may point to another cluster, or to one that no
  * longer exists; then only the resources outside the cluster are removed.
  */
-async function lookInCluster(
+async function findClusterResources(
   { io }: Context,
   cluster: string,
   inventory: string,
   options: SetupOptions,
-): Promise<InCluster> {
+): Promise<ClusterResources> {
   let admin: Admin | undefined;
   try {
     admin = await connectAsAdmin({ ...options, env: io.env, signal: io.signal });
@@ -87,7 +87,7 @@ async function lookInCluster(
     if (isNamed || io.signal.aborted) throw error;
     return {
       steps: [],
-      unseen: `The account and its roles remain in the cluster. ${(error as Error).message}`,
+      skipReason: `The account and its roles remain in the cluster. ${(error as Error).message}`,
     };
   }
 }

@@ -1,15 +1,15 @@
 import { connectAsAdmin } from '../../../setup/cluster/admin.ts';
 import { planSetup, type SetupPlan } from '../../../setup/plan-setup.ts';
-import { isToDo, type Step } from '../../../setup/step.ts';
+import { needsChange, type Step } from '../../../setup/step.ts';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { CommandFailure } from '../../failure.ts';
-import { labelled } from '../../render/labelled.ts';
+import { labeled } from '../../render/labelled.ts';
 import { wrapKeepingCode } from '../../render/text.ts';
 import { printNote, printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 import { asFailures } from './as-failure.ts';
-import { carryOut, confirm } from './carry-out.ts';
+import { applySteps, confirm } from './carry-out.ts';
 import { inventoryFor, type SetupOptions } from './options.ts';
 import { renderCluster, renderSteps, stepData, summary } from './render.ts';
 import { temporalSteps } from './temporal-steps.ts';
@@ -22,33 +22,33 @@ export async function runSetup(context: Context, cluster: string, options: Setup
     try {
       const request = { ...options, cluster, inventory, signal };
       const plan = await showWaiting(context, `inspecting ${cluster}`, () => planSetup(admin, request));
-      return await agreeAndDo(context, cluster, options, plan);
+      return await confirmAndApply(context, cluster, options, plan);
     } finally {
       admin.api.close();
     }
   });
 }
 
-async function agreeAndDo(
+async function confirmAndApply(
   context: Context,
   cluster: string,
   options: SetupOptions,
   plan: SetupPlan,
 ): Promise<ExitCode> {
   const style = styleOf(context);
-  const temporal = await inTemporal(() => planTemporal(context, cluster, options.every));
+  const temporal = await tryTemporal(() => planTemporal(context, cluster, options.every));
   const steps = [...plan.steps, ...(temporal.result ?? [])];
   const text = () => `${renderCluster(plan, cluster, style)}\n\n${renderSteps(steps, style)}`;
   if (options.dryRun) {
     const open = [...plan.open, ...temporal.open];
     const data = { ...dataOf(plan, cluster), steps: steps.map(stepData), open };
-    await printResult(context, { data, text: () => [text(), ...open.map(openText)].join('\n\n') });
+    await printResult(context, { data, text: () => [text(), ...open.map(renderProblem)].join('\n\n') });
     return exitCodes.done;
   }
   printNote(context, `${text()}\n`);
-  if (steps.some(isToDo)) await confirm(context, 'Apply these changes?', options.yes);
-  await carryOut(context, plan.steps);
-  const scheduled = await inTemporal(() => carryOut(context, temporal.result ?? []));
+  if (steps.some(needsChange)) await confirm(context, 'Apply these changes?', options.yes);
+  await applySteps(context, plan.steps);
+  const scheduled = await tryTemporal(() => applySteps(context, temporal.result ?? []));
   const open = [...plan.open, ...temporal.open, ...scheduled.open];
   const data = { ...dataOf(plan, cluster), steps: steps.map(stepData), open };
   await printResult(context, { data, text: () => renderEnd(plan, cluster, steps, open, context) });
@@ -60,7 +60,7 @@ async function planTemporal(context: Context, cluster: string, every: number | u
 }
 
 /** Tolerates Temporal failures: the other steps are still useful, and the next run completes the setup. */
-async function inTemporal<T>(work: () => Promise<T>): Promise<{ result?: T; open: string[] }> {
+async function tryTemporal<T>(work: () => Promise<T>): Promise<{ result?: T; open: string[] }> {
   try {
     return { result: await work(), open: [] };
   } catch (error) {
@@ -86,8 +86,8 @@ function renderEnd(
     const first = style.yellow(`Setup of ${cluster} is incomplete.`);
     return [
       first,
-      ...open.map(openText),
-      labelled('Next', `Fix the reported problems, then run \`cpr setup ${cluster}\` again.`, style),
+      ...open.map(renderProblem),
+      labeled('Next', `Fix the reported problems, then run \`cpr setup ${cluster}\` again.`, style),
     ].join('\n');
   }
   const next = [
@@ -106,6 +106,6 @@ function renderEnd(
 const chooseApprovals =
   "Choose an approval mode (see `cpr explain security`) and set `approvals` in the cluster's inventory entry. Until then, cpr can diagnose and plan, but makes no changes.";
 
-function openText(sentence: string): string {
+function renderProblem(sentence: string): string {
   return wrapKeepingCode(sentence, '    ', undefined, '  - ');
 }

@@ -6,7 +6,7 @@ import type { Gateway } from '../../gateway.ts';
 import { formatDuration } from '../../render/time.ts';
 
 /** Same default as `cpr schedule set`. */
-const usualInterval = 5 * 60_000;
+const DEFAULT_INTERVAL_MS = 5 * 60_000;
 
 /** If `every` is undefined, keeps the current interval. */
 export async function temporalSteps(
@@ -16,21 +16,21 @@ export async function temporalSteps(
 ): Promise<Step[]> {
   const missing = await gateway.searchAttributes.missing();
   const before = await intervalOf(gateway, cluster);
-  const wanted = every ?? before ?? usualInterval;
+  const wanted = every ?? before ?? DEFAULT_INTERVAL_MS;
   return [
     {
       where: 'temporal',
       what: 'search attributes',
       change: missing.length === 0 ? 'already so' : 'create',
       details: missing,
-      carryOut: () => gateway.searchAttributes.register(),
+      apply: () => gateway.searchAttributes.register(),
     },
     {
       where: 'temporal',
       what: `health check every ${formatDuration(wanted)}`,
       change: before === wanted ? 'already so' : before === undefined ? 'create' : 'change',
       details: [],
-      carryOut: async () => void (await gateway.schedule.set(cluster, wanted)),
+      apply: async () => void (await gateway.schedule.set(cluster, wanted)),
     },
   ];
 }
@@ -38,7 +38,7 @@ export async function temporalSteps(
 export async function temporalRemoval(gateway: Gateway, cluster: string): Promise<Step[]> {
   if ((await intervalOf(gateway, cluster)) === undefined) return [];
   const carryOut = () => gateway.schedule.remove(cluster);
-  return [{ where: 'temporal', what: 'health check', change: 'remove', details: [], carryOut }];
+  return [{ where: 'temporal', what: 'health check', change: 'remove', details: [], apply: carryOut }];
 }
 
 /** Open workflows still need the credential: an override to revert its setting, a recovery to roll back. */

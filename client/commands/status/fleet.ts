@@ -1,14 +1,14 @@
-import type { BrakeReading } from '../../../domain/people/brake.ts';
+import type { PauseReading } from '../../../domain/people/brake.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { ClusterChecks, Gateway, RunSummary } from '../../gateway.ts';
 import { stateOf } from '../../runs/find-run.ts';
-import { createPartialAnswer, type PartialAnswer, sideBySide } from './partial-answer.ts';
+import { createPartialReader, type PartialReader, mapConcurrently } from './partial-answer.ts';
 
 /** The status of one cluster, as recorded in Temporal. */
 export interface ClusterStatus {
   cluster: string;
-  brake: BrakeReading;
+  brake: PauseReading;
   /** The latest recovery. */
   run?: RunSummary;
   state?: RunState;
@@ -23,29 +23,29 @@ export interface Fleet {
   missing: string[];
 }
 
-const CLUSTERS_AT_ONCE = 16;
-const WITHIN_MS = 20_000;
+const CLUSTER_CONCURRENCY = 16;
+const TIMEOUT_MS = 20_000;
 
 /**
  * Reads the clusters in the inventory, plus those with an open recovery or a schedule. Takes a few calls per cluster,
  * regardless of how many health checks have run.
  */
 export async function readFleet(gateway: Gateway, known: readonly string[]): Promise<Fleet> {
-  const answer = createPartialAnswer(WITHIN_MS);
+  const reader = createPartialReader(TIMEOUT_MS);
   const [open = [], checks = new Map<string, ClusterChecks>()] = await Promise.all([
-    answer.attempt(() => gateway.openRuns()),
-    answer.attempt(() => gateway.checks()),
+    reader.attempt(() => gateway.openRuns()),
+    reader.attempt(() => gateway.checks()),
   ]);
   const scheduled = [...checks].flatMap(([cluster, { schedule }]) => (schedule ? [cluster] : []));
   const names = new Set([...known, ...open.map((run) => run.cluster), ...scheduled]);
-  const clusters = await sideBySide([...names], CLUSTERS_AT_ONCE, (cluster) => {
+  const clusters = await mapConcurrently([...names], CLUSTER_CONCURRENCY, (cluster) => {
     const run = open.find((each) => each.cluster === cluster);
-    return readCluster(gateway, answer, { cluster, run, checks: checks.get(cluster) });
+    return readCluster(gateway, reader, { cluster, run, checks: checks.get(cluster) });
   });
-  return { clusters, missing: answer.missing() };
+  return { clusters, missing: reader.missing() };
 }
 
-interface Listed {
+interface ListedCluster {
   cluster: string;
   run: RunSummary | undefined;
   checks: ClusterChecks | undefined;
@@ -53,13 +53,13 @@ interface Listed {
 
 async function readCluster(
   gateway: Gateway,
-  answer: PartialAnswer,
-  { cluster, run: open, checks }: Listed,
+  reader: PartialReader,
+  { cluster, run: open, checks }: ListedCluster,
 ): Promise<ClusterStatus> {
   const [brake = unread, run, look] = await Promise.all([
-    answer.attempt(() => gateway.brake.read(cluster)),
-    open ?? answer.attempt(() => gateway.newestRun(cluster)),
-    checks && answer.attempt(() => gateway.newestLook(checks)),
+    reader.attempt(() => gateway.brake.read(cluster)),
+    open ?? reader.attempt(() => gateway.newestRun(cluster)),
+    checks && reader.attempt(() => gateway.latestCheckResult(checks)),
   ]);
   // Without a worker the run's details are unavailable; its status line reports that.
   const state = run && (await stateOf(gateway, run).catch(() => undefined));
@@ -73,4 +73,4 @@ async function readCluster(
   };
 }
 
-const unread: BrakeReading = { state: 'unknown', because: 'Temporal did not respond' };
+const unread: PauseReading = { state: 'unknown', because: 'Temporal did not respond' };

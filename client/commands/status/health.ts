@@ -15,18 +15,18 @@ export interface Health {
 export type StatusRow = ClusterStatus & Health;
 
 /** Older results are stale, unless the schedule has a longer interval. */
-const CURRENT_MS = 15 * 60_000;
-const MISSED_LOOKS = 3;
+const STALE_AFTER_MS = 15 * 60_000;
+const MISSED_CHECKS = 3;
 
 export function healthOf(status: ClusterStatus, now: number): Health {
   const { look, schedule } = status;
   if (!look) return unknown(schedule ? 'no check results yet' : 'no health check found');
   // No worker was available, or the cluster is not in the worker's inventory.
   if (look.cost?.milliseconds === 0) return unknown('could not be inspected');
-  const found = foundBy(look);
-  const mended = mendedAfter(look, status);
-  if (mended) return unknown(mended);
-  if (now - Date.parse(look.at) > Math.max(CURRENT_MS, MISSED_LOOKS * (schedule?.everyMs ?? 0)))
+  const found = causeHeadline(look);
+  const recovered = recoveredSinceCheck(look, status);
+  if (recovered) return unknown(recovered);
+  if (now - Date.parse(look.at) > Math.max(STALE_AFTER_MS, MISSED_CHECKS * (schedule?.everyMs ?? 0)))
     return unknown(found === '' ? 'last seen healthy' : `last seen: ${found}`);
   const { since } = look;
   return { health: severityOf(look), headline: found, ...(since === undefined ? {} : { since }) };
@@ -37,17 +37,17 @@ function unknown(headline: string): Health {
 }
 
 /** The root cause rather than its effects. Notes are not faults. */
-function foundBy({ findings }: HealthCheckResult): string {
+function causeHeadline({ findings }: HealthCheckResult): string {
   const faults = findings.filter(({ severity }) => severity !== 'info');
   const first = faults.find(({ cause }) => cause === undefined) ?? faults[0];
   return first ? headlineOf(first) : '';
 }
 
 /** Describes a recovery that has changed the cluster since the health check, if any. */
-function mendedAfter({ at }: HealthCheckResult, { run, state }: ClusterStatus): string | undefined {
+function recoveredSinceCheck({ at }: HealthCheckResult, { run, state }: ClusterStatus): string | undefined {
   const { status, endedAt } = state?.outcome ?? {};
-  const isMended = status === 'healed' || status === 'owed' || status === 'resolved';
-  if (!run || !isMended || Date.parse(endedAt ?? '') < Date.parse(at)) return undefined;
+  const isRecovered = status === 'healed' || status === 'owed' || status === 'resolved';
+  if (!run || !isRecovered || Date.parse(endedAt ?? '') < Date.parse(at)) return undefined;
   return `${run.runbook} finished (${outcomeLabel(status)}); not checked since`;
 }
 
@@ -58,7 +58,7 @@ export function byUrgency(one: StatusRow, other: StatusRow): number {
   return (
     rankOf(one) - rankOf(other) ||
     Number(needsPerson(other)) - Number(needsPerson(one)) ||
-    Number(wasBad(other)) - Number(wasBad(one)) ||
+    Number(wasUnhealthy(other)) - Number(wasUnhealthy(one)) ||
     one.cluster.localeCompare(other.cluster)
   );
 }
@@ -67,7 +67,7 @@ function rankOf({ health, run }: StatusRow): number {
   return run?.status === 'RUNNING' ? 0 : worstFirst.indexOf(health);
 }
 
-function wasBad({ look }: ClusterStatus): boolean {
+function wasUnhealthy({ look }: ClusterStatus): boolean {
   return look !== undefined && severityOf(look) !== 'healthy';
 }
 

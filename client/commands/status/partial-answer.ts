@@ -1,17 +1,17 @@
 import { failure } from '../../failure.ts';
 
 /** Runs concurrent reads that may fail individually, and collects the reasons for the failures. */
-export interface PartialAnswer {
+export interface PartialReader {
   /** Returns undefined if the read fails or the deadline has passed. */
   attempt<T>(read: () => Promise<T>): Promise<T | undefined>;
   /** The distinct failure reasons. Throws if every read failed. */
   missing(): string[];
 }
 
-export function createPartialAnswer(withinMs: number): PartialAnswer {
+export function createPartialReader(withinMs: number): PartialReader {
   const until = performance.now() + withinMs;
   const failures: Error[] = [];
-  let answers = 0;
+  let successes = 0;
   return {
     async attempt(read) {
       try {
@@ -19,9 +19,9 @@ export function createPartialAnswer(withinMs: number): PartialAnswer {
           throw failure('TimedOut', {
             what: `Temporal did not respond to all requests within ${withinMs / 1000} s.`,
           });
-        const answer = await read();
-        answers += 1;
-        return answer;
+        const result = await read();
+        successes += 1;
+        return result;
       } catch (error) {
         failures.push(error instanceof Error ? error : new Error(String(error)));
         return undefined;
@@ -29,23 +29,23 @@ export function createPartialAnswer(withinMs: number): PartialAnswer {
     },
     missing() {
       const [first] = failures;
-      if (first && answers === 0) throw first;
+      if (first && successes === 0) throw first;
       return [...new Set(failures.map(({ message }) => message))];
     },
   };
 }
 
 /** Runs `work` on `width` items at a time: unbounded concurrency would hit Temporal's rate limit. */
-export async function sideBySide<T, R>(
+export async function mapConcurrently<T, R>(
   items: readonly T[],
   width: number,
   work: (item: T) => Promise<R>,
 ): Promise<R[]> {
   const results: R[] = [];
   const left = items.entries();
-  const workOff = async () => {
+  const drain = async () => {
     for (const [index, item] of left) results[index] = await work(item);
   };
-  await Promise.all(Array.from({ length: width }, workOff));
+  await Promise.all(Array.from({ length: width }, drain));
   return results;
 }

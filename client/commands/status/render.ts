@@ -1,4 +1,4 @@
-import type { BrakeReading } from '../../../domain/people/brake.ts';
+import type { PauseReading } from '../../../domain/people/brake.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { currentActivity } from '../../render/new-events.ts';
@@ -8,19 +8,19 @@ import type { View } from '../../render/view.ts';
 import { outcomeLabel } from '../../runs/run-exit-code.ts';
 import { needsPerson, type StatusRow, worstFirst } from './health.ts';
 
-const NOTHING = 'No clusters found: no open recoveries, scheduled checks or inventory entries.';
+const NO_CLUSTERS = 'No clusters found: no open recoveries, scheduled checks or inventory entries.';
 
 /** The cluster name comes last, so that a long name does not shift the other columns. */
 const head = columns('STATE', 'SINCE', 'LAST CHECK');
 
 /** Lists each cluster with its cause and pending action. The summary comes last so that it stays on screen. */
 export function renderFleet(rows: readonly StatusRow[], view: View): string {
-  if (rows.length === 0) return NOTHING;
+  if (rows.length === 0) return NO_CLUSTERS;
   return [`${head}CLUSTER`, ...rows.map((row) => renderRow(row, view)), '', summary(rows)].join('\n');
 }
 
-function columns(state: string, since: string, lastLook: string): string {
-  return `${state.padEnd(10)}${since.padEnd(8)}${lastLook.padEnd(12)}`;
+function columns(state: string, since: string, lastCheck: string): string {
+  return `${state.padEnd(10)}${since.padEnd(8)}${lastCheck.padEnd(12)}`;
 }
 
 function renderRow(row: StatusRow, view: View): string {
@@ -48,12 +48,12 @@ function roughly(ms: number): string {
 }
 
 function paint(health: StatusRow['health'], style: Style): string {
-  const colour = { critical: style.red, warning: style.yellow, unknown: style.yellow, healthy: style.green };
-  return colour[health](health);
+  const colors = { critical: style.red, warning: style.yellow, unknown: style.yellow, healthy: style.green };
+  return colors[health](health);
 }
 
 function detailsOf({ cluster, run, state, brake, schedule, look }: StatusRow, view: View): string[] {
-  const details = [run ? aboutRun(cluster, run, state, view) : '', pausedBy(brake)];
+  const details = [run ? describeRun(cluster, run, state, view) : '', pausedBy(brake)];
   if (schedule?.paused) details.push(`Health checks paused: ${schedule.note}`);
   if (view.wide && look?.notProposed)
     details.push(`No recovery proposed: ${withLocalTimes(look.notProposed, view.now)}`);
@@ -61,7 +61,7 @@ function detailsOf({ cluster, run, state, brake, schedule, look }: StatusRow, vi
   return details.filter((detail) => detail !== '');
 }
 
-function pausedBy(brake: BrakeReading): string {
+function pausedBy(brake: PauseReading): string {
   switch (brake.state) {
     case 'off':
       return '';
@@ -74,15 +74,15 @@ function pausedBy(brake: BrakeReading): string {
   }
 }
 
-function aboutRun(cluster: string, run: RunSummary, state: RunState | undefined, view: View): string {
+function describeRun(cluster: string, run: RunSummary, state: RunState | undefined, view: View): string {
   const isOpen = run.status === 'RUNNING';
-  if (!view.wide) return isOpen ? doing(cluster, state, view) : '';
+  if (!view.wide) return isOpen ? describeOpenRun(cluster, state, view) : '';
   const from = state ? ` for ${state.node ?? cluster}, requested by ${state.requester}` : '';
-  const now = isOpen ? doing(cluster, state, view) : ended(run, state);
+  const now = isOpen ? describeOpenRun(cluster, state, view) : describeClosedRun(run, state);
   return `${now} (${run.runbook}${from}, ${formatRelative(run.startedAt, view.now)})`;
 }
 
-function doing(cluster: string, state: RunState | undefined, view: View): string {
+function describeOpenRun(cluster: string, state: RunState | undefined, view: View): string {
   if (!state) return 'Recovery open; no worker is responding';
   if (state.blocked) return `Step failed: \`cpr status ${cluster}\``;
   if (state.gate && state.phase === 'waiting-for-approval') {
@@ -92,7 +92,7 @@ function doing(cluster: string, state: RunState | undefined, view: View): string
   return `Recovering: ${currentActivity(state, view.now)}`;
 }
 
-function ended({ status }: RunSummary, state: RunState | undefined): string {
+function describeClosedRun({ status }: RunSummary, state: RunState | undefined): string {
   return `Last recovery: ${outcomeLabel(state?.outcome?.status ?? status.toLowerCase())}`;
 }
 
@@ -104,7 +104,7 @@ function summary(rows: readonly StatusRow[]): string {
   });
   const waiting = rows.filter(needsPerson).length;
   const forPerson = waiting === 0 ? '' : ` ${waiting} ${waiting === 1 ? 'needs' : 'need'} your action.`;
-  const isUnseen = rows.some(({ look, schedule }) => !look && !schedule);
-  const hint = isUnseen ? '\nTo schedule health checks: `cpr schedule set <cluster>`' : '';
+  const hasUnchecked = rows.some(({ look, schedule }) => !look && !schedule);
+  const hint = hasUnchecked ? '\nTo schedule health checks: `cpr schedule set <cluster>`' : '';
   return `${plural(rows.length, 'cluster')}: ${counts.join(', ')}.${forPerson}${hint}`;
 }

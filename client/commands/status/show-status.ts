@@ -2,8 +2,8 @@ import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import type { Gateway } from '../../gateway.ts';
 import { connectFor } from '../../inventory/require-known.ts';
-import { renderBrake } from '../../render/brake.ts';
-import { whereOf } from '../../render/place.ts';
+import { renderPauseStatus } from '../../render/brake.ts';
+import { describeTarget } from '../../render/place.ts';
 import { renderRun } from '../../render/run.ts';
 import { requireRun, stateOf } from '../../runs/find-run.ts';
 import { runExitCode } from '../../runs/run-exit-code.ts';
@@ -17,7 +17,7 @@ import { renderFleet } from './render.ts';
 export async function statusOfOne(context: Context, cluster: string): Promise<ExitCode> {
   const gateway = await connectFor(context, cluster);
   const brake = await gateway.brake.read(cluster);
-  const paused = renderBrake(cluster, brake, viewOf(context));
+  const paused = renderPauseStatus(cluster, brake, viewOf(context));
   const { run, state } = await newestState(gateway, cluster).catch((error: unknown) => {
     // A cluster can be paused even if it has no recovery, or no worker can return the recovery's state.
     if (paused !== '' && isText(context)) context.io.out(`${paused}\n`);
@@ -49,7 +49,7 @@ export async function statusOfAll(context: Context): Promise<ExitCode> {
   if (rows.every(({ run, look, schedule }) => !run && !look && !schedule))
     printNote(
       context,
-      `Nothing found in ${whereOf(gateway.place)}.\nUse --profile to select a different server.`,
+      `Nothing found in ${describeTarget(gateway.place)}.\nUse --profile to select a different server.`,
     );
   for (const why of missing) printNote(context, `Results are incomplete: ${why}`);
   return exitCodes.done;

@@ -14,9 +14,9 @@ export async function watchRecovery(context: Context, cluster: string): Promise<
   const run = await requireRun(gateway, cluster);
   const state = await stateOf(gateway, run);
   const view = () => viewOf(context, gateway, run);
-  const atGate = state.phase === 'waiting-for-approval';
+  const isWaitingForApproval = state.phase === 'waiting-for-approval';
   // A terminal shows running steps live instead.
-  if (state.outcome || (isText(context) && (atGate || !context.io.live)))
+  if (state.outcome || (isText(context) && (isWaitingForApproval || !context.io.live)))
     await printItem(context, { data: state, text: () => renderRun(state, view()) });
   if (state.outcome) return runExitCode(state);
   const from = isText(context) ? state : undefined;

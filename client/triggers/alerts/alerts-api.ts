@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { shortListOf } from '../../../domain/text.ts';
 import type { Gateway } from '../../gateway.ts';
-import type { Answer, Api, Call, Desk, Problem } from '../api.ts';
-import { faultIn, refusePlainly } from '../refuse.ts';
-import { belongingOf } from './belonging.ts';
+import type { ApiResponse, Api, ApiRequest, ApiDependencies, Problem } from '../api.ts';
+import { firstValidationError, defaultErrorResponse } from '../refuse.ts';
+import { matchAlerts } from './belonging.ts';
 
 /** The fields used from an Alertmanager webhook payload, version 4. Other fields are allowed. */
 const notification = z.object({
@@ -14,7 +14,7 @@ const notification = z.object({
 });
 
 /** Alertmanager retries a notification only after a 5xx response. */
-const repeatable: readonly Problem[] = ['TooSlow', 'TooMany', 'Unavailable'];
+const retryable: readonly Problem[] = ['TooSlow', 'TooMany', 'Unavailable'];
 
 /**
  * The Alertmanager webhook. An alert does not identify the fault, so it only requests a health check, which proposes
@@ -22,43 +22,43 @@ const repeatable: readonly Problem[] = ['TooSlow', 'TooMany', 'Unavailable'];
  */
 export const alertsApi: Api = {
   owns: (path) => /^\/v1\/alerts\/?$/.test(path),
-  answer: receive,
+  handle: receive,
   refuse,
 };
 
-function refuse(problem: Problem, sentence: string): Answer {
-  const refused = refusePlainly(problem, sentence);
-  return repeatable.includes(problem) ? { ...refused, status: 503 } : refused;
+function refuse(problem: Problem, sentence: string): ApiResponse {
+  const refused = defaultErrorResponse(problem, sentence);
+  return retryable.includes(problem) ? { ...refused, status: 503 } : refused;
 }
 
-async function receive({ method, body, caller }: Call, { clusters, connect }: Desk): Promise<Answer> {
+async function receive({ method, body, caller }: ApiRequest, { clusters, connect }: ApiDependencies): Promise<ApiResponse> {
   if (method !== 'POST')
     return { ...refuse('WrongMethod', 'Alerts must be sent with POST.'), headers: { allow: 'POST' } };
   const read = notification.safeParse(body);
   if (!read.success)
     return refuse(
       'BadRequest',
-      `Not a valid Alertmanager webhook payload (version 4): ${faultIn(read.error)}.`,
+      `Not a valid Alertmanager webhook payload (version 4): ${firstValidationError(read.error)}.`,
     );
-  const { clusters: called, ignored } = belongingOf(read.data.alerts, clusters);
-  const told = await Promise.all(
+  const { clusters: called, ignored } = matchAlerts(read.data.alerts, clusters);
+  const results = await Promise.all(
     [...called].map(async ([cluster, { firing, resolved }]) => {
       const gateway = await connect();
-      if (resolved.length > 0) await tellResolved(gateway, cluster, resolved);
+      if (resolved.length > 0) await notifyOpenRun(gateway, cluster, resolved);
       if (firing.length === 0) return `${shortListOf(resolved)} on ${cluster}: resolved`;
-      const { started } = await gateway.callForCheck(cluster, caller);
+      const { started } = await gateway.requestHealthCheck(cluster, caller);
       return `${shortListOf(firing)} on ${cluster}: ${started ? 'health check started' : 'the running health check will recheck the cluster'}`;
     }),
   );
   const sentences = [
-    ...told,
+    ...results,
     ...new Set(ignored.map(({ alert, because }) => `${alert} was ignored: ${because}`)),
   ];
   const sentence = `${sentences.slice(0, 20).join('. ') || 'The request contained no alerts'}.`;
   return { status: 200, body: { sentence, clusters: [...called.keys()], ignored: ignored.length } };
 }
 
-async function tellResolved(gateway: Gateway, cluster: string, alerts: string[]): Promise<void> {
+async function notifyOpenRun(gateway: Gateway, cluster: string, alerts: string[]): Promise<void> {
   const run = await gateway.newestRun(cluster);
-  if (run?.status === 'RUNNING') await gateway.tellResolved(run, alerts);
+  if (run?.status === 'RUNNING') await gateway.notifyAlertsResolved(run, alerts);
 }

@@ -5,7 +5,7 @@ export interface Alert {
   labels: Record<string, string>;
 }
 
-interface Belonging {
+interface MatchedAlerts {
   /** Alert names by cluster. */
   clusters: Map<string, Record<Alert['status'], string[]>>;
   /** Alerts that match no cluster or several clusters, with the reason. */
@@ -13,21 +13,21 @@ interface Belonging {
 }
 
 /** An alert matches a cluster if it has all of the cluster's `alerts` labels. Ambiguous alerts are ignored. */
-export function belongingOf(
+export function matchAlerts(
   alerts: readonly Alert[],
   configured: Record<string, Pick<ClusterConfig, 'alerts'>>,
-): Belonging {
-  const clusters: Belonging['clusters'] = new Map();
-  const ignored: Belonging['ignored'] = [];
+): MatchedAlerts {
+  const clusters: MatchedAlerts['clusters'] = new Map();
+  const ignored: MatchedAlerts['ignored'] = [];
   for (const { status, labels } of alerts) {
     const alert = (labels['alertname'] ?? 'an unnamed alert').slice(0, 200);
-    const fitting = Object.keys(configured).filter((name) => fits(labels, configured[name]?.alerts));
-    const [cluster] = fitting;
-    if (cluster === undefined || fitting.length > 1) {
+    const matching = Object.keys(configured).filter((name) => matchesLabels(labels, configured[name]?.alerts));
+    const [cluster] = matching;
+    if (cluster === undefined || matching.length > 1) {
       const because =
         cluster === undefined
           ? 'it does not match the `alerts` labels of any cluster'
-          : `its labels match ${fitting.join(' and ')}`;
+          : `its labels match ${matching.join(' and ')}`;
       ignored.push({ alert, because });
       continue;
     }
@@ -38,7 +38,7 @@ export function belongingOf(
   return { clusters, ignored };
 }
 
-function fits(labels: Record<string, string>, wanted: Record<string, string> | undefined): boolean {
+function matchesLabels(labels: Record<string, string>, wanted: Record<string, string> | undefined): boolean {
   const pairs = Object.entries(wanted ?? {});
   return (
     pairs.length > 0 && pairs.every(([name, value]) => Object.hasOwn(labels, name) && labels[name] === value)

@@ -1,59 +1,59 @@
 import { etcdRecovery } from '../../../domain/etcd-recovery/runbook.ts';
 import type { Gateway, StartedRun } from '../../gateway.ts';
 import { wrap } from '../../render/text.ts';
-import type { Answer, Api, Call, Desk } from '../api.ts';
-import { errorAnswer, refuse } from './errors.ts';
+import type { ApiResponse, Api, ApiRequest, ApiDependencies } from '../api.ts';
+import { errorResponse, refuse } from './errors.ts';
 import { refuseTask } from './maintenance-task.ts';
 import { openRecovery, operationOf } from './operation.ts';
-import { isOurs, type Place, placeOf, regionOf, subscriptionOf } from './paths.ts';
-import { type Azure, operationAddress, resourceAnswer } from './resource.ts';
+import { isAdminPath, type AdminRoute, parseRoute, regionOf, subscriptionOf } from './paths.ts';
+import { type Azure, operationUrl, resourceResponse } from './resource.ts';
 
 /** The admin API that Azure Red Hat OpenShift operators use to request an etcd recovery (docs/admin-api.md). */
-export const azureApi: Api = { owns: isOurs, answer, refuse };
+export const azureApi: Api = { owns: isAdminPath, handle: answer, refuse };
 
 /** A cluster that has an Azure resource ID. */
-interface Known {
+interface AzureCluster {
   name: string;
   azure: Azure;
 }
 
-async function answer(call: Call, desk: Desk): Promise<Answer> {
-  const place = placeOf(call.path);
-  if (!place) {
+async function answer(call: ApiRequest, dependencies: ApiDependencies): Promise<ApiResponse> {
+  const route = parseRoute(call.path);
+  if (!route) {
     const message = 'Path not found. See `cpr explain admin-api` for the supported requests.';
-    return errorAnswer(404, 'ResourceNotFound', message, call.path.slice(0, 400));
+    return errorResponse(404, 'ResourceNotFound', message, call.path.slice(0, 400));
   }
   // As in the original API, the path under /admin needs no version.
-  if (place.kind !== 'recovery' && call.query.get('api-version') !== 'admin') {
+  if (route.kind !== 'recovery' && call.query.get('api-version') !== 'admin') {
     const message = 'Add ?api-version=admin to the URL. No other version is supported.';
-    return errorAnswer(400, 'InvalidResourceType', message, 'api-version');
+    return errorResponse(400, 'InvalidResourceType', message, 'api-version');
   }
-  if (place.kind === 'operation')
-    return call.method === 'GET' ? showOperation(place, desk) : wrongMethod(call, 'GET');
-  const cluster = clustersOf(desk).find(({ azure }) => isSame(azure.resourceId, place.resourceId));
+  if (route.kind === 'operation')
+    return call.method === 'GET' ? showOperation(route, dependencies) : wrongMethod(call, 'GET');
+  const cluster = clustersOf(dependencies).find(({ azure }) => isSame(azure.resourceId, route.resourceId));
   if (!cluster) {
     const message =
       'No cluster has this resource ID. Set `azure.resourceId` for the cluster in the inventory.';
-    return errorAnswer(404, 'ResourceNotFound', message, place.resourceId.slice(0, 400));
+    return errorResponse(404, 'ResourceNotFound', message, route.resourceId.slice(0, 400));
   }
-  if (place.kind === 'recovery') return recover(cluster, call, desk);
-  if (call.method === 'GET') return showCluster(cluster, call, await desk.connect());
+  if (route.kind === 'recovery') return recover(cluster, call, dependencies);
+  if (call.method === 'GET') return showCluster(cluster, call, await dependencies.connect());
   if (call.method !== 'PATCH') return wrongMethod(call, 'GET, PATCH');
-  return refuseTask(call.body) ?? patch(cluster, call, await desk.connect());
+  return refuseTask(call.body) ?? patch(cluster, call, await dependencies.connect());
 }
 
-async function patch(cluster: Known, call: Call, gateway: Gateway): Promise<Answer> {
+async function patch(cluster: AzureCluster, call: ApiRequest, gateway: Gateway): Promise<ApiResponse> {
   const run = await start(gateway, cluster, call);
   const recovery = await openRecovery(gateway, run);
-  return resourceAnswer(cluster.azure, call, { provisioningState: 'AdminUpdating', recovery }, run.runId);
+  return resourceResponse(cluster.azure, call, { provisioningState: 'AdminUpdating', recovery }, run.runId);
 }
 
-async function showCluster({ name, azure }: Known, call: Call, gateway: Gateway): Promise<Answer> {
+async function showCluster({ name, azure }: AzureCluster, call: ApiRequest, gateway: Gateway): Promise<ApiResponse> {
   const run = await gateway.newestRun(name);
   if (run?.runbook !== etcdRecovery.name) {
-    if (run?.status !== 'RUNNING') return resourceAnswer(azure, call, { provisioningState: 'Succeeded' });
+    if (run?.status !== 'RUNNING') return resourceResponse(azure, call, { provisioningState: 'Succeeded' });
     const recovery = await openRecovery(gateway, run);
-    return resourceAnswer(azure, call, { provisioningState: 'AdminUpdating', recovery });
+    return resourceResponse(azure, call, { provisioningState: 'AdminUpdating', recovery });
   }
   const { status, error, properties: recovery } = await operationOf(gateway, azure, run);
   const properties = {
@@ -61,57 +61,57 @@ async function showCluster({ name, azure }: Known, call: Call, gateway: Gateway)
     ...(error && { lastAdminUpdateError: `${error.code}: ${error.message}` }),
     recovery,
   };
-  return resourceAnswer(azure, call, properties, run.runId);
+  return resourceResponse(azure, call, properties, run.runId);
 }
 
 /** In the original API this endpoint does the work and returns its log, so the response is meant for people. */
-async function recover(cluster: Known, call: Call, { connect }: Desk): Promise<Answer> {
+async function recover(cluster: AzureCluster, call: ApiRequest, { connect }: ApiDependencies): Promise<ApiResponse> {
   // The original API documents PATCH but implements POST.
   if (call.method !== 'POST' && call.method !== 'PATCH') return wrongMethod(call, 'POST, PATCH');
   const gateway = await connect();
   const run = await start(gateway, cluster, call);
   const { waitsFor = '', next = '', page } = await openRecovery(gateway, run);
-  const begun = run.started
+  const startMessage = run.started
     ? `started: ${run.workflowId}. Nothing is changed until a person approves the plan.`
     : `was already open, and this request joined it: ${run.workflowId}.`;
   const lines = [
-    wrap(`${etcdRecovery.name} on ${cluster.name} ${begun}`),
+    wrap(`${etcdRecovery.name} on ${cluster.name} ${startMessage}`),
     wrap(`Waiting for: ${waitsFor}.`),
     '',
     `  ${next}`,
     ...(page === undefined ? [] : [`  ${page}`]),
     '',
     'Status and outcome:',
-    `  ${operationAddress(cluster.azure, call, run.runId)}`,
+    `  ${operationUrl(cluster.azure, call, run.runId)}`,
   ];
   return { status: 200, body: `${lines.join('\n')}\n` };
 }
 
-function start(gateway: Gateway, { name }: Known, { caller }: Call): Promise<StartedRun> {
+function start(gateway: Gateway, { name }: AzureCluster, { caller }: ApiRequest): Promise<StartedRun> {
   const request = { cluster: name, requester: caller, origin: 'trigger' } as const;
   return gateway.startRecovery(request, etcdRecovery.name);
 }
 
 async function showOperation(
-  { subscription, location, id }: Extract<Place, { kind: 'operation' }>,
-  desk: Desk,
-): Promise<Answer> {
-  const candidates = clustersOf(desk).filter(
+  { subscription, location, id }: Extract<AdminRoute, { kind: 'operation' }>,
+  dependencies: ApiDependencies,
+): Promise<ApiResponse> {
+  const candidates = clustersOf(dependencies).filter(
     ({ azure }) =>
       isSame(subscriptionOf(azure.resourceId), subscription) &&
       regionOf(azure.location) === regionOf(location),
   );
   for (const { name, azure } of candidates) {
-    const gateway = await desk.connect();
+    const gateway = await dependencies.connect();
     const run = await gateway.runWithId(name, id.toLowerCase());
     if (run?.runbook === etcdRecovery.name)
       return { status: 200, body: await operationOf(gateway, azure, run) };
   }
   const message = 'Operation not found in this subscription and location, or no longer retained by Temporal.';
-  return errorAnswer(404, 'ResourceNotFound', message, id.slice(0, 400));
+  return errorResponse(404, 'ResourceNotFound', message, id.slice(0, 400));
 }
 
-function clustersOf({ clusters }: Desk): Known[] {
+function clustersOf({ clusters }: ApiDependencies): AzureCluster[] {
   return Object.entries(clusters).flatMap(([name, { azure }]) => (azure ? [{ name, azure }] : []));
 }
 
@@ -119,10 +119,10 @@ function isSame(one: string, other: string): boolean {
   return one.toLowerCase() === other.toLowerCase();
 }
 
-function wrongMethod({ method, path }: Call, allowed: string): Answer {
+function wrongMethod({ method, path }: ApiRequest, allowed: string): ApiResponse {
   const message = `This path accepts ${allowed}, not ${method}.`;
   return {
-    ...errorAnswer(405, 'RequestNotAllowed', message, path.slice(0, 400)),
+    ...errorResponse(405, 'RequestNotAllowed', message, path.slice(0, 400)),
     headers: { Allow: allowed },
   };
 }

@@ -1,4 +1,4 @@
-import type { Answer, Problem } from '../api.ts';
+import type { ApiResponse, Problem } from '../api.ts';
 
 /** The admin API error codes used here. Clients branch on them. */
 type Code =
@@ -13,7 +13,7 @@ type Code =
   | 'ResourceNotFound'
   | 'ThrottlingLimitExceeded';
 
-export function errorAnswer(status: number, code: Code, message: string, target = ''): Answer {
+export function errorResponse(status: number, code: Code, message: string, target = ''): ApiResponse {
   return { status, body: { error: { code, message, target } } };
 }
 
@@ -30,6 +30,6 @@ const problems: Record<Problem, [status: number, code: Code]> = {
   Unavailable: [503, 'InternalServerError'],
 };
 
-export function refuse(problem: Problem, sentence: string): Answer {
-  return errorAnswer(...problems[problem], sentence);
+export function refuse(problem: Problem, sentence: string): ApiResponse {
+  return errorResponse(...problems[problem], sentence);
 }

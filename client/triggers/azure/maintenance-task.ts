@@ -1,9 +1,9 @@
 import { fieldsOf } from '../../../domain/people/input.ts';
-import type { Answer } from '../api.ts';
-import { errorAnswer } from './errors.ts';
+import type { ApiResponse } from '../api.ts';
+import { errorResponse } from './errors.ts';
 
 /** Tasks that the resource provider handles itself. They must not be mistaken for `EtcdRecovery`. */
-const elsewhere = [
+const providerTasks = [
   'Everything',
   'OperatorUpdate',
   'CertificatesRenewal',
@@ -18,30 +18,30 @@ const target = 'properties.maintenanceTask';
 const expected = 'Send {"properties":{"maintenanceTask":"EtcdRecovery"}}.';
 
 /** Returns undefined if the body requests `EtcdRecovery` and nothing else. */
-export function refuseTask(body: unknown): Answer | undefined {
+export function refuseTask(body: unknown): ApiResponse | undefined {
   const fields = fieldsOf(body);
   if (!fields)
-    return errorAnswer(400, 'InvalidRequestContent', `The request body must be a JSON object. ${expected}`);
+    return errorResponse(400, 'InvalidRequestContent', `The request body must be a JSON object. ${expected}`);
   const { properties = {}, ...others } = fields;
-  const asked = fieldsOf(properties);
-  if (!asked)
-    return errorAnswer(
+  const requested = fieldsOf(properties);
+  if (!requested)
+    return errorResponse(
       400,
       'InvalidRequestContent',
       `The properties field must be an object. ${expected}`,
       'properties',
     );
-  const { maintenanceTask: task, ...more } = asked;
+  const { maintenanceTask: task, ...more } = requested;
   const [other] = [...Object.keys(others), ...Object.keys(more).map((key) => `properties.${key}`)];
   if (other !== undefined) {
     const message = `Only the maintenance task can be set on this server. No action was taken. ${expected}`;
-    return errorAnswer(400, 'PropertyChangeNotAllowed', message, other.slice(0, 200));
+    return errorResponse(400, 'PropertyChangeNotAllowed', message, other.slice(0, 200));
   }
   if (task === 'EtcdRecovery') return undefined;
-  if (typeof task === 'string' && elsewhere.includes(task)) {
+  if (typeof task === 'string' && providerTasks.includes(task)) {
     const message = `${task} must be sent to the resource provider. This server supports only EtcdRecovery.`;
-    return errorAnswer(400, 'RequestNotAllowed', message, target);
+    return errorResponse(400, 'RequestNotAllowed', message, target);
   }
-  const said = task === undefined ? 'No maintenance task specified' : 'Unknown maintenance task';
-  return errorAnswer(400, 'InvalidParameter', `${said}. ${expected}`, target);
+  const problem = task === undefined ? 'No maintenance task specified' : 'Unknown maintenance task';
+  return errorResponse(400, 'InvalidParameter', `${problem}. ${expected}`, target);
 }

@@ -2,7 +2,7 @@ import type { OutcomeStatus } from '../../../domain/run/run.ts';
 import { failureFrom } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
 import { runPage } from '../../runs/run-view.ts';
-import { afterReset } from '../after-reset.ts';
+import { followReset } from '../after-reset.ts';
 import { type Wait, waitOf } from '../wait.ts';
 import { operationPath } from './paths.ts';
 
@@ -37,11 +37,11 @@ const succeeded: OutcomeStatus[] = ['healed', 'resolved'];
 export async function operationOf(
   gateway: Gateway,
   azure: { resourceId: string; location: string },
-  asked: RunSummary,
+  requested: RunSummary,
 ): Promise<Operation> {
-  const { runId, startedAt } = asked;
+  const { runId, startedAt } = requested;
   const common = { id: operationPath(azure, runId), name: runId, startTime: startedAt.toISOString() };
-  const run = await afterReset(gateway, asked);
+  const run = await followReset(gateway, requested);
   // In progress even if it has an outcome: until the run closes, another request would join it.
   if (run.status === 'RUNNING')
     return { ...common, status: 'InProgress', properties: await openRecovery(gateway, run) };

@@ -1,23 +1,23 @@
 /** A parsed admin API path. */
-export type Place =
+export type AdminRoute =
   | { kind: 'cluster' | 'recovery'; resourceId: string }
   | { kind: 'operation'; subscription: string; location: string; id: string };
 
 const provider = 'Microsoft.RedHatOpenShift';
 export const resourceType = `${provider}/openShiftClusters`;
 
-const ours = /^\/(admin|subscriptions)(\/|$)/i;
+const adminPath = /^\/(admin|subscriptions)(\/|$)/i;
 const cluster =
   /^(\/admin)?(\/subscriptions\/[^/]+\/resourceGroups\/[^/]+\/providers\/Microsoft\.RedHatOpenShift\/openShiftClusters\/[^/]+)(\/etcdrecovery)?\/?$/i;
 const operation =
   /^\/subscriptions\/([^/]+)\/providers\/Microsoft\.RedHatOpenShift\/locations\/([^/]+)\/operationsstatus\/([^/]+)\/?$/i;
 
-export function isOurs(path: string): boolean {
-  return ours.test(path);
+export function isAdminPath(path: string): boolean {
+  return adminPath.test(path);
 }
 
 /** Returns undefined for an unknown path. */
-export function placeOf(path: string): Place | undefined {
+export function parseRoute(path: string): AdminRoute | undefined {
   const [, admin, resourceId, recovery] = cluster.exec(path) ?? [];
   // The recovery endpoint exists only under /admin, and is the only endpoint there.
   if (resourceId !== undefined && (admin === undefined) === (recovery === undefined))

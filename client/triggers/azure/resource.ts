@@ -1,6 +1,6 @@
 import { etcdRecovery } from '../../../domain/etcd-recovery/runbook.ts';
 import type { ClusterConfig } from '../../../worker/config/inventory.ts';
-import type { Answer, Call } from '../api.ts';
+import type { ApiResponse, ApiRequest } from '../api.ts';
 import type { Recovery } from './operation.ts';
 import { operationPath, resourceType } from './paths.ts';
 
@@ -15,17 +15,17 @@ interface Properties {
 }
 
 /** `operation` is the ID of the `EtcdRecovery` run that the properties describe. */
-export function resourceAnswer(azure: Azure, call: Call, properties: Properties, operation?: string): Answer {
+export function resourceResponse(azure: Azure, call: ApiRequest, properties: Properties, operation?: string): ApiResponse {
   const { resourceId: id, location } = azure;
   const document = { id, name: id.split('/').at(-1), type: resourceType, location };
   if (operation === undefined) return { status: 200, body: { ...document, properties } };
   return {
     status: 200,
-    headers: { 'Azure-AsyncOperation': operationAddress(azure, call, operation) },
+    headers: { 'Azure-AsyncOperation': operationUrl(azure, call, operation) },
     body: { ...document, properties: { maintenanceTask: etcdRecovery.name, ...properties } },
   };
 }
 
-export function operationAddress(azure: Azure, { base }: Call, id: string): string {
+export function operationUrl(azure: Azure, { base }: ApiRequest, id: string): string {
   return `${base}${operationPath(azure, id)}?api-version=admin`;
 }

@@ -3,7 +3,7 @@ import { recoveries } from '../../../domain/runbooks.ts';
 
 /** Request and response schemas of the recoveries API. The OpenAPI document is generated from them. */
 
-export const recoveryWanted = z
+export const recoveryRequestSchema = z
   .strictObject({
     runbook: z
       .enum(recoveries.map(({ name }) => name))
@@ -14,7 +14,7 @@ export const recoveryWanted = z
   })
   .describe('What to recover. Without a body, the diagnosis determines this.');
 
-export const recoveryTold = z
+export const recoveryResponseSchema = z
   .strictObject({
     id: z.string(),
     cluster: z.string(),
@@ -34,12 +34,12 @@ export const recoveryTold = z
   })
   .describe('A recovery.');
 
-export const recoveriesTold = z.strictObject({
-  recoveries: z.array(recoveryTold).describe('Up to 20 recoveries, newest first.'),
+export const recoveryListSchema = z.strictObject({
+  recoveries: z.array(recoveryResponseSchema).describe('Up to 20 recoveries, newest first.'),
 });
 
-export const refusalTold = z
+export const errorResponseSchema = z
   .strictObject({ error: z.strictObject({ code: z.string(), message: z.string() }) })
   .describe('Why the request failed.');
 
-export type RecoveryTold = z.output<typeof recoveryTold>;
+export type RecoveryResponse = z.output<typeof recoveryResponseSchema>;

@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { version } from '../../installation.ts';
-import { recoveriesTold, recoveryTold, recoveryWanted, refusalTold } from './forms.ts';
+import { recoveryListSchema, recoveryResponseSchema, recoveryRequestSchema, errorResponseSchema } from './forms.ts';
 
 /** Describes the recoveries API in OpenAPI 3.1, which uses JSON Schema. */
 export function describeApi(server: string): object {
   const cluster = parameter('cluster', 'Cluster name from the inventory.');
-  const refused = { default: answer('The request failed.', refusalTold) };
+  const refused = { default: response('The request failed.', errorResponseSchema) };
   return {
     openapi: '3.1.0',
     info: {
@@ -22,18 +22,18 @@ export function describeApi(server: string): object {
         post: {
           operationId: 'startRecovery',
           summary: 'Start a recovery or join the open one',
-          requestBody: { required: false, content: json(recoveryWanted) },
+          requestBody: { required: false, content: json(recoveryRequestSchema) },
           responses: {
-            200: answer('The request joined a recovery that was already open.', recoveryTold),
-            202: answer('The recovery was started.', recoveryTold),
-            409: answer('A different recovery is open.', refusalTold),
+            200: response('The request joined a recovery that was already open.', recoveryResponseSchema),
+            202: response('The recovery was started.', recoveryResponseSchema),
+            409: response('A different recovery is open.', errorResponseSchema),
             ...refused,
           },
         },
         get: {
           operationId: 'listRecoveries',
           summary: 'List the recoveries that Temporal retains',
-          responses: { 200: answer('The recoveries.', recoveriesTold), ...refused },
+          responses: { 200: response('The recoveries.', recoveryListSchema), ...refused },
         },
       },
       '/v1/clusters/{cluster}/recoveries/{id}': {
@@ -44,7 +44,7 @@ export function describeApi(server: string): object {
         get: {
           operationId: 'showRecovery',
           summary: 'Get the status or outcome of a recovery',
-          responses: { 200: answer('The recovery.', recoveryTold), ...refused },
+          responses: { 200: response('The recovery.', recoveryResponseSchema), ...refused },
         },
       },
     },
@@ -61,7 +61,7 @@ function parameter(name: string, description: string): object {
   return { name, in: 'path', required: true, description, schema: { type: 'string' } };
 }
 
-function answer(description: string, schema: z.ZodType): object {
+function response(description: string, schema: z.ZodType): object {
   return { description, content: json(schema) };
 }
 

@@ -3,19 +3,19 @@ import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { recoveries } from '../../../domain/runbooks.ts';
 import type { Gateway, StartedRun } from '../../gateway.ts';
 import { chooseRecovery } from '../../runs/choose-recovery.ts';
-import type { recoveryWanted } from './forms.ts';
+import type { recoveryRequestSchema } from './forms.ts';
 
 /** The client waits for the diagnosis, and most clients time out after 30 seconds. */
 const DIAGNOSIS_TIMEOUT_MS = 20_000;
 
-type Wanted = z.output<typeof recoveryWanted>;
+type RequestBody = z.output<typeof recoveryRequestSchema>;
 
 /** Starts the recovery or joins the open one. Throws `AnotherRecoveryOpen` if a different recovery is open. */
-export async function startWanted(
+export async function startRequestedRecovery(
   gateway: Gateway,
   cluster: string,
   requester: string,
-  { runbook, node, reason }: Wanted,
+  { runbook, node, reason }: RequestBody,
 ): Promise<StartedRun & { runbook: string }> {
   const request: RecoveryRequest = {
     cluster,

@@ -5,26 +5,26 @@ import { CommandFailure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
 import { runPage } from '../../runs/run-view.ts';
 import { waitOf } from '../wait.ts';
-import type { RecoveryTold } from './forms.ts';
+import type { RecoveryResponse } from './forms.ts';
 
 /** The full description of a recovery. If no worker responds, an open recovery is described without its phase. */
-export async function tellRecovery(gateway: Gateway, run: RunSummary, base: string): Promise<RecoveryTold> {
-  const told = tellBriefly(gateway, run, base);
+export async function describeRecovery(gateway: Gateway, run: RunSummary, base: string): Promise<RecoveryResponse> {
+  const summary = summarizeRecovery(gateway, run, base);
   try {
     if (run.status !== 'RUNNING') {
       const { outcome } = await gateway.result(run);
-      return { ...told, status: outcome.status, sentence: outcome.sentence };
+      return { ...summary, status: outcome.status, sentence: outcome.sentence };
     }
     const state = await gateway.state(run);
-    return { ...told, sentence: sentenceOf(state), ...waitOf(run.cluster, state) };
+    return { ...summary, sentence: sentenceOf(state), ...waitOf(run.cluster, state) };
   } catch (error) {
-    if (error instanceof CommandFailure) return told;
+    if (error instanceof CommandFailure) return summary;
     throw error;
   }
 }
 
 /** Uses only the data in Temporal's workflow list. */
-export function tellBriefly({ place }: Gateway, run: RunSummary, base: string): RecoveryTold {
+export function summarizeRecovery({ place }: Gateway, run: RunSummary, base: string): RecoveryResponse {
   const { cluster, runbook, runId, startedAt, closedAt, incident } = run;
   const isOpen = run.status === 'RUNNING';
   const page = runPage(place, run);

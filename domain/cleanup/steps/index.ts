@@ -1,6 +1,6 @@
-import type { CleanupPins } from '../pins.ts';
+import type { CleanupParameters } from '../pins.ts';
 import type { CleanupStep } from '../stage.ts';
-import { putBackLease } from './lease.ts';
+import { revertOverride } from './lease.ts';
 import { concludeRun, replaceBootstrap, restoreBootstrap } from './node.ts';
 import { resumeRemediators } from './pauses.ts';
 
@@ -10,7 +10,7 @@ const verify: CleanupStep = {
   text: ({ cluster, onNode, pins }) =>
     onNode === undefined
       ? {
-          sentence: `Verify that no leftovers remain on ${cluster} from ${tracesOf(pins)}`,
+          sentence: `Verify that no leftovers remain on ${cluster} from ${describeLeftovers(pins)}`,
           proof: 'the objects in the plan are read again and no longer reference a finished run',
         }
       : {
@@ -19,10 +19,10 @@ const verify: CleanupStep = {
         },
   script: 'observe-kubelet.sh',
   verifies: true,
-  act: (stage) => stage.proveClean(),
+  run: (context) => context.verifyClean(),
 };
 
-function tracesOf({ leases, pauses = [] }: CleanupPins): string {
+function describeLeftovers({ leases, pauses = [] }: CleanupParameters): string {
   if (pauses.length === 0) return 'these overrides';
   return leases.length === 0 ? 'these pauses' : 'these overrides and pauses';
 }
@@ -33,7 +33,7 @@ function tracesOf({ leases, pauses = [] }: CleanupPins): string {
  * finished only after its credential is replaced.
  */
 export const cleanupSteps: readonly CleanupStep[] = [
-  putBackLease,
+  revertOverride,
   resumeRemediators,
   restoreBootstrap,
   replaceBootstrap,

@@ -1,18 +1,18 @@
-import { leaseTargets } from '../../lease/lease.ts';
-import type { LeftLease } from '../../lease/left.ts';
-import { leaseAnnotation, pointer } from '../../lease/note.ts';
+import { overrideTargets } from '../../lease/lease.ts';
+import type { LeftoverOverride } from '../../lease/left.ts';
+import { overrideAnnotation, pointer } from '../../lease/note.ts';
 import { excerpt } from '../../text.ts';
-import type { CleanupPins } from '../pins.ts';
+import type { CleanupParameters } from '../pins.ts';
 import type { CleanupStep } from '../stage.ts';
 
-export const putBackLease: CleanupStep = {
+export const revertOverride: CleanupStep = {
   id: 'lease',
   each: ({ pins }) => pins.leases.map(({ lease }) => lease.target),
   title: (_, target) => `Revert the override ${target}`,
   text: ({ cluster, pins }, name) => {
-    const { lease, back } = leaseNamed(pins, name)!;
+    const { lease, back } = findOverride(pins, name)!;
     const { target, id, owner, deadline } = lease;
-    const { object, parent, key, value, meaning } = leaseTargets[target];
+    const { object, parent, key, value, meaning } = overrideTargets[target];
     const holder = `${excerpt(owner.workflow, 120)} (run ${excerpt(owner.run, 60)})`;
     return {
       sentence: `Revert the override of ${key} that a run left on ${cluster}`,
@@ -24,7 +24,7 @@ export const putBackLease: CleanupStep = {
           to: `the state before the override: ${back}`,
         },
         {
-          what: `annotation ${leaseAnnotation} on the same object`,
+          what: `annotation ${overrideAnnotation} on the same object`,
           from: `record of override ${excerpt(id, 60)}`,
           to: 'removed',
         },
@@ -35,15 +35,15 @@ export const putBackLease: CleanupStep = {
     };
   },
   /** Reverts only the approved override. A value set by another override or manually is left unchanged. */
-  act: async (stage, target) => {
-    const left = leaseNamed(stage.plan.pins, target);
-    if (!left) throw stage.fail(`the plan has no override for ${target}`);
-    const { changed, keyRemains, sentence, evidence } = await stage.restoreLease(left.lease);
+  run: async (context, target) => {
+    const left = findOverride(context.plan.pins, target);
+    if (!left) throw context.fail(`the plan has no override for ${target}`);
+    const { changed, keyRemains, sentence, evidence } = await context.restoreLease(left.lease);
     if (!keyRemains) return { changed, sentence };
-    throw stage.fail([sentence, ...evidence].join('; '), 'LeaseForeign');
+    throw context.fail([sentence, ...evidence].join('; '), 'LeaseForeign');
   },
 };
 
-function leaseNamed({ leases }: CleanupPins, target: string): LeftLease | undefined {
+function findOverride({ leases }: CleanupParameters, target: string): LeftoverOverride | undefined {
   return leases.find(({ lease }) => lease.target === target);
 }

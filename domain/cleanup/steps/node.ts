@@ -7,7 +7,7 @@ import {
 } from '../../cluster/kubelet/names.ts';
 import type { RunOnNode } from '../../cluster/observation.ts';
 import type { RunRef } from '../../run/acts.ts';
-import type { CleanupCase, CleanupStage, CleanupStep } from '../stage.ts';
+import type { CleanupPlanInput, CleanupContext, CleanupStep } from '../stage.ts';
 
 /** Steps for leftovers on a node. Each script gets the ID of the original run, to locate that run's backup. */
 
@@ -23,27 +23,27 @@ export const restoreBootstrap: CleanupStep = {
     pins.bootstrap?.aborted
       ? 'Restore the previous bootstrap kubeconfig'
       : 'Replace the temporary bootstrap credential',
-  needed: ({ pins }) => pins.bootstrap?.aborted === true,
+  when: ({ pins }) => pins.bootstrap?.aborted === true,
   text: (found) => {
     const { runId = '' } = found.pins.bootstrap ?? {};
     return {
-      ...credential(found, `the file from ${backupDirectory(runId)}`),
+      ...credentialText(found, `the file from ${backupDirectory(runId)}`),
       sentence: `Restore the previous bootstrap kubeconfig on ${nodeOf(found)} to finish the rollback of aborted run ${runId}`,
       proof: "the file's hash is the same as before that run",
     };
   },
   script: 'restore-kubelet.sh',
-  act: replaceCredential,
+  run: replaceCredential,
 };
 
 export const replaceBootstrap: CleanupStep = {
   ...restoreBootstrap,
-  needed: ({ pins }) => pins.bootstrap?.aborted === false,
+  when: ({ pins }) => pins.bootstrap?.aborted === false,
   text: (found) => {
     const { server = '', caSha256 = '' } = found.pins.bootstrap ?? {};
     const durable = `non-expiring token from secret ${bootstrapNamespace}/${bootstrapSecretName}, server ${server}, CA SHA-256 ${caSha256}`;
     return {
-      ...credential(found, durable),
+      ...credentialText(found, durable),
       sentence: `Replace the temporary bootstrap credential on ${nodeOf(found)} with a long-lived one`,
       proof: 'the API server accepts the new kubeconfig from the node, and its token does not expire',
     };
@@ -52,7 +52,7 @@ export const replaceBootstrap: CleanupStep = {
   alsoRuns: ['read-bootstrap.sh'],
 };
 
-function credential(found: CleanupCase, to: string) {
+function credentialText(found: CleanupPlanInput, to: string) {
   const from = `expiring token for ${bootstrapRequester}, installed by run ${found.pins.bootstrap?.runId}`;
   return {
     changes: [{ what: bootstrapPath, from, to }],
@@ -61,13 +61,13 @@ function credential(found: CleanupCase, to: string) {
   };
 }
 
-function replaceCredential(stage: CleanupStage) {
-  const { bootstrap } = stage.plan.pins;
-  if (!bootstrap) throw stage.fail('the plan specifies no credential');
+function replaceCredential(context: CleanupContext) {
+  const { bootstrap } = context.plan.pins;
+  if (!bootstrap) throw context.fail('the plan specifies no credential');
   const { runId, aborted, server, caSha256 } = bootstrap;
-  const left = inNameOf(stage, runId);
-  if (aborted) return stage.do.restoreKubeletBackup(left);
-  return stage.do.installDurableBootstrap({ ...left, server, caSha256 });
+  const left = runRefFor(context, runId);
+  if (aborted) return context.activities.restoreKubeletBackup(left);
+  return context.activities.installDurableBootstrap({ ...left, server, caSha256 });
 }
 
 export const concludeRun: CleanupStep = {
@@ -76,15 +76,15 @@ export const concludeRun: CleanupStep = {
   title: (_, runId) => `Clean up run ${runId}`,
   text: (found, name) => {
     const run = found.onNode?.runs.find(({ runId }) => runId === name);
-    return concluding(nodeOf(found), run!);
+    return concludeText(nodeOf(found), run!);
   },
   script: 'conclude-run.sh',
-  act: (stage, runId) => stage.do.concludeRun({ ...inNameOf(stage, runId), how: 'cleaned up' }),
+  run: (context, runId) => context.activities.concludeRun({ ...runRefFor(context, runId), how: 'cleaned up' }),
 };
 
-function concluding(node: string, { runId, hasDirectory, concluded, halfWritten }: RunOnNode) {
+function concludeText(node: string, { runId, hasDirectory, concluded, halfWritten }: RunOnNode) {
   const directory = backupDirectory(runId);
-  const swept = halfWritten.map((path) => ({ what: path, from: 'partially written', to: 'removed' }));
+  const removals = halfWritten.map((path) => ({ what: path, from: 'partially written', to: 'removed' }));
   const marked = {
     what: `${directory}/concluded`,
     from: concluded === undefined ? 'absent' : `\`${concluded}\``,
@@ -94,8 +94,8 @@ function concluding(node: string, { runId, hasDirectory, concluded, halfWritten 
     sentence: hasDirectory
       ? `Clean up run ${runId} on ${node}: mark it finished and keep its backup`
       : `Clean up run ${runId} on ${node}: remove the files it was writing when it was killed`,
-    changes: [...swept, ...(hasDirectory ? [marked] : [])],
-    ...(swept.length > 0
+    changes: [...removals, ...(hasDirectory ? [marked] : [])],
+    ...(removals.length > 0
       ? { risk: 'irreversible' as const }
       : { undo: 'not needed: the step only records the outcome of that run' }),
     proof: 'the run directory records the outcome',
@@ -103,10 +103,10 @@ function concluding(node: string, { runId, hasDirectory, concluded, halfWritten 
   };
 }
 
-function nodeOf({ onNode }: CleanupCase): string {
+function nodeOf({ onNode }: CleanupPlanInput): string {
   return onNode?.node ?? '';
 }
 
-function inNameOf({ plan: { cluster, target, pins } }: CleanupStage, runId: string): RunRef {
+function runRefFor({ plan: { cluster, target, pins } }: CleanupContext, runId: string): RunRef {
   return { cluster, node: target, runId, scripts: pins.scripts };
 }

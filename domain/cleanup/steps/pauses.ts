@@ -1,11 +1,11 @@
-import type { ActResult } from '../../run/acts.ts';
+import type { ActivityResult } from '../../run/acts.ts';
 import { remediatorName } from '../../run/remediators/pausing.ts';
 import type { CleanupStep } from '../stage.ts';
 
 export const resumeRemediators: CleanupStep = {
   id: 'resume-remediators',
   title: 'Resume health checks',
-  needed: ({ pins }) => pins.pauses !== undefined,
+  when: ({ pins }) => pins.pauses !== undefined,
   text: ({ cluster, pins: { pauses = [] } }) => ({
     sentence: `Resume health checks that finished runs left paused on ${cluster}`,
     target: cluster,
@@ -18,15 +18,15 @@ export const resumeRemediators: CleanupStep = {
     proof: 'none of the health checks references a finished run',
     skipMeans: 'the masters have no health monitoring until you resume the health checks listed in the plan',
   }),
-  act: async (stage) => {
-    await stage.provePausesDue();
-    const { cluster, pins } = stage.plan;
-    const reports: ActResult[] = [];
+  run: async (context) => {
+    await context.verifySafeToResume();
+    const { cluster, pins } = context.plan;
+    const reports: ActivityResult[] = [];
     // The activity removes only the given run's pause, so call it once per run ID.
     for (const { runs, ...remediator } of pins.pauses ?? [])
       for (const runId of runs)
         reports.push(
-          await stage.do.resumeRemediators({ cluster, pins: { runId, remediators: [remediator] } }),
+          await context.activities.resumeRemediators({ cluster, pins: { runId, remediators: [remediator] } }),
         );
     return {
       changed: reports.some(({ changed }) => changed),

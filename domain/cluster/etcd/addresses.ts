@@ -33,7 +33,7 @@ export function peerUrl(address: string): string {
  * The node address that replaces `old`: the first of the same family. On a dual-stack cluster the member never used
  * the other family, and treating that as an address change would mark every healthy master as broken.
  */
-export function successorOf(old: string, addresses: string[]): string | undefined {
+export function replacementAddress(old: string, addresses: string[]): string | undefined {
   const hosts = addresses.map(canonicalHost);
   return hosts.find((host) => isV6(host) === isV6(canonicalHost(old))) ?? hosts[0];
 }

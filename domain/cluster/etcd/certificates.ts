@@ -29,14 +29,14 @@ export function certificateFaults(
   return [...faultsIn(seen.secrets, 'secret'), ...faultsIn(seen.inAllCerts, 'all-certs')];
 }
 
-interface Judging {
+interface CheckOptions {
   where: CertificateFault['where'];
   addresses: string[];
   at: string;
 }
 
-function faultOf(name: string, found: CertificateFacts[], judging: Judging): CertificateFault | undefined {
-  const { where, addresses, at } = judging;
+function faultOf(name: string, found: CertificateFacts[], options: CheckOptions): CertificateFault | undefined {
+  const { where, addresses, at } = options;
   const certificate = found.find((one) => one.name === name) ?? { name, state: 'missing' as const };
   const place = where === 'secret' ? `secret ${name}` : `${name} in ${allCertsSecret}`;
   const fault = (kind: CertificateFault['kind'], what: string): CertificateFault => ({
@@ -46,9 +46,9 @@ function faultOf(name: string, found: CertificateFacts[], judging: Judging): Cer
     fact: `${place} ${what}`,
   });
   if (certificate.state !== 'present') return fault(certificate.state, `is ${certificate.state}`);
-  const lacking = addresses.filter((address) => !includesHost(certificate.addresses, address));
-  if (lacking.length > 0) {
-    return fault('stale', `covers ${certificate.addresses.join(', ')}, but not ${lacking.join(', ')}`);
+  const uncovered = addresses.filter((address) => !includesHost(certificate.addresses, address));
+  if (uncovered.length > 0) {
+    return fault('stale', `covers ${certificate.addresses.join(', ')}, but not ${uncovered.join(', ')}`);
   }
   const valid =
     Date.parse(certificate.notBefore) <= Date.parse(at) && Date.parse(at) < Date.parse(certificate.notAfter);

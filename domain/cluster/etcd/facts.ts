@@ -1,12 +1,12 @@
 import { type Evidence, factOf, type Reading, valueOf } from '../reading.ts';
-import type { Standing } from './assessment/standing.ts';
+import type { MemberState } from './assessment/standing.ts';
 import { memberStateText } from './assessment/standing.ts';
 import type { EtcdMaster, EtcdObservation } from './observation.ts';
 
 /** The state of each master's member, one line each. */
-export function standingFacts(standings: Standing[]): Evidence[] {
-  return standings.map(({ master, standing, member }) => ({
-    fact: `${master.name} (${valueOf(master.node)?.internalIps.join(', ') ?? 'address unknown'}): ${memberStateText[standing]}${member ? `, member ${member.id} at ${member.peerUrls.join(', ')}` : ''}`,
+export function memberStateFacts(memberStates: MemberState[]): Evidence[] {
+  return memberStates.map(({ master, state, member }) => ({
+    fact: `${master.name} (${valueOf(master.node)?.internalIps.join(', ') ?? 'address unknown'}): ${memberStateText[state]}${member ? `, member ${member.id} at ${member.peerUrls.join(', ')}` : ''}`,
     source: `observation of ${master.name} and the surviving members`,
   }));
 }

@@ -1,25 +1,25 @@
 import { sizeOf } from '../../text.ts';
-import type { KeptOfEtcd } from '../observation.ts';
+import type { RetainedEtcdData } from '../observation.ts';
 
-const words: Record<KeptOfEtcd['kind'], string> = {
+const kindDescriptions: Record<RetainedEtcdData['kind'], string> = {
   quarantine: 'data from an unhealthy member',
   snapshot: 'an etcd snapshot',
   archive: 'data from a removed member, archived by the etcd pod',
 };
 
 /** Describes a retained directory in one line: contents, size, age, and the command to delete it. */
-export function factOfKept(
-  { kind, runId, path, bytes, changedAt, manifestOut, empty }: KeptOfEtcd,
+export function describeRetainedData(
+  { kind, runId, path, bytes, changedAt, manifestOut, empty }: RetainedEtcdData,
   now: string,
 ): string {
   const run = runId === undefined ? '' : `, from run ${runId}`;
-  const what = `${path}: ${empty ? 'a quarantine without data' : words[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
+  const what = `${path}: ${empty ? 'a quarantine without data' : kindDescriptions[kind]}${run}, ${sizeOf(bytes)}, ${ageOf(changedAt, now)}`;
   return manifestOut
     ? `${what}; contains the etcd manifest: move it back to /etc/kubernetes/manifests before deleting anything`
-    : `${what}; when no longer needed: ${removal(path)}`;
+    : `${what}; when no longer needed: ${deleteCommand(path)}`;
 }
 
-function removal(path: string): string {
+function deleteCommand(path: string): string {
   return `sudo rm -rf -- ${path}`;
 }
 

@@ -1,5 +1,5 @@
 import { valueOf } from '../reading.ts';
-import { hostsOf, includesHost, successorOf } from './addresses.ts';
+import { hostsOf, includesHost, replacementAddress } from './addresses.ts';
 import type { EtcdMaster } from './observation.ts';
 
 /** How the etcd operator uses Machines when it adds and removes members. */
@@ -8,7 +8,7 @@ import type { EtcdMaster } from './observation.ts';
  * If no master has a running Machine, the operator ignores Machines, as on a cluster installed without them. A Machine
  * that could not be read may be running.
  */
-export function countsMachines(masters: Pick<EtcdMaster, 'machine'>[]): boolean {
+export function operatorUsesMachines(masters: Pick<EtcdMaster, 'machine'>[]): boolean {
   return masters.some(
     ({ machine }) =>
       !machine.known || (machine.value.state === 'present' && machine.value.phase === 'Running'),
@@ -26,9 +26,9 @@ export function isMachineStale(
 ): boolean {
   const seen = valueOf(machine);
   const addresses = valueOf(node)?.internalIps;
-  if (!addresses || seen?.state !== 'present' || !countsMachines(masters)) return false;
+  if (!addresses || seen?.state !== 'present' || !operatorUsesMachines(masters)) return false;
   const [peer] = members.flatMap(({ peerUrls }) => hostsOf(peerUrls));
-  const own = peer === undefined ? undefined : successorOf(peer, addresses);
+  const own = peer === undefined ? undefined : replacementAddress(peer, addresses);
   const needed = own === undefined ? addresses : [own];
   return !seen.addresses.some((address) => includesHost(needed, address));
 }

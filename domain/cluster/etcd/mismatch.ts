@@ -6,7 +6,7 @@ import type { EtcdMaster } from './observation.ts';
 /** An address in a pod spec that the Node does not have. */
 export interface Mismatch {
   /** The address in the spec. */
-  says: string;
+  address: string;
   what: string;
   source: string;
   /** True for the target's own pod. Another master's pod may be at an older revision. */
@@ -27,7 +27,7 @@ export function specMismatches(master: EtcdMaster, masters: EtcdMaster[]): Misma
       const value = seen.env[variable];
       if (value === undefined || includesHost(node.internalIps, value)) return [];
       const what = `${variable}=${value} in pod etcd-${name}`;
-      return [{ says: canonicalHost(value), what, source: pod.source, own: name === master.name }];
+      return [{ address: canonicalHost(value), what, source: pod.source, own: name === master.name }];
     });
   });
 }

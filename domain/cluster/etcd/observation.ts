@@ -2,7 +2,7 @@ import type { ApiEndpoint, ObservationCost } from '../observation.ts';
 import type { Remediator } from '../platform-view.ts';
 import type { Reading } from '../reading.ts';
 import type { MemberView } from './member.ts';
-import type { ClusterVersion, CopyPlace, EtcdOperator, MachineConfigPool } from './operator.ts';
+import type { ClusterVersion, CopyDestination, EtcdOperator, MachineConfigPool } from './operator.ts';
 import type { Sighting } from './sighting.ts';
 
 export type * from './member.ts';
@@ -26,7 +26,7 @@ export interface EtcdObservation {
   /** Other automation that might replace or reboot a master. Source: MachineHealthCheck, NodeHealthCheck. */
   remediators: Reading<Remediator[]>;
   /** Where the snapshot copy is stored. */
-  copies: Reading<CopyPlace>;
+  copies: Reading<CopyDestination>;
   /** The fault seen by the previous observation; absent for the first. See `sightingOf`. */
   before?: Sighting;
   cost: ObservationCost;
@@ -110,7 +110,7 @@ export interface EtcdHost {
   /** The member's own certificate and key files, as etcd would read them. */
   certificates: { state: 'usable' | 'missing' | 'expired' | 'key-mismatch' | 'unparsable'; detail: string };
   /** How often each signature appears in the logs of the most recent etcd containers. */
-  log: Record<EtcdLogSign, number>;
+  log: Record<EtcdLogSignature, number>;
   /** The corruption is in the database, and not only in the WAL. */
   databaseDamaged?: true;
 }
@@ -127,7 +127,7 @@ export interface DataDirectory {
 }
 
 /** Fatal messages from etcd or from the containers that run before it in the pod. */
-export type EtcdLogSign =
+export type EtcdLogSignature =
   /** `dataDir has been destroyed`. */
   | 'dataDestroyed'
   /** `wal: crc mismatch`, `failed to recover v3 backend`, `invalid database`, a bbolt panic. */

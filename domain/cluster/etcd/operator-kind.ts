@@ -24,7 +24,7 @@ const kindsSince: [major: number, minor: number, kind: OperatorKind][] = [
 ];
 
 /** The newest release whose operator source was reviewed. */
-const newestRead = [5, 1] as const;
+const newestReviewed = [5, 1] as const;
 
 /**
  * The release determines the expected kind, but the operator's conditions take precedence. Unreviewed releases are
@@ -37,17 +37,17 @@ export function operatorKind(
   const release = releaseOf(version);
   const [, , kind] = kindsSince.find(([major, minor]) => release && !isBefore(release, [major, minor])) ?? [];
   if (kind === undefined) return { unsupported: `release ${version || 'unknown'} is not 4.14 or later` };
-  const [guarded] = guardsOn(operator);
+  const [guarded] = activeGuards(operator);
   if (guarded === undefined || guarded.kinds.includes(kind)) return { kind };
   return {
-    unsupported: `in release ${version} the quorum guard should block ${blockedByKind[kind]}, but the operator reports: ${wordsOf(guarded.condition)}`,
+    unsupported: `in release ${version} the quorum guard should block ${blockedByKind[kind]}, but the operator reports: ${describeCondition(guarded.condition)}`,
   };
 }
 
 /** Whether this release is newer than any whose operator source was reviewed. */
-export function isUnreadRelease(version: string): boolean {
+export function isUnreviewedRelease(version: string): boolean {
   const release = releaseOf(version);
-  return release !== undefined && isBefore(newestRead, release);
+  return release !== undefined && isBefore(newestReviewed, release);
 }
 
 type Release = readonly [major: number, minor: number];
@@ -65,24 +65,24 @@ function isBefore([major, minor]: Release, [otherMajor, otherMinor]: Release): b
  * The conditions and messages that show an active quorum guard. After a removal, all other conditions look healthy.
  * The guard fails with `not fault tolerant`; since 4.19 it first fails with the number of healthy members.
  */
-const guards: { type: string; kinds: OperatorKind[]; saying: RegExp }[] = [
+const guardConditions: { type: string; kinds: OperatorKind[]; pattern: RegExp }[] = [
   {
     type: 'RevisionControllerDegraded',
     kinds: ['revision-gated'],
-    saying:
+    pattern:
       /CheckSafeToScaleCluster|etcd cluster has quorum of \d+ .*not fault tolerant|could not determine minimum quorum/,
   },
   {
     type: 'EtcdEndpointsDegraded',
     kinds: ['all-gated', 'copies-gated'],
-    saying: /can't evaluate whether quorum is safe/,
+    pattern: /can't evaluate whether quorum is safe/,
   },
 ];
 
-function guardsOn({ conditions }: EtcdOperator) {
-  return guards.flatMap(({ type, kinds, saying }) => {
+function activeGuards({ conditions }: EtcdOperator) {
+  return guardConditions.flatMap(({ type, kinds, pattern }) => {
     const condition = conditions.find((one) => one.type === type);
-    return condition?.status === 'True' && saying.test(condition.message) ? [{ kinds, condition }] : [];
+    return condition?.status === 'True' && pattern.test(condition.message) ? [{ kinds, condition }] : [];
   });
 }
 
@@ -90,20 +90,20 @@ function guardsOn({ conditions }: EtcdOperator) {
  * Whether the quorum guard is active, with the operator's message. Any known condition counts, because it varies by
  * release. `unknown`: the operator does not report the state, so the guard must not be disabled.
  */
-export function gateOf(operator: EtcdOperator): { gate: 'open' | 'shut' | 'unknown'; because: string } {
-  const [shut] = guardsOn(operator);
-  if (shut) return { gate: 'shut', because: wordsOf(shut.condition) };
-  const found = guards.map(({ type }) => ({
+export function quorumGuardOf(operator: EtcdOperator): { gate: 'open' | 'shut' | 'unknown'; because: string } {
+  const [active] = activeGuards(operator);
+  if (active) return { gate: 'shut', because: describeCondition(active.condition) };
+  const found = guardConditions.map(({ type }) => ({
     type,
     condition: operator.conditions.find((one) => one.type === type),
   }));
   const missing = found.find(({ condition }) => condition === undefined);
   if (missing) return { gate: 'unknown', because: `condition ${missing.type} is missing` };
-  const said = found.flatMap(({ condition }) => condition ?? []);
-  const isKnown = said.every(({ status }) => status !== 'Unknown');
-  return { gate: isKnown ? 'open' : 'unknown', because: said.map(wordsOf).join('; ') };
+  const reported = found.flatMap(({ condition }) => condition ?? []);
+  const isKnown = reported.every(({ status }) => status !== 'Unknown');
+  return { gate: isKnown ? 'open' : 'unknown', because: reported.map(describeCondition).join('; ') };
 }
 
-function wordsOf({ type, status, reason, message }: OperatorCondition): string {
+function describeCondition({ type, status, reason, message }: OperatorCondition): string {
   return `${type}=${status}${reason === '' ? '' : ` (${reason})`}${message === '' ? '' : `: ${message}`}`;
 }

@@ -1,4 +1,4 @@
-import type { LeaseReading } from '../../lease/rules.ts';
+import type { OverrideReading } from '../../lease/rules.ts';
 
 /** The etcd operator and other components that change masters. */
 
@@ -11,7 +11,7 @@ export interface EtcdOperator {
   /** `spec.unsupportedConfigOverrides`, verbatim; undefined if the field is missing or null. */
   overrides?: Json;
   /** The temporary override recorded on the object, if any. */
-  lease: LeaseReading;
+  lease: OverrideReading;
   forceRedeploymentReason: string;
   latestAvailableRevision: number;
   nodeStatuses: OperatorNode[];
@@ -55,7 +55,7 @@ export interface MachineConfigPool {
   degraded?: string;
 }
 
-export interface CopyPlace {
+export interface CopyDestination {
   /** The public key that encrypts the copy, or its fingerprint; never a secret. Empty if the inventory has none. */
   recipient: string;
   freeBytes: number;

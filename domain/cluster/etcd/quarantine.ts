@@ -2,7 +2,7 @@ import { listOf } from '../../text.ts';
 import type { EtcdHost } from './observation.ts';
 
 /** Where a run moves old etcd data. `lib/etcd-stop.sh` applies the same rule on the node. */
-export interface QuarantinePins {
+export interface QuarantineParameters {
   runId: string;
   /** Nodes whose quarantine is next to /var/lib/etcd. Absent in plans up to a11d06fd, whose scripts put it inside. */
   quarantineBeside?: string[];
@@ -13,12 +13,12 @@ export function canQuarantineBeside(host: EtcdHost | undefined): boolean {
   return host?.data.ownMount === false;
 }
 
-export function quarantineDirectory({ runId, quarantineBeside = [] }: QuarantinePins, node: string): string {
+export function quarantineDirectory({ runId, quarantineBeside = [] }: QuarantineParameters, node: string): string {
   return `/var/lib/etcd${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
 }
 
 /** Groups the nodes by quarantine directory. */
-export function quarantinesOn(pins: QuarantinePins, nodes: string[]): [directory: string, nodes: string][] {
+export function quarantinesOn(pins: QuarantineParameters, nodes: string[]): [directory: string, nodes: string][] {
   const directories = new Set(nodes.map((node) => quarantineDirectory(pins, node)));
   return [...directories].map((path) => [
     path,

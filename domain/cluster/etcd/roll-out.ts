@@ -1,7 +1,7 @@
 import type { EtcdOperator } from './operator.ts';
 
 /** Progress of the operator's rollout of its latest revision. */
-export type RollOut =
+export type Rollout =
   | { state: 'settled'; revision: number }
   | {
       state: 'moving';
@@ -18,7 +18,7 @@ export type RollOut =
  * Uses the per-node revisions because the NodeInstallerProgressing condition lags. A master without an entry has no
  * revision yet.
  */
-export function rollOutOf(operator: EtcdOperator, masters: string[]): RollOut {
+export function rolloutOf(operator: EtcdOperator, masters: string[]): Rollout {
   const { latestAvailableRevision: latest, nodeStatuses, conditions } = operator;
   const nodes = masters.map((name) => {
     const found = nodeStatuses.find(({ nodeName }) => nodeName === name);
@@ -42,7 +42,7 @@ export function rollOutOf(operator: EtcdOperator, masters: string[]): RollOut {
  * Whether the rollout is waiting only for this node. The installer updates one node at a time, so a pod that cannot
  * become ready blocks the whole rollout until its member is repaired.
  */
-export function isHeldUpBy(rollOut: RollOut, node: string): boolean {
+export function isBlockedBy(rollOut: Rollout, node: string): boolean {
   if (rollOut.state === 'settled') return false;
   const waiting = rollOut.at ?? (rollOut.behind.length === 1 ? rollOut.behind[0] : undefined);
   return waiting === node && rollOut.behind.includes(node);

@@ -15,7 +15,7 @@ export interface Sighting {
 }
 
 /** Observations that are further apart show nothing about the time between them. */
-const gapAtMostMs = 30 * 60_000;
+const maxGapMs = 30 * 60_000;
 
 /** Extends the previous sighting. Starts over if the fault changed, after a gap, or if the clock went backward. */
 export function nextSighting(
@@ -26,7 +26,7 @@ export function nextSighting(
   const fresh: Sighting = { fault, rollOut, since: at, rollOutSince: at, last: at };
   if (!before || before.fault !== fault) return fresh;
   const gap = Date.parse(at) - Date.parse(before.last);
-  if (!(gap >= 0 && gap <= gapAtMostMs)) return fresh;
+  if (!(gap >= 0 && gap <= maxGapMs)) return fresh;
   return {
     ...fresh,
     since: before.since,

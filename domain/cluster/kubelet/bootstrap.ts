@@ -15,9 +15,9 @@ export function isLongLived({
   nodeTime,
 }: Pick<KubeletEvidence, 'bootstrap' | 'nodeTime'>): boolean {
   const { file, tokenExpiresAt } = bootstrap;
-  const ends = file.state === 'present' ? file.embeddedNotAfter : undefined;
+  const expiresAt = file.state === 'present' ? file.embeddedNotAfter : undefined;
   if (tokenExpiresAt !== undefined) return false;
-  return ends === undefined || Date.parse(ends) - Date.parse(nodeTime) > durableForMs;
+  return expiresAt === undefined || Date.parse(expiresAt) - Date.parse(nodeTime) > durableForMs;
 }
 
 /** Whether the node can bootstrap unaided next time: long-lived, accepted, node-bootstrapper's, and for this server. */

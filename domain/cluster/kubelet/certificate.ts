@@ -9,7 +9,7 @@ export function clientFileFault(kubelet: KubeletEvidence): ClientFileFault | und
   if (certificate.state !== 'present') return certificate.state;
   if (!certificate.isSymlink) return 'a regular file instead of a symlink';
   if (!(Date.parse(nodeTime) < Date.parse(certificate.notAfter))) return 'expired';
-  return isRefused(kubelet) ? 'rejected by the API server' : undefined;
+  return isRejected(kubelet) ? 'rejected by the API server' : undefined;
 }
 
 type ClientFileFault =
@@ -21,7 +21,7 @@ type ClientFileFault =
   | 'rejected by the API server';
 
 /** The kubelet cannot recover from these faults: it exits, cannot store a renewal, or keeps using the file. */
-export function isUnusableAsItStands(fault: ClientFileFault): boolean {
+export function needsReplacement(fault: ClientFileFault): boolean {
   return (
     fault === 'corrupt' ||
     fault === 'a regular file instead of a symlink' ||
@@ -30,7 +30,7 @@ export function isUnusableAsItStands(fault: ClientFileFault): boolean {
 }
 
 /** A certificate from an unknown CA shows only in the API server's response, not in the file or the kubelet log. */
-function isRefused({ identity, kubeconfig }: KubeletEvidence): boolean {
+function isRejected({ identity, kubeconfig }: KubeletEvidence): boolean {
   return (
     identity.accepted === 'rejected' &&
     kubeconfig.state === 'present' &&
@@ -39,7 +39,7 @@ function isRefused({ identity, kubeconfig }: KubeletEvidence): boolean {
   );
 }
 
-const validForAtLeastMs = 3_600_000;
+const minValidityMs = 3_600_000;
 
 /**
  * Certificates the node can authenticate with immediately, newest first: correct subject, matching key, valid for at
@@ -47,7 +47,7 @@ const validForAtLeastMs = 3_600_000;
  */
 export function reusableFiles(kubelet: KubeletEvidence, node: string): ClientFile[] {
   const reusable = kubelet.clientFiles.filter((file) => isReusable(file, node, Date.parse(kubelet.nodeTime)));
-  return reusable.toSorted((left, right) => beginOf(right) - beginOf(left));
+  return reusable.toSorted((left, right) => notBeforeMs(right) - notBeforeMs(left));
 }
 
 function isReusable({ certificate, keyMatches, accepted }: ClientFile, node: string, now: number): boolean {
@@ -57,10 +57,10 @@ function isReusable({ certificate, keyMatches, accepted }: ClientFile, node: str
     accepted === 'yes' &&
     isOwnSubject(certificate, node) &&
     Date.parse(certificate.notBefore) <= now &&
-    now + validForAtLeastMs < Date.parse(certificate.notAfter)
+    now + minValidityMs < Date.parse(certificate.notAfter)
   );
 }
 
-function beginOf({ certificate }: ClientFile): number {
+function notBeforeMs({ certificate }: ClientFile): number {
   return Date.parse(certificate?.notBefore ?? '');
 }

@@ -11,7 +11,7 @@ const toleranceMs = 1000;
  * result may be a few seconds early, but never late. A CSR from the previous process may then match too; if two match,
  * neither is approved.
  */
-export function startByApi(
+export function kubeletStartOnApiClock(
   { unit, nodeTime }: Pick<KubeletEvidence, 'unit' | 'nodeTime'>,
   apiNowMs: number,
 ): number {

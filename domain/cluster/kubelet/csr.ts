@@ -8,7 +8,7 @@ export type CsrMatch =
   | { match: 'several'; csrs: ClientCsr[] };
 
 /** The criteria the CSR must match, plus the UIDs of all CSRs that existed before the restart. */
-export type CsrQuestion = CsrPredicate & { before: string[] };
+export type CsrQuery = CsrPredicate & { before: string[] };
 
 /**
  * A CSR is newer than the restart if its UID did not exist before. Creation time is not enough: the kubelet waits only
@@ -17,9 +17,9 @@ export type CsrQuestion = CsrPredicate & { before: string[] };
  * An already approved CSR matches, because the response to cpr's own approval may have been lost. A denied or failed
  * CSR is returned in `closed`, so that the caller can report why the kubelet is still waiting.
  */
-export function matchCsr(csrs: ClientCsr[], question: CsrQuestion): CsrMatch {
+export function matchCsr(csrs: ClientCsr[], query: CsrQuery): CsrMatch {
   const matching = csrs.filter(
-    (csr) => !question.before.includes(csr.uid) && mismatchesOf(csr, question).length === 0,
+    (csr) => !query.before.includes(csr.uid) && mismatchesOf(csr, query).length === 0,
   );
   const candidates = matching.filter((csr) => csr.state === 'Pending' || csr.state === 'Approved');
   const [first] = candidates;

@@ -67,12 +67,12 @@ function bootstrapFact({ bootstrap }: KubeletEvidence): string {
     tokenSubject === undefined
       ? ''
       : `, token for ${tokenSubject}, ${tokenExpiresAt === undefined ? 'no expiry' : `expires ${tokenExpiresAt}`}`;
-  const answer = accepted === 'yes' ? 'accepted' : `${accepted} (${detail})`;
-  return `${answer}${token}, server ${file.server}`;
+  const result = accepted === 'yes' ? 'accepted' : `${accepted} (${detail})`;
+  return `${result}${token}, server ${file.server}`;
 }
 
 /** Quoted from the log, so that users can search for them. */
-const lines: [keyof Omit<JournalCounts, 'incomplete'>, string][] = [
+const logPatterns: [keyof Omit<JournalCounts, 'incomplete'>, string][] = [
   ['anonymousForbidden', '\'User "system:anonymous" cannot …\''],
   ['clientCertificateUnreadable', "'unable to read existing bootstrap client config'"],
   ['clientCertificateExpired', "'existing bootstrap client certificate … is expired'"],
@@ -96,17 +96,17 @@ const faults: Record<keyof ApiFaults, string> = {
 
 function apiFact(apiFaults?: ApiFaults): string {
   const counted = Object.entries(apiFaults ?? {}).filter(([, times]) => times > 0);
-  const said = counted.map(([fault, times]) => `${faults[fault as keyof ApiFaults]} ${times} times`);
-  return said.length === 0 ? '' : `API server errors in the kubelet log: ${said.join(', ')}`;
+  const parts = counted.map(([fault, times]) => `${faults[fault as keyof ApiFaults]} ${times} times`);
+  return parts.length === 0 ? '' : `API server errors in the kubelet log: ${parts.join(', ')}`;
 }
 
 function journalFact(journal: JournalCounts): string {
-  const counted = lines
+  const counted = logPatterns
     .filter(([name]) => journal[name] > 0)
-    .map(([name, words]) => `${words} ${journal[name]} times`);
+    .map(([name, pattern]) => `${pattern} ${journal[name]} times`);
   const unread = journal.incomplete ? ['only partially read, so there may be more'] : [];
-  const said = [...counted, ...unread];
-  return said.length === 0
+  const parts = [...counted, ...unread];
+  return parts.length === 0
     ? ''
-    : `kubelet journal, last ${journal.windowMinutes} minutes: ${said.join(', ')}`;
+    : `kubelet journal, last ${journal.windowMinutes} minutes: ${parts.join(', ')}`;
 }

@@ -1,4 +1,4 @@
-import type { BootstrapFile, KeptOfEtcd, KubeletEvidence, RunOnNode } from '../observation.ts';
+import type { BootstrapFile, RetainedEtcdData, KubeletEvidence, RunOnNode } from '../observation.ts';
 import { backupDirectory, bootstrapRequester } from './names.ts';
 
 /** What terminated runs left on a node. A run directory with a recorded outcome is a backup, not a leftover. */
@@ -12,17 +12,17 @@ export interface Leftovers {
   /** A cpr script is running or hung on the node. */
   lockHeld: boolean;
   /** Data that etcd recoveries kept on the node, and files that a killed one left partially written. */
-  etcd: KeptOfEtcd[];
+  etcd: RetainedEtcdData[];
 }
 
 /** `open`: IDs of the open runs, whose files are not leftovers. */
 export function leftoversOn(kubelet: KubeletEvidence, open: readonly string[]): Leftovers {
   const { traces, bootstrap } = kubelet;
   const by = traces.runs.find(({ holdsBootstrap }) => holdsBootstrap);
-  const isTheirs = by !== undefined && open.includes(by.runId);
+  const belongsToOpenRun = by !== undefined && open.includes(by.runId);
   return {
-    runs: traces.runs.filter((run) => !open.includes(run.runId) && isLeft(run, kubelet)),
-    ...(isTemporary(bootstrap) && !isTheirs ? { credential: by ? { by } : {} } : {}),
+    runs: traces.runs.filter((run) => !open.includes(run.runId) && isLeftover(run, kubelet)),
+    ...(isTemporary(bootstrap) && !belongsToOpenRun ? { credential: by ? { by } : {} } : {}),
     lockHeld: traces.lockHeld && open.length === 0,
     // An open run may still need the data that the etcd pod quarantined.
     etcd: (traces.etcd ?? []).filter(({ runId }) =>
@@ -36,7 +36,7 @@ export function isTemporary({ tokenSubject, tokenExpiresAt }: BootstrapFile): bo
   return tokenSubject === bootstrapRequester && tokenExpiresAt !== undefined;
 }
 
-function isLeft(run: RunOnNode, { temporaryCredentials }: KubeletEvidence): boolean {
+function isLeftover(run: RunOnNode, { temporaryCredentials }: KubeletEvidence): boolean {
   const inside = `${backupDirectory(run.runId)}/`;
   return (
     (run.hasDirectory && run.concluded === undefined) ||

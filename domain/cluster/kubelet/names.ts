@@ -40,7 +40,7 @@ export function backupDirectory(runId: string): string {
 }
 
 /** The name of the CSR that a run submits. Stable across attempts, so that it is found again after a lost response. */
-export function ownRequestName(runId: string, node: string): string {
+export function manualCsrName(runId: string, node: string): string {
   return `kar-${runId}-${node}`.toLowerCase();
 }
 

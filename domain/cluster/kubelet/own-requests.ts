@@ -1,13 +1,13 @@
 import type { ClientCsr, Observation } from '../observation.ts';
 import { valueOf } from '../reading.ts';
-import type { Seen } from './classification/classes.ts';
-import { startByApi } from './clocks.ts';
+import type { ObservedKubelet } from './classification/classes.ts';
+import { kubeletStartOnApiClock } from './clocks.ts';
 import { mismatchesOf } from './csr.ts';
 import { csrPredicate } from './names.ts';
 
 /** CSRs that the running kubelet may have submitted: those created after it started. */
-export function ownRequests({ master, kubelet, observation }: Seen): ClientCsr[] {
-  const since = startByApi(kubelet, Date.parse(observation.at) + apiAheadMs(observation));
+export function kubeletCsrs({ master, kubelet, observation }: ObservedKubelet): ClientCsr[] {
+  const since = kubeletStartOnApiClock(kubelet, Date.parse(observation.at) + apiAheadMs(observation));
   return matchingCsrs(observation, master.name).filter((csr) => Date.parse(csr.createdAt) >= since);
 }
 

@@ -1,29 +1,29 @@
 import { listOf } from '../../text.ts';
-import type { QuorumPins } from '../plan/pins.ts';
-import { highestRevision, ownDirectory, reachedIn, type Survey } from '../survey.ts';
-import { quorumObjection, signOfLife } from './quorum.ts';
+import type { QuorumParameters } from '../plan/pins.ts';
+import { highestRevision, ownDirectory, reachedIn, type Inspection } from '../survey.ts';
+import { checkQuorumIsLost, signOfLife } from './quorum.ts';
 
 /** Checks, immediately before the first member is stopped, that the cluster still matches the approved plan. */
-export function objectionToFence(survey: Survey, { silent, off, lastSeen }: QuorumPins): string | undefined {
-  const [, found] = quorumObjection(survey) ?? [];
+export function checkBeforeFence(inspection: Inspection, { silent, off, lastSeen }: QuorumParameters): string | undefined {
+  const [, found] = checkQuorumIsLost(inspection) ?? [];
   if (found !== undefined) return found;
-  for (const { name, seen } of survey.masters) {
+  for (const { name, seen } of inspection.masters) {
     if (seen.known && silent.includes(name)) return `${name} is reachable again and may have newer data`;
     if (!seen.known && !silent.includes(name)) return seen.why;
   }
-  const revision = highestRevision(survey);
+  const revision = highestRevision(inspection);
   if (revision > lastSeen.revision)
     return `a member is at revision ${revision}, but the plan recorded ${lastSeen.revision}`;
-  return signOfLife(survey, off);
+  return signOfLife(inspection, off);
 }
 
 /** The same check immediately before etcd is started. Also verifies that every fenced master is still fenced. */
-export function objectionToStart(survey: Survey, pins: QuorumPins): string | undefined {
-  const open = reachedIn(survey)
+export function checkBeforeStart(inspection: Inspection, pins: QuorumParameters): string | undefined {
+  const open = reachedIn(inspection)
     .filter((master) => pins.fenced.includes(master.name) && (master.listening || ownDirectory(master)))
     .map(({ name }) => name);
   return (
-    objectionToFence(survey, pins) ??
+    checkBeforeFence(inspection, pins) ??
     (open.length > 0 ? `etcd is running or has data again on ${listOf(open)}` : undefined)
   );
 }

@@ -1,12 +1,12 @@
-import { roomForMember } from '../../etcd-space/room.ts';
+import { spaceForMember } from '../../etcd-space/room.ts';
 import { listOf, sizeOf } from '../../text.ts';
-import { readablePasts } from '../pasts.ts';
-import type { Against } from '../refusals.ts';
-import type { Sized } from '../sources.ts';
-import { dataDirectory, type Reached, reachedIn, type Survey } from '../survey.ts';
+import { readableDataDirectories } from '../pasts.ts';
+import type { QuorumPreflightFailure } from '../refusals.ts';
+import type { SizedSource } from '../sources.ts';
+import { dataDirectory, type ReachableMaster, reachedIn, type Inspection } from '../survey.ts';
 
 /** Faults that keep etcd from running on a master, with either old or restored data. */
-const obstacles: [is: (master: Reached) => boolean, what: string][] = [
+const obstacles: [is: (master: ReachableMaster) => boolean, what: string][] = [
   [
     ({ stalled }) => stalled === 'runtime',
     'the container runtime is not responding (`sudo systemctl restart crio kubelet`)',
@@ -15,7 +15,7 @@ const obstacles: [is: (master: Reached) => boolean, what: string][] = [
   [({ kubeletRuns }) => !kubeletRuns, 'the kubelet is not running (`sudo systemctl start kubelet`)'],
   [({ unmounted }) => unmounted, 'the /var/lib/etcd disk is not mounted'],
   [({ host }) => host?.data.writable === false, '/var/lib/etcd is missing or read-only'],
-  [({ host }) => (host?.data.freeBytes ?? 0) < roomForMember(0), 'the /var/lib/etcd disk is full'],
+  [({ host }) => (host?.data.freeBytes ?? 0) < spaceForMember(0), 'the /var/lib/etcd disk is full'],
   [
     ({ host }) => host?.certificates.state !== 'usable',
     'the etcd certificates are missing, damaged or expired',
@@ -34,12 +34,12 @@ const obstacles: [is: (master: Reached) => boolean, what: string][] = [
   ],
 ];
 
-export function mastersObjection(survey: Survey): Against | undefined {
-  const masters = reachedIn(survey);
-  if (survey.masters.length !== 3)
+export function checkMasters(inspection: Inspection): QuorumPreflightFailure | undefined {
+  const masters = reachedIn(inspection);
+  if (inspection.masters.length !== 3)
     return [
       'TopologyNotSupported',
-      `a quorum restore requires three masters, but the inventory has ${survey.masters.length}`,
+      `a quorum restore requires three masters, but the inventory has ${inspection.masters.length}`,
     ];
   if (!masters.some(({ installed }) => installed))
     return [
@@ -52,29 +52,29 @@ export function mastersObjection(survey: Survey): Against | undefined {
     const [, what] = obstacles.find(([is]) => is(master)) ?? [];
     return what === undefined ? [] : [`on ${master.name}, ${what}`];
   });
-  return found.length > 0 ? ['MasterUnfit', found.join('; ')] : pastsObjection(survey);
+  return found.length > 0 ? ['MasterUnfit', found.join('; ')] : checkSingleCluster(inspection);
 }
 
-function pastsObjection(survey: Survey): Against | undefined {
-  const own = readablePasts(survey).filter(({ path }) => path === dataDirectory);
+function checkSingleCluster(inspection: Inspection): QuorumPreflightFailure | undefined {
+  const own = readableDataDirectories(inspection).filter(({ path }) => path === dataDirectory);
   if (new Set(own.map(({ log }) => log.clusterId)).size < 2) return undefined;
   const each = own.map(({ master, log }) => `${log.clusterId} on ${master.name}`);
   return ['TwoPasts', `the masters have data from different clusters: ${listOf(each)}`];
 }
 
-export function namesObjection({ masters, cluster }: Survey, named: string[]): Against | undefined {
-  const strange = named.find((node) => !masters.some(({ name }) => name === node));
-  return strange === undefined ? undefined : ['UnknownNode', `${cluster} has no master ${strange}`];
+export function checkMasterNames({ masters, cluster }: Inspection, named: string[]): QuorumPreflightFailure | undefined {
+  const unknownName = named.find((node) => !masters.some(({ name }) => name === node));
+  return unknownName === undefined ? undefined : ['UnknownNode', `${cluster} has no master ${unknownName}`];
 }
 
 /** The snapshot, the restored data and each joining master's database all need space next to the old data. */
-export function roomObjection(
-  survey: Survey,
-  { node, bytes }: Pick<Sized, 'node' | 'bytes'>,
-): Against | undefined {
-  const short = reachedIn(survey).flatMap(({ name, host }) => {
+export function checkDiskSpace(
+  inspection: Inspection,
+  { node, bytes }: Pick<SizedSource, 'node' | 'bytes'>,
+): QuorumPreflightFailure | undefined {
+  const short = reachedIn(inspection).flatMap(({ name, host }) => {
     const free = host?.data.freeBytes ?? 0;
-    const needed = (name === node ? 2 : 1) * roomForMember(bytes);
+    const needed = (name === node ? 2 : 1) * spaceForMember(bytes);
     return free >= needed
       ? []
       : [`on ${name}, /var/lib/etcd has ${sizeOf(free)} free, but a restore needs ${sizeOf(needed)}`];

@@ -1,26 +1,26 @@
 import type { RecoveryRequest } from '../../run/run.ts';
 import { listOf } from '../../text.ts';
 import { sourceText } from '../plan/words.ts';
-import type { Against } from '../refusals.ts';
-import type { Sized } from '../sources.ts';
-import { dataDirectory, reachedIn, type Survey } from '../survey.ts';
+import type { QuorumPreflightFailure } from '../refusals.ts';
+import type { SizedSource } from '../sources.ts';
+import { dataDirectory, reachedIn, type Inspection } from '../survey.ts';
 
 /** Checks that these masters can serve the data. `prepare-restore.sh` repeats the check. */
-export function sourceObjection(
-  survey: Survey,
-  source: Sized,
+export function checkSource(
+  inspection: Inspection,
+  source: SizedSource,
   request: RecoveryRequest,
-): Against | undefined {
+): QuorumPreflightFailure | undefined {
   if (source.contents?.release === 'other')
     return [
       'ReleaseMismatch',
       `${sourceText(source)} is from a different release than the static pods on that master`,
     ];
-  return keysObjection(survey, source) ?? corruptionObjection(source, request);
+  return checkEncryptionKeys(inspection, source) ?? checkCorruptAlarm(source, request);
 }
 
-function keysObjection(survey: Survey, source: Sized): Against | undefined {
-  const servers = reachedIn(survey).filter(({ hasApiServer }) => hasApiServer);
+function checkEncryptionKeys(inspection: Inspection, source: SizedSource): QuorumPreflightFailure | undefined {
+  const servers = reachedIn(inspection).filter(({ hasApiServer }) => hasApiServer);
   const missing = (source.contents?.requiredKeys ?? []).flatMap((key) => {
     const without = servers
       .filter(({ encryptionKeys }) => !encryptionKeys?.includes(key))
@@ -33,7 +33,7 @@ function keysObjection(survey: Survey, source: Sized): Against | undefined {
 }
 
 /** The alarm shows that members had different data, but not which was wrong, so a person must choose the source. */
-function corruptionObjection(source: Sized, { node, restore = {} }: RecoveryRequest): Against | undefined {
+function checkCorruptAlarm(source: SizedSource, { node, restore = {} }: RecoveryRequest): QuorumPreflightFailure | undefined {
   const isNamed = restore.snapshot !== undefined || (restore.way !== undefined && node !== undefined);
   if (isNamed || !source.contents?.alarms?.includes('CORRUPT')) return undefined;
   return [
@@ -43,10 +43,10 @@ function corruptionObjection(source: Sized, { node, restore = {} }: RecoveryRequ
 }
 
 /** What could not be compared with the masters. A member's own data needs no check: their API servers last used it. */
-export function uncheckedOf(survey: Survey, { path, contents = {} }: Sized): string[] {
+export function uncheckedOf(inspection: Inspection, { path, contents = {} }: SizedSource): string[] {
   if (path === dataDirectory) return [];
   const releases = new Set(
-    reachedIn(survey)
+    reachedIn(inspection)
       .filter(({ hasApiServer }) => hasApiServer)
       .map(({ images }) => images),
   );

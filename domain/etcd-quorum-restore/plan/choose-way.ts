@@ -2,49 +2,49 @@ import type { RecoveryRequest } from '../../run/run.ts';
 import { listOf } from '../../text.ts';
 import type { RestoreChoices } from '../choices.ts';
 import { progressText } from '../facts.ts';
-import { roomObjection } from '../guards/masters.ts';
-import { sourceObjection, uncheckedOf } from '../guards/source.ts';
-import { isRunning, newestFirst, type Past, quorumAmong, readablePasts, restoredAt } from '../pasts.ts';
-import type { Against } from '../refusals.ts';
-import { type Sized, sourcesIn } from '../sources.ts';
-import { dataDirectory, highestRevision, reachedIn, type Survey } from '../survey.ts';
-import type { QuorumPins } from './pins.ts';
+import { checkDiskSpace } from '../guards/masters.ts';
+import { checkSource, uncheckedOf } from '../guards/source.ts';
+import { isRunning, newestFirst, type DataHistory, quorumAmong, readableDataDirectories, restoredAt } from '../pasts.ts';
+import type { QuorumPreflightFailure } from '../refusals.ts';
+import { type SizedSource, sourcesIn } from '../sources.ts';
+import { dataDirectory, highestRevision, reachedIn, type Inspection } from '../survey.ts';
+import type { QuorumParameters } from './pins.ts';
 import { sourceText, whyThisSource } from './words.ts';
 
-export interface Chosen extends Pick<
-  QuorumPins,
+export interface ChosenMethod extends Pick<
+  QuorumParameters,
   'first' | 'asTheyAre' | 'restore' | 'fenced' | 'intact' | 'alarms'
 > {
   because: string;
 }
 
 /** Matches the platform's scripts: more than ten days of writes at a thousand per second. */
-const raiseBy = 1_000_000_000;
+const revisionBump = 1_000_000_000;
 
 /** The method with the least data loss, or the one requested. Never restores if the old members can form a quorum. */
-export function chooseWay(survey: Survey, request: RecoveryRequest): Chosen | Against {
+export function chooseMethod(inspection: Inspection, request: RecoveryRequest): ChosenMethod | QuorumPreflightFailure {
   const { restore: choices = {}, node } = request;
-  const quorum = quorumAmong(survey, choices);
+  const quorum = quorumAmong(inspection, choices);
   const way = choices.snapshot === undefined ? choices.way : 'snapshot';
-  if (quorum.length > 0) return asTheyAre(survey, quorum, { ...choices, ...(way && { way }) });
+  if (quorum.length > 0) return asTheyAre(inspection, quorum, { ...choices, ...(way && { way }) });
 
-  const all = sourcesIn(survey);
+  const all = sourcesIn(inspection);
   const source = all.find((one) => one.way === (way ?? one.way) && one.node === (node ?? one.node));
-  const encrypted = way === undefined ? encryptedObjection(survey, source) : undefined;
+  const encrypted = way === undefined ? checkEncryptedCopy(inspection, source) : undefined;
   if (encrypted) return encrypted;
-  if (!source) return ['NothingToRestore', nothingLike(all[0])];
+  if (!source) return ['NothingToRestore', noSourceMessage(all[0])];
   return (
-    sourceObjection(survey, source, request) ??
-    roomObjection(survey, source) ??
-    restoreFrom(survey, source, all)
+    checkSource(inspection, source, request) ??
+    checkDiskSpace(inspection, source) ??
+    restoreFrom(inspection, source, all)
   );
 }
 
 function asTheyAre(
-  survey: Survey,
-  quorum: Past[],
+  inspection: Inspection,
+  quorum: DataHistory[],
   { way = 'as-they-are', intact = [] }: RestoreChoices,
-): Chosen | Against {
+): ChosenMethod | QuorumPreflightFailure {
   const nodes = quorum.map(({ master }) => master.name);
   const readable = `the data on ${listOf(nodes)} is readable and can form a quorum`;
   if (way !== 'as-they-are')
@@ -54,7 +54,7 @@ function asTheyAre(
       'NothingNeedsLosing',
       `${readable}; these members are just failing to start or to reach each other`,
     ];
-  const stopped = quorum.filter((past) => !isRunning(past)).map(({ master }) => master.name);
+  const stopped = quorum.filter((history) => !isRunning(history)).map(({ master }) => master.name);
   const doubtful = stopped.filter((name) => !intact.includes(name));
   if (doubtful.length > 0)
     return [
@@ -66,7 +66,7 @@ function asTheyAre(
     first: nodes[0]!,
     asTheyAre: quorum.map(({ master, path }) => ({ node: master.name, path })),
     // These members may have lost writes that they acknowledged, so they must not vote.
-    fenced: readablePasts(survey)
+    fenced: readableDataDirectories(inspection)
       .filter(({ master, path }) => path === dataDirectory && !nodes.includes(master.name))
       .map(({ master }) => master.name),
     intact: stopped,
@@ -74,7 +74,7 @@ function asTheyAre(
   };
 }
 
-function encryptedObjection({ encryptedCopy: copy }: Survey, source: Sized | undefined): Against | undefined {
+function checkEncryptedCopy({ encryptedCopy: copy }: Inspection, source: SizedSource | undefined): QuorumPreflightFailure | undefined {
   if (!copy || (source && (source.revision === copy.revision || newestFirst(source, copy) <= 0)))
     return undefined;
   return [
@@ -83,24 +83,24 @@ function encryptedObjection({ encryptedCopy: copy }: Survey, source: Sized | und
   ];
 }
 
-function nothingLike(best: Sized | undefined): string {
+function noSourceMessage(best: SizedSource | undefined): string {
   if (!best) return 'no master has a readable data directory or snapshot';
   return `no source matches the requested options; the best available source is ${sourceText(best)}`;
 }
 
-function restoreFrom(survey: Survey, chosen: Sized, all: Sized[]): Chosen {
+function restoreFrom(inspection: Inspection, chosen: SizedSource, all: SizedSource[]): ChosenMethod {
   // Omits the size, which can change even if the data does not.
   const { way, node, path, identity, revision, until } = chosen;
   const source = { way, node, path, identity, revision, ...(until && { until }) };
-  const others = reachedIn(survey)
+  const others = reachedIn(inspection)
     .map(({ name }) => name)
     .filter((name) => name !== source.node);
-  const known = [highestRevision(survey), restoredAt(survey), ...all.map((one) => one.revision)];
+  const known = [highestRevision(inspection), restoredAt(inspection), ...all.map((one) => one.revision)];
   return {
     because: whyThisSource(chosen, all),
     first: source.node,
     asTheyAre: [],
-    restore: { source, raisedTo: Math.max(...known) + raiseBy, unchecked: uncheckedOf(survey, chosen) },
+    restore: { source, raisedTo: Math.max(...known) + revisionBump, unchecked: uncheckedOf(inspection, chosen) },
     alarms: chosen.contents?.alarms ?? [],
     // A stopped survivor can no longer be queried, so it is fenced last.
     fenced: [...others, source.node],

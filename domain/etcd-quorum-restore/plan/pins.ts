@@ -1,11 +1,11 @@
-import type { QuarantinePins } from '../../cluster/etcd/quarantine.ts';
-import type { Plan, RunPins } from '../../run/plan.ts';
-import type { Way } from '../choices.ts';
+import type { QuarantineParameters } from '../../cluster/etcd/quarantine.ts';
+import type { Plan, RunParameters } from '../../run/plan.ts';
+import type { RestoreMethod } from '../choices.ts';
 import type { Alarm, Progress } from '../survey.ts';
 
-export type QuorumPlan = Plan<'EtcdQuorumRestore', QuorumPins>;
+export type QuorumPlan = Plan<'EtcdQuorumRestore', QuorumParameters>;
 
-export interface QuorumPins extends RunPins, QuarantinePins {
+export interface QuorumParameters extends RunParameters, QuarantineParameters {
   /** The host in each master's member URLs. */
   hosts: Record<string, string>;
   /** The master to query once etcd is serving: the restored one, or one of `asTheyAre`. */
@@ -32,7 +32,7 @@ export interface QuorumPins extends RunPins, QuarantinePins {
 }
 
 export interface Source extends Progress {
-  way: Exclude<Way, 'as-they-are'>;
+  way: Exclude<RestoreMethod, 'as-they-are'>;
   node: string;
   path: string;
   /** The cluster ID; for a snapshot, its trailer; for a database, a member that it lists. */
@@ -40,36 +40,36 @@ export interface Source extends Progress {
 }
 
 /** The masters that have a member when the run ends. */
-export function membersAtEnd(pins: QuorumPins): string[] {
+export function membersAtEnd(pins: QuorumParameters): string[] {
   return (pins.restore ? [pins.first, ...joining(pins)] : pins.asTheyAre.map(({ node }) => node)).toSorted();
 }
 
-export function withoutMember(pins: QuorumPins): string[] {
+export function withoutMember(pins: QuorumParameters): string[] {
   return Object.keys(pins.hosts).filter((node) => !membersAtEnd(pins).includes(node));
 }
 
 /** Masters that the operator adds during the run. */
-export function joining(pins: QuorumPins): string[] {
+export function joining(pins: QuorumParameters): string[] {
   const { restore, fenced, first } = pins;
   return restore ? fenced.filter((node) => node !== first && !joiningLater(pins).includes(node)) : [];
 }
 
 /** Left to OldMemberGuard. The operator does not add a member while its kubelet cannot report the pod. */
-export function joiningLater({ restore, silent, first, unauthenticated = [] }: QuorumPins): string[] {
+export function joiningLater({ restore, silent, first, unauthenticated = [] }: QuorumParameters): string[] {
   return restore ? [...silent, ...unauthenticated.filter((node) => node !== first)] : [];
 }
 
 /** A restore disarms alarms. Members started with their existing data keep them and reject writes. */
-export function remainingAlarms({ restore, alarms = [] }: QuorumPins): Alarm[] {
+export function remainingAlarms({ restore, alarms = [] }: QuorumParameters): Alarm[] {
   return restore ? [] : alarms;
 }
 
 /** Whether no other known fault keeps the operators from settling. */
-export function endsHealthy(pins: QuorumPins): boolean {
+export function endsHealthy(pins: QuorumParameters): boolean {
   return [...withoutMember(pins), ...remainingAlarms(pins), ...(pins.unauthenticated ?? [])].length === 0;
 }
 
-export function peerUrlOf({ hosts }: QuorumPins, node: string): string {
+export function peerUrlOf({ hosts }: QuorumParameters, node: string): string {
   return `https://${hosts[node]}:2380`;
 }
 

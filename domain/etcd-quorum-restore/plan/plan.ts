@@ -1,19 +1,19 @@
 import { planSteps } from '../../run/step.ts';
-import type { QuorumCase } from '../stage.ts';
+import type { QuorumPlanInput } from '../stage.ts';
 import { quorumSteps } from '../steps/index.ts';
 import { endsHealthy, type QuorumPlan, remainingAlarms } from './pins.ts';
 import { confirmations, lossText, warnings } from './words.ts';
 
-export function planQuorumRestore(found: QuorumCase, because: string): QuorumPlan {
-  const { cluster, pins } = found;
-  const isWhole = endsHealthy(pins);
+export function planQuorumRestore(input: QuorumPlanInput, because: string): QuorumPlan {
+  const { cluster, pins } = input;
+  const isFullRecovery = endsHealthy(pins);
   return {
     runbook: 'EtcdQuorumRestore',
     cluster,
     target: cluster,
     because,
     votesAtLeast: 2,
-    steps: planSteps(quorumSteps, found, cluster),
+    steps: planSteps(quorumSteps, input, cluster),
     proof:
       remainingAlarms(pins).length > 0
         ? ['etcd has a leader']
@@ -21,8 +21,8 @@ export function planQuorumRestore(found: QuorumCase, because: string): QuorumPla
             'every API server lists the same objects as etcd',
             'controllers react to changes, and the kubelets renew their leases',
             'all members have the same cluster ID and data hash',
-            ...(isWhole ? ['three healthy voters, no alarms, a settled operator, and no override'] : []),
-            ...(isWhole && pins.restore
+            ...(isFullRecovery ? ['three healthy voters, no alarms, a settled operator, and no override'] : []),
+            ...(isFullRecovery && pins.restore
               ? ['the ClusterOperators have settled; any Nodes that are not Ready are reported']
               : []),
           ],

@@ -1,4 +1,4 @@
-import type { Achieved, PlanSummary } from '../../run/runbook.ts';
+import type { PlanResult, PlanSummary } from '../../run/runbook.ts';
 import { listOf } from '../../text.ts';
 import {
   endsHealthy,
@@ -37,7 +37,7 @@ export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSum
   };
 }
 
-export function achievedBy({ cluster, pins }: QuorumPlan): Achieved {
+export function achievedBy({ cluster, pins }: QuorumPlan): PlanResult {
   const sentence = `etcd in ${cluster} has regained quorum on ${listOf(membersAtEnd(pins))}. ${lossText(pins)}`;
   const missing = withoutMember(pins);
   if (endsHealthy(pins)) return { sentence };

@@ -1,6 +1,6 @@
 import { listOf } from '../../text.ts';
 import { progressText, timeText } from '../facts.ts';
-import { type QuorumPins, remainingAlarms, type Source } from './pins.ts';
+import { type QuorumParameters, remainingAlarms, type Source } from './pins.ts';
 
 export function sourceText({ way, node, path }: Source): string {
   if (way === 'survivor') return `the member still running on ${node}`;
@@ -28,30 +28,30 @@ export function whyThisSource(source: Source, all: Source[]): string {
 }
 
 /** Describes the data loss by revision and time. Promises no more than the source itself shows. */
-export function lossText({ restore, lastSeen }: QuorumPins): string {
+export function lossText({ restore, lastSeen }: QuorumParameters): string {
   if (!restore) return 'No acknowledged write is lost.';
   const { source } = restore;
   const [log, rest] =
     source.way === 'copy'
       ? [', plus later entries committed in its log', 'the rest of that log, and ']
       : ['', ''];
-  const signs = [
+  const laterWrites = [
     ...(lastSeen.revision > source.revision ? [`revision ${lastSeen.revision}`] : []),
     ...(lastSeen.until !== undefined && lastSeen.until > (source.until ?? '')
       ? [timeText(lastSeen.until)]
       : []),
   ];
-  const end = signs.length > 0 ? `writes up to ${listOf(signs)}` : 'no later write';
+  const end = laterWrites.length > 0 ? `writes up to ${listOf(laterWrites)}` : 'no later write';
   const precision =
     source.until === undefined ? '' : ' The kept data may be up to ten seconds newer than the time shown.';
   return `Kept: everything up to ${progressText(source)}${log}. Lost: ${rest}any later write. The reachable masters report ${end}.${precision}`;
 }
 
 /** Facts that cpr cannot verify, which approvers confirm by approving. */
-export function confirmations({ silent, off, intact, restore, alarms }: QuorumPins): string[] {
-  const unseen = silent.filter((node) => !off.includes(node));
+export function confirmations({ silent, off, intact, restore, alarms }: QuorumParameters): string[] {
+  const unconfirmed = silent.filter((node) => !off.includes(node));
   return [
-    ...unseen.map((node) => `${node} is unreachable and may have newer data.`),
+    ...unconfirmed.map((node) => `${node} is unreachable and may have newer data.`),
     ...(off.length > 0
       ? [`By approving, you confirm that these machines are powered off and will stay off: ${listOf(off)}.`]
       : []),
@@ -65,7 +65,7 @@ export function confirmations({ silent, off, intact, restore, alarms }: QuorumPi
 }
 
 /** Other faults and unknowns that approvers need to know about. */
-export function warnings(pins: QuorumPins): string[] {
+export function warnings(pins: QuorumParameters): string[] {
   const { restore, alarms = [], unauthenticated = [], arbiters = [] } = pins;
   const cases: [subjects: string[], sentence: (list: string) => string][] = [
     [

@@ -1,14 +1,14 @@
 import { quarantineDirectory, quarantinesOn, vendorRestoreWarning } from '../../cluster/etcd/quarantine.ts';
-import { removal } from '../../etcd-recovery/stage.ts';
+import { deletionHint } from '../../etcd-recovery/stage.ts';
 import { listOf } from '../../text.ts';
 import { guardWorkflowId, joiningLater } from '../plan/pins.ts';
-import { approved, type QuorumStep, upTo } from '../stage.ts';
+import { approvedInput, type QuorumStep, upTo } from '../stage.ts';
 import { dataDirectory } from '../survey.ts';
 
 export const fence: QuorumStep = {
   id: 'fence',
   title: 'Stop etcd and quarantine the old data',
-  needed: ({ pins }) => pins.fenced.length > 0,
+  when: ({ pins }) => pins.fenced.length > 0,
   text: ({ pins, pins: { fenced } }) => ({
     sentence: `Stop etcd on ${listOf(fenced)} and quarantine its data`,
     changes: fenced.map((node) => ({
@@ -21,29 +21,29 @@ export const fence: QuorumStep = {
   }),
   script: 'fence-etcd.sh',
   alsoRuns: ['survey-etcd.sh', 'unfence-etcd.sh'],
-  act: (stage) => {
-    const { pins } = stage.plan;
+  run: (context) => {
+    const { pins } = context.plan;
     for (const [directory, nodes] of quarantinesOn(pins, pins.fenced))
-      stage.keep(
+      context.keep(
         directory,
-        `${directory} on ${nodes}: the old data, which contains every Secret.${vendorRestoreWarning(directory)} ${removal('each', directory)}`,
+        `${directory} on ${nodes}: the old data, which contains every Secret.${vendorRestoreWarning(directory)} ${deletionHint('each', directory)}`,
       );
-    return stage.do.fenceMasters(approved(stage), upTo(15));
+    return context.activities.fenceMasters(approvedInput(context), upTo(15));
   },
-  undo: async (stage) => {
-    const { pins } = stage.plan;
-    const result = await stage.do.unfenceMasters({ ...approved(stage), nodes: pins.fenced }, upTo(15));
-    for (const [directory] of quarantinesOn(pins, pins.fenced)) stage.keep(directory, undefined);
+  rollback: async (context) => {
+    const { pins } = context.plan;
+    const result = await context.activities.unfenceMasters({ ...approvedInput(context), nodes: pins.fenced }, upTo(15));
+    for (const [directory] of quarantinesOn(pins, pins.fenced)) context.keep(directory, undefined);
     return result;
   },
   advice: () =>
     'Nothing has been restored yet. If a master was only unreachable, restore SSH access and retry. If quorum or a previously unreachable master is back, abort: that moves all data back, and a new run plans from the current state.',
 };
 
-export const guard: QuorumStep = {
+export const fenceOnReturn: QuorumStep = {
   id: 'guard',
   title: ({ pins }) => `Fence ${listOf(joiningLater(pins))} when reachable`,
-  needed: ({ pins }) => joiningLater(pins).length > 0,
+  when: ({ pins }) => joiningLater(pins).length > 0,
   text: ({ cluster, pins }) => ({
     sentence: `Fence ${listOf(joiningLater(pins))} as soon as SSH responds there, even after this run has finished`,
     changes: {
@@ -54,5 +54,5 @@ export const guard: QuorumStep = {
     undo: 'the workflow exits automatically if nothing is restored',
     proof: 'Temporal has started the workflow',
   }),
-  act: (stage) => stage.postGuard(),
+  run: (context) => context.startOldMemberGuard(),
 };

@@ -1,21 +1,21 @@
 import type { QuorumStep } from '../stage.ts';
-import { fence, guard } from './fence.ts';
+import { fence, fenceOnReturn } from './fence.ts';
 import { join } from './join.ts';
 import { noteLoss, prepare } from './prepare.ts';
 import { api, restore, startMembers } from './start.ts';
-import { verifyPlatform, verifyServing, verifyWhole } from './verify.ts';
+import { verifyPlatform, verifyServing, verifyMembers } from './verify.ts';
 
 /** The steps in order. Nothing is stopped until the new data is ready, or started until the old data is fenced. */
 export const quorumSteps: readonly QuorumStep[] = [
   prepare,
   noteLoss,
   fence,
-  guard,
+  fenceOnReturn,
   restore,
   startMembers,
   api,
   join,
   verifyServing,
-  verifyWhole,
+  verifyMembers,
   verifyPlatform,
 ];

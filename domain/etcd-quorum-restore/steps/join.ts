@@ -1,20 +1,20 @@
 import { overrideKey } from '../../cluster/etcd/names.ts';
-import type { ActResult } from '../../run/acts.ts';
+import type { ActivityResult } from '../../run/acts.ts';
 import { listOf } from '../../text.ts';
 import type { Admission } from '../acts.ts';
 import { joining } from '../plan/pins.ts';
-import { approved, patiently, type QuorumStage, type QuorumStep } from '../stage.ts';
+import { approvedInput, withRetries, type QuorumContext, type QuorumStep } from '../stage.ts';
 import { abortMeans } from './start.ts';
 
 /** Each round takes a minute. A learner with an 8 GB database needs several. */
-const roundsAtMost = 25;
+const maxRounds = 25;
 /** Counted from the operator's first activity. */
 const roundsBeforeRevision = 8;
 
 export const join: QuorumStep = {
   id: 'join',
   title: ({ pins }) => `Add ${listOf(joining(pins))} to the new cluster`,
-  needed: ({ pins }) => joining(pins).length > 0,
+  when: ({ pins }) => joining(pins).length > 0,
   text: ({ pins }) => ({
     sentence: `Add ${listOf(joining(pins))} to the new cluster through the operator${joining(pins).length > 1 ? ', one at a time' : ''}`,
     changes: [
@@ -34,41 +34,41 @@ export const join: QuorumStep = {
   }),
   script: 'release-etcd.sh',
   alsoRuns: ['promote-learner.sh', 'wake-control-plane.sh'],
-  act: joinAll,
+  run: joinAll,
   advice: ({ pins: { first } }) =>
     `etcd is serving on ${first}. The operator adds a master only if its kubelet can reach the API and its Machine has the right address. Run \`cpr diagnose\` to see what is missing, then retry. To continue manually, copy etcd-pod.yaml from the quarantine directory to /etc/kubernetes/manifests, one master at a time.`,
 };
 
-export const stuck = {
+export const stuckMessages = {
   'no-manifest': 'the operator has not installed etcd on',
   'not-added': 'the operator has not added a learner for',
   learner: 'the learner has not caught up on',
 };
 
-async function joinAll(stage: QuorumStage): Promise<ActResult> {
-  const nodes = joining(stage.plan.pins);
-  const admit = () => stage.do.admitNext({ ...approved(stage), nodes }, patiently(5));
+async function joinAll(context: QuorumContext): Promise<ActivityResult> {
+  const nodes = joining(context.plan.pins);
+  const admit = () => context.activities.admitNext({ ...approvedInput(context), nodes }, withRetries(5));
   let inactiveRounds = 0;
   for (let rounds = 1; ; rounds++) {
     // An abort takes effect between rounds.
-    const { waiting, turn, operatorInactive } = await stage.beyondReturn(admit, abortMeans);
+    const { waiting, turn, operatorInactive } = await context.pastPointOfNoReturn(admit, abortMeans);
     if (!turn || waiting.length === 0)
       return { changed: true, sentence: `etcd has a voter on ${listOf(nodes)} again.` };
     if (turn.state === 'joined') {
-      stage.tell(`${turn.node} is a voter; next is ${listOf(waiting)}`);
+      context.log(`${turn.node} is a voter; next is ${listOf(waiting)}`);
       rounds = 0;
     } else if (operatorInactive) {
-      if (++inactiveRounds >= roundsAtMost)
-        throw stage.fail(
+      if (++inactiveRounds >= maxRounds)
+        throw context.fail(
           'the etcd operator has not acquired its leader lease: check its pod in openshift-etcd-operator',
           'NotYetHealthy',
         );
       rounds = 0;
-    } else if (rounds >= roundsAtMost) throw stage.fail(`${stuck[turn.state]} ${turn.node}`, 'NotYetHealthy');
-    else if (!stage.memory.askedForRevision && needsRevision(turn, rounds)) {
-      stage.tell(`${turn.node} needs a new revision from the operator`);
-      await stage.bringRevision();
-      stage.memory.askedForRevision = true;
+    } else if (rounds >= maxRounds) throw context.fail(`${stuckMessages[turn.state]} ${turn.node}`, 'NotYetHealthy');
+    else if (!context.memory.askedForRevision && needsRevision(turn, rounds)) {
+      context.log(`${turn.node} needs a new revision from the operator`);
+      await context.bringRevision();
+      context.memory.askedForRevision = true;
     }
   }
 }

@@ -1,8 +1,8 @@
 import { snapshotDirectory } from '../../cluster/etcd/names.ts';
 import { quarantineDirectory } from '../../cluster/etcd/quarantine.ts';
-import { removal } from '../../etcd-recovery/stage.ts';
+import { deletionHint } from '../../etcd-recovery/stage.ts';
 import { sourceText } from '../plan/words.ts';
-import { approved, patiently, type QuorumStep, upTo } from '../stage.ts';
+import { approvedInput, withRetries, type QuorumStep, upTo } from '../stage.ts';
 
 const titles = {
   survivor: 'Prepare the new data from the surviving member',
@@ -14,7 +14,7 @@ const titles = {
 export const prepare: QuorumStep = {
   id: 'prepare',
   title: ({ pins }) => titles[pins.restore!.source.way],
-  needed: ({ pins }) => pins.restore !== undefined,
+  when: ({ pins }) => pins.restore !== undefined,
   text: ({ pins, pins: { restore, first } }) => ({
     sentence: `Prepare the new data from ${sourceText(restore!.source)}, without stopping anything`,
     target: first,
@@ -27,18 +27,18 @@ export const prepare: QuorumStep = {
     proof: `the snapshot's integrity trailer and pages are valid, its revision is at least ${restore!.source.revision}, the revision is bumped, and the restored data accepts a write`,
   }),
   script: 'prepare-restore.sh',
-  act: async (stage) => {
-    const { first, runId, restore } = stage.plan.pins;
-    const result = await stage.do.prepareRestore(approved(stage), patiently(60));
+  run: async (context) => {
+    const { first, runId, restore } = context.plan.pins;
+    const result = await context.activities.prepareRestore(approvedInput(context), withRetries(60));
     const directory = snapshotDirectory(runId);
     if (restore?.source.way !== 'snapshot')
-      stage.keep(
+      context.keep(
         'snapshot',
-        `${directory}/snapshot.db on ${first}: the snapshot, which contains every Secret. ${removal(first, directory)}`,
+        `${directory}/snapshot.db on ${first}: the snapshot, which contains every Secret. ${deletionHint(first, directory)}`,
       );
     return result;
   },
-  undo: (stage) => stage.do.unfenceMasters({ ...approved(stage), nodes: [stage.plan.pins.first] }, upTo(10)),
+  rollback: (context) => context.activities.unfenceMasters({ ...approvedInput(context), nodes: [context.plan.pins.first] }, upTo(10)),
   advice: () =>
     'Nothing was stopped, and the old data is unchanged. Do not restart any member that is still running. Fix the reported error and retry, or abort and choose another source with --way, --node or --snapshot. If etcd rejects the WAL of a copy, --way database restores without it.',
 };
@@ -46,7 +46,7 @@ export const prepare: QuorumStep = {
 export const noteLoss: QuorumStep = {
   id: 'note-loss',
   title: 'List changes that will be lost',
-  needed: ({ pins }) => pins.restore?.source.until !== undefined,
+  when: ({ pins }) => pins.restore?.source.until !== undefined,
   text: ({ pins: { runId } }) => ({
     sentence: 'List changes made after the restore point, while the kubelets are still running their pods',
     changes: {
@@ -59,9 +59,9 @@ export const noteLoss: QuorumStep = {
     skipMeans: 'the report does not list the lost changes.',
   }),
   script: 'note-loss.sh',
-  act: async (stage) => {
-    const { changes, ...result } = await stage.do.noteLoss(approved(stage), upTo(3));
-    stage.memory.changes = [result.sentence, ...changes];
+  run: async (context) => {
+    const { changes, ...result } = await context.activities.noteLoss(approvedInput(context), upTo(3));
+    context.memory.changes = [result.sentence, ...changes];
     return result;
   },
 };

@@ -1,13 +1,13 @@
 import { listOf } from '../../text.ts';
 import { membersAtEnd, remainingAlarms } from '../plan/pins.ts';
 import { confirmations, lossText } from '../plan/words.ts';
-import { approved, type QuorumStage, type QuorumStep, upTo } from '../stage.ts';
+import { approvedInput, type QuorumContext, type QuorumStep, upTo } from '../stage.ts';
 
 export const abortMeans =
   'the run stops without a rollback: masters that have not joined are left without etcd';
 
-const start = (stage: QuorumStage) =>
-  stage.beyondReturn(() => stage.do.startQuorum(approved(stage), upTo(20)), abortMeans);
+const start = (context: QuorumContext) =>
+  context.pastPointOfNoReturn(() => context.activities.startQuorum(approvedInput(context), upTo(20)), abortMeans);
 
 const advice = () =>
   'Do not start etcd manually. If a master was only unreachable, restore SSH access and retry: the step first checks whether it already started etcd. If quorum or a previously unreachable master is back, abort and start again.';
@@ -15,7 +15,7 @@ const advice = () =>
 export const restore: QuorumStep = {
   id: 'restore',
   title: ({ pins }) => `Start the new cluster on ${pins.first}`,
-  needed: ({ pins }) => pins.restore !== undefined,
+  when: ({ pins }) => pins.restore !== undefined,
   text: ({ pins }) => ({
     sentence: `Start the new cluster on ${pins.first} with the restored data`,
     target: pins.first,
@@ -30,19 +30,19 @@ export const restore: QuorumStep = {
       'immediately before the start, every fenced master is still fenced, no unreachable master has returned, and no member has accepted a write since the plan was made',
   }),
   script: 'start-etcd.sh',
-  act: async (stage) => ({
-    ...(await start(stage)),
-    lost: [lossText(stage.plan.pins), ...(stage.memory.changes ?? [])],
+  run: async (context) => ({
+    ...(await start(context)),
+    lost: [lossText(context.plan.pins), ...(context.memory.changes ?? [])],
   }),
   advice,
   // The old data was moved back outside this run.
-  startsOver: { from: ['fence'], after: ['PreconditionFailed'] },
+  retryFrom: { from: ['fence'], after: ['PreconditionFailed'] },
 };
 
 export const startMembers: QuorumStep = {
   id: 'start-members',
   title: ({ pins }) => `Start etcd on ${listOf(membersAtEnd(pins))}`,
-  needed: ({ pins }) => pins.restore === undefined,
+  when: ({ pins }) => pins.restore === undefined,
   text: ({ pins }) => ({
     sentence: `Start etcd on ${listOf(membersAtEnd(pins))} with the existing data`,
     changes: {
@@ -60,7 +60,7 @@ export const startMembers: QuorumStep = {
       'immediately before the start, no member has a leader or has accepted a write since the plan was made',
   }),
   script: 'start-etcd.sh',
-  act: start,
+  run: start,
   advice,
 };
 
@@ -81,7 +81,7 @@ export const api: QuorumStep = {
         : 'the API serves a read that requires quorum, and etcd commits writes without an alarm',
   }),
   script: 'wake-control-plane.sh',
-  act: (stage) => stage.do.bringApiBack({ ...approved(stage), timeoutMs: 10 * 60_000 }, upTo(13)),
+  run: (context) => context.activities.bringApiBack({ ...approvedInput(context), timeoutMs: 10 * 60_000 }, upTo(13)),
   advice: ({ pins: { first } }) =>
     `Do not move any old data back. On ${first}, check etcd and then kube-apiserver with \`crictl logs\`, and retry. If the API rejects the cpr credential, the restored data predates it: run \`cpr setup\` again.`,
 };

@@ -1,56 +1,56 @@
 import { type Assessment, targetOf } from '../../cluster/etcd/assessment/assess.ts';
-import { countObjection } from '../../cluster/etcd/assessment/quorum.ts';
+import { checkVoterCount } from '../../cluster/etcd/assessment/quorum.ts';
 import { hasStarted, membersWithoutMaster } from '../../cluster/etcd/assessment/survey.ts';
-import { type NamedReading, namesOf, standingFacts, unreadFacts } from '../../cluster/etcd/facts.ts';
+import { type NamedReading, namesOf, memberStateFacts, unreadFacts } from '../../cluster/etcd/facts.ts';
 import { specMismatches } from '../../cluster/etcd/mismatch.ts';
 import { type Evidence, factOf, valueOf } from '../../cluster/reading.ts';
-import { objection } from '../../run/refusals.ts';
-import type { EtcdObjection } from '../refusals.ts';
+import { preflightFailure } from '../../run/refusals.ts';
+import type { EtcdPreflightFailure } from '../refusals.ts';
 
-export function targetObjection(
+export function checkTarget(
   assessment: Assessment,
   named: string | undefined,
-): EtcdObjection | undefined {
-  const { observation, standings, broken } = assessment;
+): EtcdPreflightFailure | undefined {
+  const { observation, memberStates, broken } = assessment;
   const { masters, cluster } = observation;
-  const evidence = standingFacts(standings);
+  const evidence = memberStateFacts(memberStates);
   if (named !== undefined && !masters.some(({ name }) => name === named)) {
     const fact = `masters of ${cluster}: ${namesOf(masters)}`;
-    return objection('UnknownNode', `${named} is not a master of ${cluster}`, [
+    return preflightFailure('UnknownNode', `${named} is not a master of ${cluster}`, [
       { fact, source: 'clusters.yaml' },
     ]);
   }
-  const unclear = standings.find(({ standing }) => standing === 'unknown');
+  const unclear = memberStates.find(({ state }) => state === 'unknown');
   if (unclear) {
     const because = `the health of etcd on ${unclear.master.name} could not be read from every surviving member`;
-    return objection('EvidenceIncomplete', because, [...evidence, ...unreadViews(assessment)]);
+    return preflightFailure('EvidenceIncomplete', because, [...evidence, ...unreadViews(assessment)]);
   }
   if (broken.length > 1) {
     const names = namesOf(broken.map(({ master }) => master));
-    return objection('TwoMembersBad', `more than one member is unhealthy or missing: ${names}`, evidence);
+    return preflightFailure('TwoMembersBad', `more than one member is unhealthy or missing: ${names}`, evidence);
   }
-  return candidateObjection(assessment, named, evidence);
+  return checkCandidates(assessment, named, evidence);
 }
 
-function candidateObjection(
+function checkCandidates(
   assessment: Assessment,
   named: string | undefined,
   evidence: Evidence[],
-): EtcdObjection | undefined {
-  const { standings, broken, observation } = assessment;
-  const claimed = standings.find(({ standing }) => standing === 'several');
+): EtcdPreflightFailure | undefined {
+  const { memberStates, broken, observation } = assessment;
+  const claimed = memberStates.find(({ state }) => state === 'several');
   if (claimed) {
-    return objection('TwoCandidates', `multiple members use an address of ${claimed.master.name}`, evidence);
+    return preflightFailure('TwoCandidates', `multiple members use an address of ${claimed.master.name}`, evidence);
   }
   const [target] = broken;
-  if (target?.standing === 'unmatched') {
+  if (target?.state === 'unmatched') {
     const because = `the member of ${target.master.name} cannot be identified: no peer URL matches a known current or former address of that node`;
-    return objection('NoMemberMatches', because, evidence);
+    return preflightFailure('NoMemberMatches', because, evidence);
   }
   if (target) {
-    const others = disagreeing(assessment, target.master.name);
+    const others = addressMismatches(assessment, target.master.name);
     if (others.length > 0) {
-      return objection(
+      return preflightFailure(
         'TwoCandidates',
         `etcd on ${target.master.name} is unhealthy, and another master also has an address mismatch`,
         others,
@@ -58,17 +58,17 @@ function candidateObjection(
     }
   }
   if (!target || (named !== undefined && named !== target.master.name)) {
-    if (standings.some(({ standing }) => standing === 'joining')) return undefined;
-    const known = standings.map(({ member }) => member);
-    const strays = membersWithoutMaster(assessment.survey.members, observation.masters).filter(
+    if (memberStates.some(({ state }) => state === 'joining')) return undefined;
+    const known = memberStates.map(({ member }) => member);
+    const strays = membersWithoutMaster(assessment.clusterView.members, observation.masters).filter(
       (one) => !known.includes(one),
     );
     return target || strays.length === 0
-      ? objection('EtcdHealthy', healthyBecause(named, observation.cluster), [
+      ? preflightFailure('EtcdHealthy', healthyBecause(named, observation.cluster), [
           ...evidence,
-          ...disagreeing(assessment),
+          ...addressMismatches(assessment),
         ])
-      : objection('UnexpectedMemberCount', 'a listed member does not belong to any master', evidence);
+      : preflightFailure('UnexpectedMemberCount', 'a listed member does not belong to any master', evidence);
   }
   return undefined;
 }
@@ -78,7 +78,7 @@ function healthyBecause(named: string | undefined, cluster: string): string {
 }
 
 /** Other masters whose pod spec contradicts their Node. Any of them could be the broken one. */
-function disagreeing({ observation: { masters } }: Assessment, except?: string): Evidence[] {
+function addressMismatches({ observation: { masters } }: Assessment, except?: string): Evidence[] {
   return masters
     .filter(({ name }) => name !== except)
     .flatMap((master) => specMismatches(master, masters).filter(({ own }) => own))
@@ -97,41 +97,41 @@ function unreadViews({ observation: { masters } }: Assessment): Evidence[] {
 }
 
 /** Membership must not change while any member other than the target is not a voter on a master. */
-export function learnerObjection({ survey, standings }: Assessment): EtcdObjection | undefined {
-  const joining = standings.some(({ standing }) => standing === 'joining');
-  const broken = standings.some(({ standing }) => ['bad', 'absent'].includes(standing));
-  const pending = survey.members.filter((member) => member.learner || !hasStarted(member));
+export function checkLearners({ clusterView, memberStates }: Assessment): EtcdPreflightFailure | undefined {
+  const joining = memberStates.some(({ state }) => state === 'joining');
+  const broken = memberStates.some(({ state }) => ['bad', 'absent'].includes(state));
+  const pending = clusterView.members.filter((member) => member.learner || !hasStarted(member));
   if (pending.length === 0 || (joining && !broken && pending.length === 1)) return undefined;
-  return objection(
+  return preflightFailure(
     'LearnerInTheWay',
     'a member that is still a learner or has not started blocks the recovery',
-    standingFacts(standings),
+    memberStateFacts(memberStates),
   );
 }
 
-export function countsObjection(assessment: Assessment): EtcdObjection | undefined {
-  const { survey, standings, observation } = assessment;
+export function checkMemberCount(assessment: Assessment): EtcdPreflightFailure | undefined {
+  const { clusterView, memberStates, observation } = assessment;
   const target = targetOf(assessment);
   if (!target) return undefined;
-  const healthy = standings.filter(({ standing }) => standing === 'healthy').length;
-  const count = { voters: survey.voters.length, healthy };
-  const because = countObjection(
+  const healthy = memberStates.filter(({ state }) => state === 'healthy').length;
+  const count = { voters: clusterView.voters.length, healthy };
+  const because = checkVoterCount(
     count,
     observation.masters.length,
     target.fault.member ? 'listed' : 'removed',
   );
   return because === undefined
     ? undefined
-    : objection('UnexpectedMemberCount', because, standingFacts(standings));
+    : preflightFailure('UnexpectedMemberCount', because, memberStateFacts(memberStates));
 }
 
-export function fitnessObjection(
-  { survey, observation, standings }: Assessment,
+export function checkSurvivorHealth(
+  { clusterView, observation, memberStates }: Assessment,
   raftGapAtMost: number,
-): EtcdObjection | undefined {
-  const silent = unaskedObjection({ survey, standings });
-  if (silent) return silent;
-  const { survivors } = survey;
+): EtcdPreflightFailure | undefined {
+  const unqueried = checkSurvivorsResponded({ clusterView, memberStates });
+  if (unqueried) return unqueried;
+  const { survivors } = clusterView;
   const unread = unreadFacts(
     survivors.flatMap(({ master: { name, view, node, machine } }): NamedReading[] => [
       [`etcd status on ${name}`, view.status],
@@ -141,7 +141,7 @@ export function fitnessObjection(
     ]),
   );
   if (unread.length > 0)
-    return objection('EvidenceIncomplete', 'some queries to a surviving member failed', unread);
+    return preflightFailure('EvidenceIncomplete', 'some queries to a surviving member failed', unread);
 
   const evidence = survivors.map(({ master: { name, view } }) =>
     factOf(view.status, `etcd on ${name}`, (status) =>
@@ -155,7 +155,7 @@ export function fitnessObjection(
   const leaders = new Set(states.map(({ leader }) => leader));
   const led = survivors.some(({ memberId }) => leaders.has(memberId));
   if (leaders.size !== 1 || new Set(states.map(({ raftTerm }) => raftTerm)).size !== 1 || !led) {
-    return objection(
+    return preflightFailure(
       'LeaderUnclear',
       'the surviving members do not agree on a term and on a leader among them',
       evidence,
@@ -164,39 +164,39 @@ export function fitnessObjection(
   const indexes = states.flatMap(({ raftIndex, raftAppliedIndex }) => [raftIndex, raftAppliedIndex]);
   const gap = Math.max(...indexes) - Math.min(...indexes);
   if (gap > raftGapAtMost || states.some(({ errors, learner }) => errors.length > 0 || learner)) {
-    return objection('SurvivorLagging', 'a surviving member is lagging or reports errors', evidence);
+    return preflightFailure('SurvivorLagging', 'a surviving member is lagging or reports errors', evidence);
   }
   const down = observation.masters.find(
     ({ name, node }) =>
       survivors.some(({ master }) => master.name === name) && valueOf(node)?.ready !== 'True',
   );
-  if (down) return objection('OtherMasterUnhealthy', `Node ${down.name} is not Ready`, [nodeFact(down)]);
+  if (down) return preflightFailure('OtherMasterUnhealthy', `Node ${down.name} is not Ready`, [nodeFact(down)]);
   const leaving = survivors.find(({ master: { machine } }) => {
     const seen = valueOf(machine);
     return seen?.state === 'present' && seen.deleting;
   });
   if (!leaving) return undefined;
   const { name, machine } = leaving.master;
-  return objection('OtherMasterUnhealthy', `the Machine of ${name} is being deleted, along with its member`, [
+  return preflightFailure('OtherMasterUnhealthy', `the Machine of ${name} is being deleted, along with its member`, [
     factOf(machine, `Machine of ${name}`, () => 'deletionTimestamp is set'),
   ]);
 }
 
 /** Every member reported as healthy must have responded directly, and there must be at least two. */
-function unaskedObjection({
-  survey,
-  standings,
-}: Pick<Assessment, 'survey' | 'standings'>): EtcdObjection | undefined {
-  const asked = new Set(survey.survivors.map(({ master }) => master.name));
-  const silent = standings.filter(
-    ({ standing, master }) => standing === 'healthy' && !asked.has(master.name),
+function checkSurvivorsResponded({
+  clusterView,
+  memberStates,
+}: Pick<Assessment, 'clusterView' | 'memberStates'>): EtcdPreflightFailure | undefined {
+  const responded = new Set(clusterView.survivors.map(({ master }) => master.name));
+  const unqueried = memberStates.filter(
+    ({ state, master }) => state === 'healthy' && !responded.has(master.name),
   );
-  if (silent.length === 0 && asked.size >= 2) return undefined;
-  const names = namesOf(silent.map(({ master }) => master));
-  return objection(
+  if (unqueried.length === 0 && responded.size >= 2) return undefined;
+  const names = namesOf(unqueried.map(({ master }) => master));
+  return preflightFailure(
     'EvidenceIncomplete',
     `some surviving members could not be queried directly: ${names}`,
-    standingFacts(standings),
+    memberStateFacts(memberStates),
   );
 }
 

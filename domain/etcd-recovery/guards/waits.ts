@@ -1,17 +1,17 @@
 import type { Assessment } from '../../cluster/etcd/assessment/assess.ts';
 import type { Fault } from '../../cluster/etcd/assessment/fault.ts';
-import type { Standing } from '../../cluster/etcd/assessment/standing.ts';
-import { standingFacts } from '../../cluster/etcd/facts.ts';
+import type { MemberState } from '../../cluster/etcd/assessment/standing.ts';
+import { memberStateFacts } from '../../cluster/etcd/facts.ts';
 import { isMachineStale } from '../../cluster/etcd/machines.ts';
-import { isHeldUpBy } from '../../cluster/etcd/roll-out.ts';
+import { isBlockedBy } from '../../cluster/etcd/roll-out.ts';
 import { elapsedMs } from '../../cluster/etcd/sighting.ts';
 import { type Evidence, factOf, valueOf } from '../../cluster/reading.ts';
-import { objection } from '../../run/refusals.ts';
+import { preflightFailure } from '../../run/refusals.ts';
 import { type Refuse, wait, type Wait } from '../../run/verdict.ts';
 import type { Strategy } from '../plan/strategy.ts';
 import type { EtcdPolicy } from '../policy.ts';
 import { type EtcdRefusal, refuseFor } from '../refusals.ts';
-import { remediationObjection } from './cluster.ts';
+import { checkRemediation } from './cluster.ts';
 
 /** How long the fault has been observed without interruption. */
 function seenMs({ sighting, observation }: Assessment): number {
@@ -20,12 +20,12 @@ function seenMs({ sighting, observation }: Assessment): number {
 
 /** Waits for a temporary condition to clear, and refuses after a timeout. */
 function waitFor(
-  isPatient: boolean,
+  keepWaiting: boolean,
   reason: EtcdRefusal,
   because: string,
   evidence: Evidence[],
 ): Wait | Refuse {
-  return isPatient ? wait(reason, because, evidence) : refuseFor(objection(reason, because, evidence));
+  return keepWaiting ? wait(reason, because, evidence) : refuseFor(preflightFailure(reason, because, evidence));
 }
 
 /** The pools of masters and arbiters. All other pools contain only worker nodes. */
@@ -36,9 +36,9 @@ export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait |
   const { observation } = assessment;
   const { version, pools } = observation;
   const release = valueOf(version);
-  const isPatient = seenMs(assessment) < policy.patienceMs;
-  const remediation = remediationObjection(observation);
-  if (remediation) return waitFor(isPatient, remediation.reason, remediation.because, remediation.evidence);
+  const keepWaiting = seenMs(assessment) < policy.patienceMs;
+  const remediation = checkRemediation(observation);
+  if (remediation) return waitFor(keepWaiting, remediation.reason, remediation.because, remediation.evidence);
   if (release && (release.state !== 'Completed' || release.progressing)) {
     const evidence = [
       factOf(
@@ -48,7 +48,7 @@ export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait |
       ),
     ];
     const because = 'an upgrade is in progress, which restarts masters';
-    return waitFor(isPatient, 'UpgradeInProgress', because, evidence);
+    return waitFor(keepWaiting, 'UpgradeInProgress', because, evidence);
   }
   const updating = (valueOf(pools) ?? []).filter(
     (pool) => pool.updating && poolsOfMasters.includes(pool.name),
@@ -59,32 +59,32 @@ export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait |
     source: pools.source,
   }));
   const because = 'a new machine configuration is being rolled out, which reboots nodes';
-  return waitFor(isPatient, 'MachineConfigRollOut', because, evidence);
+  return waitFor(keepWaiting, 'MachineConfigRollOut', because, evidence);
 }
 
 /** Waits for a rollout, which restarts members, unless only the broken member blocks it: then it would never finish. */
-export function rollOutWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
+export function rolloutWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
   const { rollOut, fault, sighting, observation } = assessment;
   if (!rollOut || rollOut.state === 'settled') return undefined;
-  const stoodMs = sighting ? elapsedMs(sighting.rollOutSince, observation.at) : 0;
-  if (fault && isHeldUpBy(rollOut, fault.node) && stoodMs >= policy.rollOutStandstillMs) return undefined;
+  const stalledMs = sighting ? elapsedMs(sighting.rollOutSince, observation.at) : 0;
+  if (fault && isBlockedBy(rollOut, fault.node) && stalledMs >= policy.rollOutStandstillMs) return undefined;
   const evidence = [
     { fact: `etcd operator rollout at ${rollOut.position}`, source: observation.operator.source },
   ];
-  const isPatient = seenMs(assessment) < policy.patienceMs;
-  const because = `the etcd operator is rolling out a revision${isPatient ? '' : ', and the rollout has not finished in time'}`;
-  return waitFor(isPatient, 'RollOutInProgress', because, evidence);
+  const keepWaiting = seenMs(assessment) < policy.patienceMs;
+  const because = `the etcd operator is rolling out a revision${keepWaiting ? '' : ', and the rollout has not finished in time'}`;
+  return waitFor(keepWaiting, 'RollOutInProgress', because, evidence);
 }
 
 /** A learner at its master's address means that the operator or a person is adding the member back. */
 export function joiningWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
-  const joining = assessment.standings.find(({ standing }) => standing === 'joining');
+  const joining = assessment.memberStates.find(({ state }) => state === 'joining');
   if (!joining) return undefined;
-  const evidence = standingFacts(assessment.standings);
+  const evidence = memberStateFacts(assessment.memberStates);
   const because = `the member on ${joining.master.name} has been added and is catching up`;
   return seenMs(assessment) < policy.patienceMs
     ? wait('OperatorHealing', because, evidence)
-    : refuseFor(objection('LearnerInTheWay', `${because}, but has not become a voter`, evidence));
+    : refuseFor(preflightFailure('LearnerInTheWay', `${because}, but has not become a voter`, evidence));
 }
 
 /** After this time, the kubelet's restart backoff is long enough for an observation to see a crash loop. */
@@ -107,11 +107,11 @@ export function sightingWait(assessment: Assessment, fault: Fault, policy: EtcdP
 
 export function machineWait(
   assessment: Assessment,
-  { master }: Standing,
+  { master }: MemberState,
   { strategy, policy }: { strategy: Strategy; policy: EtcdPolicy },
 ): Wait | Refuse | undefined {
-  const { observation, survey } = assessment;
-  if (strategy !== 'replace' || !isMachineStale(master, observation.masters, survey.voters)) return undefined;
+  const { observation, clusterView } = assessment;
+  if (strategy !== 'replace' || !isMachineStale(master, observation.masters, clusterView.voters)) return undefined;
   const evidence: Evidence[] = [
     factOf(master.machine, `Machine of ${master.name}`, (machine) =>
       machine.state === 'present'
@@ -123,7 +123,7 @@ export function machineWait(
   const because = `the Machine of ${master.name} does not have its node's address yet, and the operator does not add a member until it does`;
   return seenMs(assessment) < policy.machinePatienceMs
     ? wait('MachineLags', because, evidence)
-    : refuseFor(objection('MachineNeverFollowed', because, evidence));
+    : refuseFor(preflightFailure('MachineNeverFollowed', because, evidence));
 }
 
 /** The operator may recover the cluster on its own, which took two minutes when measured. */

@@ -1,9 +1,9 @@
 import { peerUrl } from '../../cluster/etcd/addresses.ts';
 import type { Assessment } from '../../cluster/etcd/assessment/assess.ts';
 import type { Fault, FaultKind } from '../../cluster/etcd/assessment/fault.ts';
-import type { Standing } from '../../cluster/etcd/assessment/standing.ts';
-import type { Survey } from '../../cluster/etcd/assessment/survey.ts';
-import { standingFacts } from '../../cluster/etcd/facts.ts';
+import type { MemberState } from '../../cluster/etcd/assessment/standing.ts';
+import type { ClusterView } from '../../cluster/etcd/assessment/survey.ts';
+import { memberStateFacts } from '../../cluster/etcd/facts.ts';
 import { isMemberId } from '../../cluster/etcd/member-id.ts';
 import { etcdScripts } from '../../cluster/etcd/names.ts';
 import type { MasterNode } from '../../cluster/etcd/observation.ts';
@@ -11,16 +11,16 @@ import type { OperatorKind } from '../../cluster/etcd/operator-kind.ts';
 import type { Json } from '../../cluster/etcd/operator.ts';
 import { canQuarantineBeside } from '../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../cluster/reading.ts';
-import { objection } from '../../run/refusals.ts';
+import { preflightFailure } from '../../run/refusals.ts';
 import { remediatorsToPause } from '../../run/remediators/pausing.ts';
-import { roomNeeded } from '../guards/target.ts';
+import { snapshotSpaceNeeded } from '../guards/target.ts';
 import type { EtcdPolicy } from '../policy.ts';
-import type { EtcdObjection } from '../refusals.ts';
-import type { EtcdPins, MemberPin } from './pins.ts';
-import { certificateCure, needsQuarantine, type Strategy, strategyFor } from './strategy.ts';
+import type { EtcdPreflightFailure } from '../refusals.ts';
+import type { EtcdParameters, MemberRef } from './pins.ts';
+import { certificateRenewal, needsQuarantine, type Strategy, strategyFor } from './strategy.ts';
 
 export interface PlanInput {
-  standing: Standing;
+  state: MemberState;
   fault: Fault;
   assessment: Assessment;
   kind: OperatorKind;
@@ -28,58 +28,58 @@ export interface PlanInput {
 }
 
 /** Scripts make every change on a master, including rollbacks, and the approval covers their contents. */
-export function scriptsNeeded(fault: Fault, standing: Standing): string[] {
+export function scriptsNeeded(fault: Fault, state: MemberState): string[] {
   return [
     ...Object.values(etcdScripts.always),
     ...(fault.member === undefined ? [] : [etcdScripts.changeMember]),
-    ...(needsQuarantine(fault, standing) ? [etcdScripts.quarantine, etcdScripts.restore] : []),
+    ...(needsQuarantine(fault, state) ? [etcdScripts.quarantine, etcdScripts.restore] : []),
   ];
 }
 
 /** Fails if a fact is missing, instead of guessing. */
-export function pinsFor({
-  standing,
+export function parametersFor({
+  state,
   fault,
   assessment,
   kind,
   decision,
-}: PlanInput): EtcdPins | EtcdObjection {
-  const { survey, observation, rollOut } = assessment;
-  const { standings } = assessment;
-  const node = valueOf(standing.master.node);
-  const survivors = memberPins(assessment);
-  const executor = survivors.find(({ node: name }) => hasRoom(name, assessment) && name !== fault.node);
-  const cause = mendable(fault);
-  if (!node || !rollOut || !executor || !cause || !areIds(fault, survey, survivors)) {
+}: PlanInput): EtcdParameters | EtcdPreflightFailure {
+  const { clusterView, observation, rollOut } = assessment;
+  const { memberStates } = assessment;
+  const node = valueOf(state.master.node);
+  const survivors = memberRefs(assessment);
+  const executor = survivors.find(({ node: name }) => hasSnapshotSpace(name, assessment) && name !== fault.node);
+  const cause = repairableCause(fault);
+  if (!node || !rollOut || !executor || !cause || !areIds(fault, clusterView, survivors)) {
     const because = 'the plan cannot be bound to one cluster, one target member and one surviving member';
-    return objection('EvidenceIncomplete', because, standingFacts(standings));
+    return preflightFailure('EvidenceIncomplete', because, memberStateFacts(memberStates));
   }
   const strategy = strategyFor(fault, decision.policy);
   return {
     runId: decision.runId,
-    scripts: pick(decision.scripts, scriptsNeeded(fault, standing)),
-    clusterId: survey.clusterId,
+    scripts: pick(decision.scripts, scriptsNeeded(fault, state)),
+    clusterId: clusterView.clusterId,
     cause,
     strategy,
     operator: kind,
-    target: targetPin(fault, node, strategy),
-    quarantineBeside: quarantineBeside(fault, standing),
+    target: targetParameters(fault, node, strategy),
+    quarantineBeside: quarantineBeside(fault, state),
     executor,
     survivors,
-    certificates: certificateCure(standing, observation.at, { kind, rollOut }),
+    certificates: certificateRenewal(state, observation.at, { kind, rollOut }),
     overrides: overridesForm(valueOf(observation.operator)?.overrides),
     remediators: remediatorsToPause(valueOf(observation.remediators)),
     recipient: valueOf(observation.copies)?.recipient ?? '',
   };
 }
 
-function quarantineBeside(fault: Fault, standing: Standing): string[] {
-  return needsQuarantine(fault, standing) && canQuarantineBeside(valueOf(standing.master.host))
+function quarantineBeside(fault: Fault, state: MemberState): string[] {
+  return needsQuarantine(fault, state) && canQuarantineBeside(valueOf(state.master.host))
     ? [fault.node]
     : [];
 }
 
-function targetPin({ node, member, address }: Fault, { uid, internalIps }: MasterNode, strategy: Strategy) {
+function targetParameters({ node, member, address }: Fault, { uid, internalIps }: MasterNode, strategy: Strategy) {
   return {
     node,
     nodeUid: uid,
@@ -89,30 +89,30 @@ function targetPin({ node, member, address }: Fault, { uid, internalIps }: Maste
   };
 }
 
-function areIds({ member }: Fault, { clusterId }: Survey, survivors: MemberPin[]): boolean {
+function areIds({ member }: Fault, { clusterId }: ClusterView, survivors: MemberRef[]): boolean {
   const ids = [clusterId, ...survivors.map(({ memberId }) => memberId), ...(member ? [member.id] : [])];
   return ids.every(isMemberId);
 }
 
 /** Undefined if there is no plan for this cause, in which case a preflight check has already failed. */
-function mendable({ cause }: Fault): FaultKind | undefined {
+function repairableCause({ cause }: Fault): FaultKind | undefined {
   return cause === 'transient' || cause === 'host' || cause === 'unexplained' || cause === 'unseen'
     ? undefined
     : cause;
 }
 
-function memberPins({ survey }: Assessment): MemberPin[] {
-  return survey.survivors.map(({ master, memberId }) => ({
+function memberRefs({ clusterView }: Assessment): MemberRef[] {
+  return clusterView.survivors.map(({ master, memberId }) => ({
     node: master.name,
     memberId,
-    peerUrls: survey.members.find(({ id }) => id === memberId)?.peerUrls ?? [],
+    peerUrls: clusterView.members.find(({ id }) => id === memberId)?.peerUrls ?? [],
   }));
 }
 
-function hasRoom(node: string, assessment: Assessment): boolean {
-  const survivor = assessment.survey.survivors.find(({ master }) => master.name === node);
+function hasSnapshotSpace(node: string, assessment: Assessment): boolean {
+  const survivor = assessment.clusterView.survivors.find(({ master }) => master.name === node);
   const free = survivor && valueOf(survivor.master.room)?.freeBytes;
-  return free !== undefined && free >= roomNeeded(assessment);
+  return free !== undefined && free >= snapshotSpaceNeeded(assessment);
 }
 
 function pick(scripts: Record<string, string>, names: string[]): Record<string, string> {

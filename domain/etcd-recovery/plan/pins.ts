@@ -1,17 +1,17 @@
 import type { FaultKind } from '../../cluster/etcd/assessment/fault.ts';
 import type { OperatorKind } from '../../cluster/etcd/operator-kind.ts';
-import type { QuarantinePins } from '../../cluster/etcd/quarantine.ts';
-import type { RemediatorPin } from '../../cluster/platform-view.ts';
-import type { Plan, RunPins } from '../../run/plan.ts';
-import type { CertificateCure, Strategy } from './strategy.ts';
+import type { QuarantineParameters } from '../../cluster/etcd/quarantine.ts';
+import type { PlannedRemediator } from '../../cluster/platform-view.ts';
+import type { Plan, RunParameters } from '../../run/plan.ts';
+import type { CertificateRenewal, Strategy } from './strategy.ts';
 
-export type EtcdPlan = Plan<'EtcdRecovery', EtcdPins>;
+export type EtcdPlan = Plan<'EtcdRecovery', EtcdParameters>;
 
 /**
  * The facts that the steps of EtcdRecovery are bound to. Members are identified by ID, because the healthy replacement
  * has the same name as the member to remove.
  */
-export interface EtcdPins extends RunPins, QuarantinePins {
+export interface EtcdParameters extends RunParameters, QuarantineParameters {
   /** Hexadecimal, like every ID here. */
   clusterId: string;
   cause: FaultKind;
@@ -28,25 +28,25 @@ export interface EtcdPins extends RunPins, QuarantinePins {
     newPeerUrl?: string;
   };
   /** The member through which the snapshot is taken and the membership is changed. Never the target. */
-  executor: MemberPin;
+  executor: MemberRef;
   /** The members that must agree, including the executor. */
-  survivors: MemberPin[];
-  certificates: CertificateCure;
+  survivors: MemberRef[];
+  certificates: CertificateRenewal;
   /** The previous state of `spec.unsupportedConfigOverrides`. Reverting the override restores its contents. */
   overrides: 'absent' | 'empty' | 'other keys';
   /** The remediators to pause, excluding any paused outside cpr. */
-  remediators: RemediatorPin[];
+  remediators: PlannedRemediator[];
   /** The public key that encrypts the snapshot copy. */
   recipient: string;
 }
 
 /** The subset of the parameters needed to check whether a goal is reached. */
-export interface GoalPins extends Pick<EtcdPins, 'clusterId' | 'strategy' | 'survivors' | 'overrides'> {
-  target: Omit<EtcdPins['target'], 'nodeUid'>;
-  certificates: Pick<CertificateCure, 'cure'>;
+export interface GoalParameters extends Pick<EtcdParameters, 'clusterId' | 'strategy' | 'survivors' | 'overrides'> {
+  target: Omit<EtcdParameters['target'], 'nodeUid'>;
+  certificates: Pick<CertificateRenewal, 'cure'>;
 }
 
-export interface MemberPin {
+export interface MemberRef {
   node: string;
   memberId: string;
   peerUrls: string[];

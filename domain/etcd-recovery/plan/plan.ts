@@ -1,46 +1,46 @@
 import type { Assessment } from '../../cluster/etcd/assessment/assess.ts';
 import { toleranceOf } from '../../cluster/etcd/assessment/quorum.ts';
 import { snapshotDirectory } from '../../cluster/etcd/names.ts';
-import { isUnreadRelease } from '../../cluster/etcd/operator-kind.ts';
+import { isUnreviewedRelease } from '../../cluster/etcd/operator-kind.ts';
 import { quarantineDirectory, vendorRestoreWarning } from '../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import { planSteps } from '../../run/step.ts';
-import type { EtcdObjection } from '../refusals.ts';
+import type { EtcdPreflightFailure } from '../refusals.ts';
 import { etcdSteps } from '../steps/index.ts';
-import { pinsFor, type PlanInput } from './pinning.ts';
-import type { EtcdPins, EtcdPlan } from './pins.ts';
+import { parametersFor, type PlanInput } from './pinning.ts';
+import type { EtcdParameters, EtcdPlan } from './pins.ts';
 import type { Strategy } from './strategy.ts';
 
-export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdObjection {
-  const pins = pinsFor(input);
+export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdPreflightFailure {
+  const pins = parametersFor(input);
   if ('reason' in pins) return pins;
   const { fault, assessment } = input;
   return {
     runbook: 'EtcdRecovery',
     cluster: assessment.observation.cluster,
     target: fault.node,
-    because: `${fault.sentence}. ${strategyWords(pins)}`,
+    because: `${fault.sentence}. ${describeStrategy(pins)}`,
     steps: planSteps(etcdSteps, { ...input, pins }, fault.node),
-    proof: proofFor(pins),
+    proof: successCriteriaFor(pins),
     residualRisk: residualRisk(pins, assessment),
     pins,
   };
 }
 
-function strategyWords({ strategy, target }: EtcdPins): string {
+function describeStrategy({ strategy, target }: EtcdParameters): string {
   return strategy === 'replace' && target.member === undefined
     ? 'No removal is needed, and the plan makes the operator add a new member.'
-    : strategies[strategy];
+    : strategyDescriptions[strategy];
 }
 
-const strategies: Record<Strategy, string> = {
+const strategyDescriptions: Record<Strategy, string> = {
   replace: 'The plan removes the member, and the operator adds a replacement.',
   'in-place':
     'The member keeps its ID and data and gets its new address, as this cluster’s policy requests; the platform vendor does not document this procedure.',
   rewrite: 'The data is intact, so the member stays and the operator rewrites its files.',
 };
 
-function proofFor({ target, survivors, certificates, strategy }: EtcdPins): string[] {
+function successCriteriaFor({ target, survivors, certificates, strategy }: EtcdParameters): string[] {
   const voters = survivors.length + 1;
   return [
     `${voters} voters and no other members, one of them at ${target.addresses.join(' or ')}, each healthy and reachable from all the others`,
@@ -55,13 +55,13 @@ function proofFor({ target, survivors, certificates, strategy }: EtcdPins): stri
   ];
 }
 
-function residualRisk(pins: EtcdPins, { survey, observation }: Assessment): string[] {
+function residualRisk(pins: EtcdParameters, { clusterView, observation }: Assessment): string[] {
   const { target, executor, runId, cause, strategy } = pins;
   const quarantine = quarantineDirectory(pins, target.node);
   const voters = observation.masters.length;
   const left = strategy === 'replace' ? voters - 1 : voters;
   const tolerance = toleranceOf(left, voters - 1);
-  const versions = survey.survivors.flatMap(({ master }) => valueOf(master.view.status)?.version ?? []);
+  const versions = clusterView.survivors.flatMap(({ master }) => valueOf(master.view.status)?.version ?? []);
   return [
     tolerance === 0
       ? `Until ${target.node} is a healthy voter again, one more failure causes an outage.`
@@ -72,20 +72,20 @@ function residualRisk(pins: EtcdPins, { survey, observation }: Assessment): stri
           `The old data stays in ${quarantine} on ${target.node} until you delete it.${vendorRestoreWarning(quarantine)}`,
         ]
       : []),
-    whyUnknown(pins),
+    rootCauseRisk(pins),
     ...releaseRisks(valueOf(observation.version)?.version ?? ''),
     ...versionRisks([...new Set(versions)], strategy === 'replace'),
   ];
 }
 
-function whyUnknown({ cause, target: { node } }: EtcdPins): string {
+function rootCauseRisk({ cause, target: { node } }: EtcdParameters): string {
   return cause === 'address-changed'
     ? `This run does not determine why the address of ${node} changed, and does not update load balancers, DNS or firewalls that use the old address.`
     : `This run does not determine the root cause on ${node}. Investigate it, or the fault will recur.`;
 }
 
 function releaseRisks(release: string): string[] {
-  if (!isUnreadRelease(release)) return [];
+  if (!isUnreviewedRelease(release)) return [];
   return [
     `Release ${release} is newer than any known release. Its etcd operator is assumed to behave as in 5.1.`,
   ];

@@ -1,9 +1,9 @@
 import { hostsOf } from '../../cluster/etcd/addresses.ts';
 import type { Fault } from '../../cluster/etcd/assessment/fault.ts';
-import type { Standing } from '../../cluster/etcd/assessment/standing.ts';
+import type { MemberState } from '../../cluster/etcd/assessment/standing.ts';
 import { certificateFaults } from '../../cluster/etcd/certificates.ts';
 import type { OperatorKind } from '../../cluster/etcd/operator-kind.ts';
-import type { RollOut } from '../../cluster/etcd/roll-out.ts';
+import type { Rollout } from '../../cluster/etcd/roll-out.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import type { EtcdPolicy } from '../policy.ts';
 
@@ -21,7 +21,7 @@ export function strategyFor(fault: Fault, policy: EtcdPolicy): Strategy {
 }
 
 /** How to renew certificates that are not valid for the node. */
-export interface CertificateCure {
+export interface CertificateRenewal {
   /**
    * - `none`: the certificates are valid.
    * - `operator`: the operator renews them as soon as the override is set.
@@ -33,11 +33,11 @@ export interface CertificateCure {
   secrets: string[];
 }
 
-export function certificateCure(
-  { master }: Standing,
+export function certificateRenewal(
+  { master }: MemberState,
   at: string,
-  { kind, rollOut }: { kind: OperatorKind; rollOut: RollOut },
-): CertificateCure {
+  { kind, rollOut }: { kind: OperatorKind; rollOut: Rollout },
+): CertificateRenewal {
   const faults = certificateFaults(master, at);
   const secrets = [...new Set(faults.map(({ name }) => name))];
   if (faults.length === 0) return { cure: 'none', secrets };
@@ -53,13 +53,13 @@ export function certificateCure(
  * needs none: the pod waits until its member is added. A rollout in progress is already past the guard and is enough
  * after an address change, but it does not rewrite damaged files on the node.
  */
-export function needsOverride({ cause }: Fault, rollOut: RollOut): boolean {
+export function needsOverride({ cause }: Fault, rollOut: Rollout): boolean {
   if (cause === 'data-lost' || cause === 'data-corrupt') return false;
   return rollOut.state === 'settled' || cause !== 'address-changed';
 }
 
 /** Intact data is never moved. After an address change, the pod archives the old data itself. */
-export function needsQuarantine(fault: Fault, { master }: Standing): boolean {
+export function needsQuarantine(fault: Fault, { master }: MemberState): boolean {
   if (fault.cause === 'data-corrupt') return true;
   return fault.cause === 'not-rejoined' && (valueOf(master.host)?.data.faults.length ?? 0) > 0;
 }

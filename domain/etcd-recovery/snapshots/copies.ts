@@ -34,12 +34,12 @@ export function copyRecordIn(text: string): CopyRecord | undefined {
   const { cluster, run, time, node, recipient, sha256, bytes, revision, fileSha256, fileBytes } = fields;
   const texts = [cluster, run, time, node, recipient, sha256, fileSha256];
   const numbers = [bytes, revision, fileBytes];
-  const whole =
+  const isValid =
     texts.every((one) => typeof one === 'string' && one !== '') &&
     numbers.every((one) => Number.isSafeInteger(one)) &&
     !Number.isNaN(Date.parse(String(time)));
   // Every field was validated above.
-  return whole ? (fields as unknown as CopyRecord) : undefined;
+  return isValid ? (fields as unknown as CopyRecord) : undefined;
 }
 
 function fieldsIn(text: string): Record<string, unknown> | undefined {
@@ -57,7 +57,7 @@ export function copyName({ cluster, run, time }: Pick<CopyRecord, 'cluster' | 'r
 }
 
 /** A copy is deleted only if its name matches its record. */
-export function isNamedSo(name: string, record: CopyRecord): boolean {
+export function nameMatchesRecord(name: string, record: CopyRecord): boolean {
   return name === copyName(record);
 }
 

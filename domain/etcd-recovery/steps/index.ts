@@ -1,11 +1,11 @@
 import { pausingSteps } from '../../run/remediators/steps.ts';
-import type { EtcdCase, EtcdStep } from '../stage.ts';
+import type { EtcdPlanInput, EtcdStep } from '../stage.ts';
 import { removeMember, updateMember } from './membership.ts';
-import { awaitRollOut, awaitVoter, openGate, renewCertificates, verify } from './operator.ts';
+import { awaitRollout, awaitVoter, disableQuorumGuard, renewCertificates, verify } from './operator.ts';
 import { quarantine } from './quarantine.ts';
 import { copyOffNode, snapshot } from './snapshot.ts';
 
-const { pauseRemediators, resumeRemediators } = pausingSteps<EtcdCase>({
+const { pauseRemediators, resumeRemediators } = pausingSteps<EtcdPlanInput>({
   paused: 'paused by this run',
   pause: () => ({
     sentence: 'Pause health checks that might replace or reboot a master during the recovery',
@@ -29,8 +29,8 @@ export const etcdSteps: readonly EtcdStep[] = [
   renewCertificates,
   removeMember,
   updateMember,
-  openGate,
-  awaitRollOut,
+  disableQuorumGuard,
+  awaitRollout,
   awaitVoter,
   verify,
   resumeRemediators,

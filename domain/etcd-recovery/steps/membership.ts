@@ -1,23 +1,23 @@
 import { memberStateText } from '../../cluster/etcd/assessment/standing.ts';
 import { etcdScripts } from '../../cluster/etcd/names.ts';
-import type { Takes } from '../../run/stage.ts';
-import type { EtcdPins } from '../plan/pins.ts';
+import type { StepTimeouts } from '../../run/stage.ts';
+import type { EtcdParameters } from '../plan/pins.ts';
 import { needsUpdate } from '../plan/strategy.ts';
 import type { EtcdStep } from '../stage.ts';
 
 /** Covers the change and confirming it with every survivor. */
-const changeTakes: Takes = { startToCloseTimeout: '4m' };
+const changeTimeouts: StepTimeouts = { startToCloseTimeout: '4m' };
 /** Fails if no worker picks up the change in time, so that a retry rechecks first. A rollback may wait longer. */
-const changeSoon: Takes = { ...changeTakes, scheduleToCloseTimeout: '6m' };
+const promptChangeTimeouts: StepTimeouts = { ...changeTimeouts, scheduleToCloseTimeout: '6m' };
 
-export function untouched(): string {
+export function memberUnchangedAdvice(): string {
   return 'This step has not changed the member unless the error says so. Fix the reported error, then retry: the step first queries every surviving member again. Aborting rolls everything back, as long as the member has not been removed.';
 }
 
 export const removeMember: EtcdStep = {
   id: 'remove-member',
   title: ({ target }) => `Remove the old member of ${target}`,
-  needed: ({ fault, pins: { strategy } }) => strategy === 'replace' && fault.member !== undefined,
+  when: ({ fault, pins: { strategy } }) => strategy === 'replace' && fault.member !== undefined,
   text: ({ pins }) => {
     const { target, executor, clusterId } = pins;
     const { id = '', peerUrls = [] } = target.member ?? {};
@@ -34,21 +34,21 @@ export const removeMember: EtcdStep = {
     };
   },
   script: etcdScripts.changeMember,
-  act: async (stage) => {
-    await stage.lookAgain();
-    const { cluster, pins } = stage.plan;
-    return await stage.beyondReturn(
-      () => stage.do.removeMember({ cluster, pins }, changeSoon),
+  run: async (context) => {
+    await context.recheck();
+    const { cluster, pins } = context.plan;
+    return await context.pastPointOfNoReturn(
+      () => context.activities.removeMember({ cluster, pins }, promptChangeTimeouts),
       'the override is reverted and the health checks that this run paused are resumed; quarantined data stays in quarantine, and you must finish the remaining steps manually',
     );
   },
-  advice: untouched,
+  advice: memberUnchangedAdvice,
 };
 
 export const updateMember: EtcdStep = {
   id: 'update-member',
   title: "Update the member's peer URL",
-  needed: ({ fault, pins: { strategy } }) => strategy === 'in-place' && needsUpdate(fault),
+  when: ({ fault, pins: { strategy } }) => strategy === 'in-place' && needsUpdate(fault),
   text: ({ pins }) => {
     const { target, executor, clusterId } = pins;
     const { id = '', peerUrls = [] } = target.member ?? {};
@@ -64,30 +64,30 @@ export const updateMember: EtcdStep = {
     };
   },
   script: etcdScripts.changeMember,
-  act: async (stage) => {
-    await stage.lookAgain();
-    const { cluster, pins } = stage.plan;
+  run: async (context) => {
+    await context.recheck();
+    const { cluster, pins } = context.plan;
     const to = [pins.target.newPeerUrl ?? ''];
-    return await stage.do.updateMember({ cluster, pins, to }, changeSoon);
+    return await context.activities.updateMember({ cluster, pins, to }, promptChangeTimeouts);
   },
   /** A member that has recovered at its new address must keep it. */
-  undo: async (stage) => {
-    const { cluster, pins } = stage.plan;
+  rollback: async (context) => {
+    const { cluster, pins } = context.plan;
     const { node, member } = pins.target;
-    const standing = await stage.standingOfTarget();
-    if (standing === 'healthy') {
+    const state = await context.targetState();
+    if (state === 'healthy') {
       const sentence = `The member on ${node} is healthy at its new address, so the address is kept.`;
       return { changed: false, kept: true, sentence };
     }
-    if (standing !== 'bad')
-      throw stage.fail(
-        `the peer URL was not changed because of the member's state on ${node}: ${memberStateText[standing]}`,
+    if (state !== 'bad')
+      throw context.fail(
+        `the peer URL was not changed because of the member's state on ${node}: ${memberStateText[state]}`,
       );
-    return await stage.do.updateMember({ cluster, pins, to: member?.peerUrls ?? [] }, changeTakes);
+    return await context.activities.updateMember({ cluster, pins, to: member?.peerUrls ?? [] }, changeTimeouts);
   },
-  advice: untouched,
+  advice: memberUnchangedAdvice,
 };
 
-function survivorsIn({ survivors }: EtcdPins, between: string): string {
-  return survivors.map(({ node }) => node).join(between);
+function survivorsIn({ survivors }: EtcdParameters, separator: string): string {
+  return survivors.map(({ node }) => node).join(separator);
 }

@@ -7,27 +7,27 @@ import {
   signerTrigger,
 } from '../../cluster/etcd/names.ts';
 import { needsOverride } from '../plan/strategy.ts';
-import { type EtcdCase, type EtcdStep, removal } from '../stage.ts';
+import { type EtcdPlanInput, type EtcdStep, deletionHint } from '../stage.ts';
 
 /**
  * Masters get a revision one at a time. Each waits 30 s for its installer, up to a minute for connections on the etcd
  * ports to close, and then for etcd. Five masters take 15 minutes, and a promotion adds two more revisions.
  */
-const rollOutMs = 20 * 60_000;
+const rolloutMs = 20 * 60_000;
 const settleMs = 40 * 60_000;
 
-function renews({ pins: { certificates } }: EtcdCase): boolean {
+function renews({ pins: { certificates } }: EtcdPlanInput): boolean {
   return certificates.cure === 'delete-secrets' || certificates.cure === 'drop-from-all-certs';
 }
 
-function overrides({ fault, assessment: { rollOut } }: EtcdCase): boolean {
+function overrides({ fault, assessment: { rollOut } }: EtcdPlanInput): boolean {
   return rollOut !== undefined && needsOverride(fault, rollOut);
 }
 
 export const renewCertificates: EtcdStep = {
   id: 'renew-certificates',
   title: ({ target }) => `Renew the certificates of ${target}`,
-  needed: renews,
+  when: renews,
   text: ({ pins: { target, certificates } }) => ({
     sentence: `Renew the certificates of ${target.node} through the operator`,
     changes:
@@ -48,14 +48,14 @@ export const renewCertificates: EtcdStep = {
     proof: `${certificateSecrets(target.node).join(', ')} and their copies in ${allCertsSecret} cover ${target.addresses.join(', ')}`,
     skipMeans: `the member on ${target.node} is rejected by its peers until its certificates are renewed some other way`,
   }),
-  act: ({ plan: { cluster, pins }, do: acts }) => acts.renewCertificates({ cluster, pins }),
+  run: ({ plan: { cluster, pins }, activities }) => activities.renewCertificates({ cluster, pins }),
 };
 
 /** Irreversible: the override is reverted, but the rollout that it allows cannot be. */
-export const openGate: EtcdStep = {
+export const disableQuorumGuard: EtcdStep = {
   id: 'override-lease',
   title: 'Temporarily disable the quorum guard',
-  needed: overrides,
+  when: overrides,
   text: ({ pins: { operator, cause } }) => {
     const certificates = operator === 'all-gated' ? ' and the certificates are renewed' : '';
     return {
@@ -80,27 +80,27 @@ export const openGate: EtcdStep = {
       proof: 'a newer revision exists, and unsupportedConfigOverrides is as it was before',
     };
   },
-  act: async (stage) => {
-    const { strategy, target } = stage.plan.pins;
+  run: async (context) => {
+    const { strategy, target } = context.plan.pins;
     // A removal or an address change has just run this recheck.
-    if (strategy === 'rewrite' || !target.member) await stage.lookAgain();
-    return await stage.bringRevision();
+    if (strategy === 'rewrite' || !target.member) await context.recheck();
+    return await context.bringRevision();
   },
-  undo: (stage) => stage.proveGateRestored(),
-  undoAfterReturn: true,
+  rollback: (context) => context.verifyQuorumGuardRestored(),
+  alwaysRollBack: true,
 };
 
-export const awaitRollOut: EtcdStep = {
+export const awaitRollout: EtcdStep = {
   id: 'await-rollout',
   title: ({ target }) => `Wait for the new revision on ${target}`,
-  needed: (found) => overrides(found) || renews(found) || found.assessment.rollOut?.state === 'moving',
+  when: (found) => overrides(found) || renews(found) || found.assessment.rollOut?.state === 'moving',
   text: ({ pins: { target } }) => ({
     sentence: `Wait for the new revision to roll out to ${target.node}`,
     proof: `the etcd pod on ${target.node} is at the latest revision and uses ${target.addresses.join(' or ')}`,
     skipMeans: 'the run continues and waits for the member itself, which is a stronger check',
   }),
   verifies: true,
-  act: (stage) => stage.reach('rolled-out', rollOutMs),
+  run: (context) => context.waitForGoal('rolled-out', rolloutMs),
   advice: ({ target }) =>
     `Check the operator’s installer pods (oc get pods -n openshift-etcd -l app=installer -o wide) to find out why ${target} is not getting the new revision. Then retry to keep waiting.`,
 };
@@ -117,15 +117,15 @@ export const awaitVoter: EtcdStep = {
     proof: `a voter at ${target.addresses.join(' or ')} that every surviving member can reach`,
   }),
   verifies: true,
-  act: (stage) => {
-    const { strategy, cause, target } = stage.plan.pins;
+  run: (context) => {
+    const { strategy, cause, target } = context.plan.pins;
     // The pod archives remaining data when its new member is added. Lost data is gone; corrupt data is quarantined.
     if (strategy === 'replace' && (cause === 'address-changed' || cause === 'not-rejoined'))
-      stage.keep(
+      context.keep(
         'archive',
-        `${archiveDirectories} on ${target.node}: the removed member's data, archived by the etcd pod. It contains every Secret in the cluster. ${removal(target.node, archiveDirectories)}`,
+        `${archiveDirectories} on ${target.node}: the removed member's data, archived by the etcd pod. It contains every Secret in the cluster. ${deletionHint(target.node, archiveDirectories)}`,
       );
-    return stage.reach('voter', rollOutMs);
+    return context.waitForGoal('voter', rolloutMs);
   },
   advice: ({ target, pins }) =>
     `Find out why etcd on ${target} is not being added or does not start: check its log on the node, the operator’s log, and whether its Machine and certificates have ${pins.target.addresses.join(' or ')}. Then retry to keep waiting.`,
@@ -139,5 +139,5 @@ export const verify: EtcdStep = {
     proof: 'all of the plan’s success criteria hold for the soak time',
   }),
   verifies: true,
-  act: (stage) => stage.reach('recovered', settleMs),
+  run: (context) => context.waitForGoal('recovered', settleMs),
 };

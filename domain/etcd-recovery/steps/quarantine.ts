@@ -1,20 +1,20 @@
 import { etcdScripts, snapshotDirectory } from '../../cluster/etcd/names.ts';
 import { quarantineDirectory, vendorRestoreWarning } from '../../cluster/etcd/quarantine.ts';
-import type { Takes } from '../../run/stage.ts';
-import type { UndoReport } from '../../run/step.ts';
+import type { StepTimeouts } from '../../run/stage.ts';
+import type { RollbackResult } from '../../run/step.ts';
 import { needsQuarantine } from '../plan/strategy.ts';
-import { type EtcdStage, type EtcdStep, removal } from '../stage.ts';
-import { untouched } from './membership.ts';
+import { type EtcdContext, type EtcdStep, deletionHint } from '../stage.ts';
+import { memberUnchangedAdvice } from './membership.ts';
 
 /** Allows time for the containers to stop. */
-const moveTakes: Takes = { startToCloseTimeout: '7m' };
+const moveTimeouts: StepTimeouts = { startToCloseTimeout: '7m' };
 /** After this time, the recheck is too old. A rollback may wait longer. */
-const moveSoon: Takes = { ...moveTakes, scheduleToCloseTimeout: '9m' };
+const promptMoveTimeouts: StepTimeouts = { ...moveTimeouts, scheduleToCloseTimeout: '9m' };
 
 export const quarantine: EtcdStep = {
   id: 'quarantine',
   title: ({ target }) => `Stop etcd on ${target} and quarantine its data`,
-  needed: ({ fault, standing }) => needsQuarantine(fault, standing),
+  when: ({ fault, state }) => needsQuarantine(fault, state),
   text: ({ pins, pins: { target } }) => ({
     sentence: `Stop etcd on ${target.node} and quarantine its data, which etcd cannot use`,
     changes: [
@@ -34,42 +34,42 @@ export const quarantine: EtcdStep = {
   }),
   script: etcdScripts.quarantine,
   alsoRuns: [etcdScripts.restore],
-  act: async (stage) => {
-    await stage.lookAgain('data');
-    const { cluster, pins } = stage.plan;
+  run: async (context) => {
+    await context.recheck('data');
+    const { cluster, pins } = context.plan;
     // Recorded first, because an activity that fails partway also leaves the directory.
-    keepData(stage, quarantineDirectory(pins, pins.target.node));
-    const { changed, sentence, directory } = await stage.do.quarantineEtcd({ cluster, pins }, moveSoon);
-    keepData(stage, directory);
+    keepData(context, quarantineDirectory(pins, pins.target.node));
+    const { changed, sentence, directory } = await context.activities.quarantineEtcd({ cluster, pins }, promptMoveTimeouts);
+    keepData(context, directory);
     return { changed, sentence };
   },
-  undo: restore,
-  advice: untouched,
+  rollback: restore,
+  advice: memberUnchangedAdvice,
 };
 
-function keepData(stage: EtcdStage, directory: string): void {
-  const { node } = stage.plan.pins.target;
-  stage.keep(
+function keepData(context: EtcdContext, directory: string): void {
+  const { node } = context.plan.pins.target;
+  context.keep(
     'quarantine',
-    `${directory} on ${node}: the failed member's data, kept for root cause analysis.${vendorRestoreWarning(directory)} ${removal(node, directory)}`,
+    `${directory} on ${node}: the failed member's data, kept for root cause analysis.${vendorRestoreWarning(directory)} ${deletionHint(node, directory)}`,
   );
 }
 
 /** The data of a member that is no longer listed must never be restored, so it stays in quarantine. */
-async function restore(stage: EtcdStage): Promise<UndoReport> {
-  const { cluster, pins } = stage.plan;
+async function restore(context: EtcdContext): Promise<RollbackResult> {
+  const { cluster, pins } = context.plan;
   const { target, runId } = pins;
   const mark = snapshotDirectory(runId);
-  stage.keep(
+  context.keep(
     'mark',
-    `${mark} on ${target.node}: a marker that blocks delayed attempts from this run. ${removal(target.node, mark)}`,
+    `${mark} on ${target.node}: a marker that blocks delayed attempts from this run. ${deletionHint(target.node, mark)}`,
   );
   try {
-    const report = await stage.do.restoreEtcd({ cluster, pins }, moveTakes);
-    stage.keep('quarantine', undefined);
+    const report = await context.activities.restoreEtcd({ cluster, pins }, moveTimeouts);
+    context.keep('quarantine', undefined);
     return report;
   } catch (error) {
-    const { type, message } = stage.failureOf(error);
+    const { type, message } = context.describeFailure(error);
     if (type !== 'MemberRemoved') throw error;
     const sentence = `The data stays in ${quarantineDirectory(pins, target.node)} on ${target.node}: ${message}.`;
     return { changed: false, kept: true, sentence };

@@ -1,16 +1,16 @@
 import { type Evidence, factOf, known, valueOf } from '../../cluster/reading.ts';
-import { objection } from '../../run/refusals.ts';
+import { preflightFailure } from '../../run/refusals.ts';
 import { listOf, sizeOf } from '../../text.ts';
 import type { MemberSpace, SpaceMeasured } from '../look.ts';
-import type { SpaceObjection } from '../refusals.ts';
-import { kindText, roomForCopy, roomForSnapshot } from '../room.ts';
+import type { SpacePreflightFailure } from '../refusals.ts';
+import { kindText, spaceForDefragmentation, spaceForSnapshot } from '../room.ts';
 
 type Member = SpaceMeasured['members'][number];
 
-export function measureObjection(
+export function checkMeasurements(
   measured: SpaceMeasured | undefined,
   masters: readonly string[],
-): SpaceObjection | undefined {
+): SpacePreflightFailure | undefined {
   const unread = masters.flatMap((name) => {
     const space = measured?.members.find(({ node }) => node === name)?.space;
     if (space?.known) return [];
@@ -19,7 +19,7 @@ export function measureObjection(
       : [{ fact: `database and disk on ${name}: not measured`, source: 'the worker' }];
   });
   if (unread.length === 0) return undefined;
-  return objection('EvidenceIncomplete', 'the etcd database size and free disk space are unknown', unread);
+  return preflightFailure('EvidenceIncomplete', 'the etcd database size and free disk space are unknown', unread);
 }
 
 /**
@@ -36,49 +36,49 @@ export function afterCompaction({ members, kinds }: SpaceMeasured): Member[] {
   }));
 }
 
-export function roomObjection(measured: SpaceMeasured): SpaceObjection | undefined {
+export function checkDiskSpace(measured: SpaceMeasured): SpacePreflightFailure | undefined {
   const members = afterCompaction(measured);
-  const short = members.filter(({ space }) => !has(space, roomForCopy));
+  const short = members.filter(({ space }) => !has(space, spaceForDefragmentation));
   if (short.length > 0) {
     const because = `there is not enough disk space for the defragmentation copy on ${listOf(short.map(({ node }) => node))}`;
-    return objection('NoRoomToDefragment', because, members.map(roomFact));
+    return preflightFailure('NoRoomToDefragment', because, members.map(diskSpaceFact));
   }
-  if (members.some(takesSnapshot)) return undefined;
-  return objection(
+  if (members.some(hasSnapshotSpace)) return undefined;
+  return preflightFailure(
     'NoRoomForSnapshot',
     'no master has enough disk space for a snapshot in addition to the defragmentation copy',
-    members.map(roomFact),
+    members.map(diskSpaceFact),
   );
 }
 
-export function takesSnapshot({ space }: Member): boolean {
+export function hasSnapshotSpace({ space }: Member): boolean {
   const one = valueOf(space);
-  if (one?.snapshotFreeBytes !== undefined) return one.snapshotFreeBytes >= roomOnMainDisk(one);
+  if (one?.snapshotFreeBytes !== undefined) return one.snapshotFreeBytes >= spaceOnMainDisk(one);
   // The snapshot is still on that disk when the member is defragmented.
-  return has(space, (shared) => roomForCopy(shared) + roomForSnapshot(shared));
+  return has(space, (shared) => spaceForDefragmentation(shared) + spaceForSnapshot(shared));
 }
 
 /** If etcd's own disk is too small, the snapshot is written to the container's /tmp and copied from there. */
-function roomOnMainDisk(space: MemberSpace): number {
-  return (space.freeBytes > roomForSnapshot(space) ? 1 : 2) * roomForSnapshot(space);
+function spaceOnMainDisk(space: MemberSpace): number {
+  return (space.freeBytes > spaceForSnapshot(space) ? 1 : 2) * spaceForSnapshot(space);
 }
 
 function snapshotFact(space: MemberSpace): string {
   return space.snapshotFreeBytes === undefined
-    ? `${sizeOf(roomForSnapshot(space))} more`
-    : `${sizeOf(roomOnMainDisk(space))} under /var/lib, which has ${sizeOf(space.snapshotFreeBytes)} free`;
+    ? `${sizeOf(spaceForSnapshot(space))} more`
+    : `${sizeOf(spaceOnMainDisk(space))} under /var/lib, which has ${sizeOf(space.snapshotFreeBytes)} free`;
 }
 
 function has(space: Member['space'], needs: (space: MemberSpace) => number): boolean {
   return space.known && space.value.freeBytes >= needs(space.value);
 }
 
-function roomFact({ node, space }: Member): Evidence {
+function diskSpaceFact({ node, space }: Member): Evidence {
   return factOf(
     space,
     `etcd disk on ${node}`,
     (one) =>
-      `${sizeOf(one.freeBytes)} free; defragmentation needs ${sizeOf(roomForCopy(one))}, a snapshot ${snapshotFact(one)}`,
+      `${sizeOf(one.freeBytes)} free; defragmentation needs ${sizeOf(spaceForDefragmentation(one))}, a snapshot ${snapshotFact(one)}`,
   );
 }
 
@@ -106,12 +106,12 @@ function contents({ members, kinds, unweighed = 0 }: SpaceMeasured): Evidence[] 
   const { source, value } = kinds;
   const objects = value.reduce((sum, { bytes }) => sum + bytes, 0);
   const inUse = Math.max(0, ...members.map(({ space }) => valueOf(space)?.inUseBytes ?? 0));
-  const said =
+  const usage =
     unweighed === 0
       ? `objects ${sizeOf(objects)}, their history about ${sizeOf(Math.max(0, inUse - objects))}`
       : `objects more than ${sizeOf(objects)}; ${unweighed} more were not measured in time`;
   return [
-    { fact: `space usage: ${said}`, source },
+    { fact: `space usage: ${usage}`, source },
     ...value.slice(0, 5).map((kind) => ({ fact: `objects: ${kindText(kind)}`, source })),
   ];
 }

@@ -1,10 +1,10 @@
-import type { Takes } from '../../run/stage.ts';
+import type { StepTimeouts } from '../../run/stage.ts';
 import { spaceScripts } from '../scripts.ts';
 import type { SpaceStep } from '../stage.ts';
 
 /** Each activity first waits for any running defragmentation. Compacting 8 GB then takes minutes on each member. */
-const compactTakes: Takes = { startToCloseTimeout: '40m', scheduleToCloseTimeout: '2h' };
-const weighTakes: Takes = { startToCloseTimeout: '20m' };
+const compactTimeouts: StepTimeouts = { startToCloseTimeout: '40m', scheduleToCloseTimeout: '2h' };
+const measureTimeouts: StepTimeouts = { startToCloseTimeout: '20m' };
 
 export const abortMeans =
   'the run stops: no objects are lost, but etcd rejects writes until the alarm is disarmed';
@@ -24,9 +24,9 @@ export const compact: SpaceStep = {
     proof: 'etcd reports that it is compacted up to that revision',
   }),
   script: spaceScripts.compact,
-  act: (stage) => {
-    const { cluster, pins } = stage.plan;
-    return stage.beyondReturn(() => stage.do.compactEtcd({ cluster, pins }, compactTakes), abortMeans);
+  run: (context) => {
+    const { cluster, pins } = context.plan;
+    return context.pastPointOfNoReturn(() => context.activities.compactEtcd({ cluster, pins }, compactTimeouts), abortMeans);
   },
 };
 
@@ -40,13 +40,13 @@ export const objectsFit: SpaceStep = {
   }),
   script: spaceScripts.measure,
   verifies: true,
-  act: (stage) => {
-    const { cluster, pins } = stage.plan;
-    return stage.do.proveObjectsFit({ cluster, pins }, weighTakes);
+  run: (context) => {
+    const { cluster, pins } = context.plan;
+    return context.activities.proveObjectsFit({ cluster, pins }, measureTimeouts);
   },
   advice: (_plan, errorType) => (errorType === 'LiveObjectsFill' ? deleteFirst : undefined),
   // Deleted objects stay in the history until the next compaction.
-  startsOver: { from: ['compact'], after: ['LiveObjectsFill'] },
+  retryFrom: { from: ['compact'], after: ['LiveObjectsFill'] },
 };
 
 const deleteFirst =

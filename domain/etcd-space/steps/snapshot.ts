@@ -1,11 +1,11 @@
 import { snapshotDirectory } from '../../cluster/etcd/names.ts';
-import { removal } from '../../etcd-recovery/stage.ts';
-import type { Takes } from '../../run/stage.ts';
+import { deletionHint } from '../../etcd-recovery/stage.ts';
+import type { StepTimeouts } from '../../run/stage.ts';
 import { spaceScripts } from '../scripts.ts';
 import type { SpaceStep } from '../stage.ts';
 
 /** Reading a full database takes minutes and loads a member, so attempts are few. */
-const takes: Takes = {
+const timeouts: StepTimeouts = {
   startToCloseTimeout: '20m',
   scheduleToCloseTimeout: '1h',
   retry: { initialInterval: '10s', maximumInterval: '1m', maximumAttempts: 5 },
@@ -28,19 +28,19 @@ export const snapshot: SpaceStep = {
   }),
   script: spaceScripts.snapshot,
   alsoRuns: [spaceScripts.read],
-  act: async (stage) => {
-    const { cluster, pins } = stage.plan;
+  run: async (context) => {
+    const { cluster, pins } = context.plan;
     const { node } = pins.executor;
     const directory = snapshotDirectory(pins.runId);
     const beside = `/var/lib/etcd/.cpr-snapshot-${pins.runId}.*`;
     // Recorded first, because an activity that fails partway also leaves the files.
-    stage.keep(
+    context.keep(
       'snapshot',
-      `${directory} on ${node}: an incomplete etcd snapshot may remain there or in ${beside}. ${removal(node, `${directory} ${beside}`)}`,
+      `${directory} on ${node}: an incomplete etcd snapshot may remain there or in ${beside}. ${deletionHint(node, `${directory} ${beside}`)}`,
     );
-    const { changed, sentence, path, revision } = await stage.do.saveEtcdSnapshot({ cluster, pins }, takes);
+    const { changed, sentence, path, revision } = await context.activities.saveEtcdSnapshot({ cluster, pins }, timeouts);
     const what = `${path} on ${node}: etcd snapshot at revision ${revision}, taken before compaction. It contains every Secret in the cluster.`;
-    stage.keep('snapshot', `${what} ${removal(node, directory)}`);
+    context.keep('snapshot', `${what} ${deletionHint(node, directory)}`);
     return { changed, sentence };
   },
   advice: ({ pins: { executor } }) =>

@@ -1,11 +1,11 @@
-import type { ActResult } from '../../run/acts.ts';
-import type { Takes } from '../../run/stage.ts';
+import type { ActivityResult } from '../../run/acts.ts';
+import type { StepTimeouts } from '../../run/stage.ts';
 import { spaceScripts } from '../scripts.ts';
-import type { SpaceStage, SpaceStep } from '../stage.ts';
+import type { SpaceContext, SpaceStep } from '../stage.ts';
 import { abortMeans } from './history.ts';
 
 /** A member is unresponsive while it copies its database: 6 s for 2 GB on a fast disk, minutes on a slow one. */
-const defragmentTakes: Takes = { startToCloseTimeout: '35m', scheduleToCloseTimeout: '2h' };
+const defragmentTimeouts: StepTimeouts = { startToCloseTimeout: '35m', scheduleToCloseTimeout: '2h' };
 const settleMs = 5 * 60_000;
 /** The final hash comparison makes every member read all of its data. */
 const compareMinutes = 15;
@@ -25,26 +25,26 @@ export const defragment: SpaceStep = {
       'no file is larger than its contents, and the other members still respond after each defragmentation',
   }),
   script: spaceScripts.defragment,
-  act: defragmentAll,
+  run: defragmentAll,
   advice: ({ pins: { members } }) =>
     `Do not restart or defragment any other member yet. Check that etcd responds and that /var/lib/etcd has enough space on ${members.map(({ node }) => node).join(', ')}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. When all members respond, retry. Members that are already defragmented are skipped.`,
 };
 
-async function defragmentAll(stage: SpaceStage): Promise<ActResult> {
-  const { cluster, pins } = stage.plan;
+async function defragmentAll(context: SpaceContext): Promise<ActivityResult> {
+  const { cluster, pins } = context.plan;
   const { length: count } = pins.members;
   let done = 0;
   // One extra call confirms that no member is left.
   for (let number = 1; number <= count + 1; number++) {
     const note = number <= count ? `member ${number} of ${count}` : 'check for remaining members';
     // An abort takes effect between members, because each may take minutes.
-    const one = await stage.beyondReturn(
-      () => stage.do.defragmentNext({ cluster, pins }, { ...defragmentTakes, note }),
+    const one = await context.pastPointOfNoReturn(
+      () => context.activities.defragmentNext({ cluster, pins }, { ...defragmentTimeouts, note }),
       abortMeans,
     );
     if (one.changed) {
       done += 1;
-      stage.tell(one.sentence);
+      context.log(one.sentence);
     }
     if (one.done && done === 0) return one;
     if (one.done)
@@ -53,7 +53,7 @@ async function defragmentAll(stage: SpaceStage): Promise<ActResult> {
         sentence: `Defragmented ${done} of ${count} members; no other member has space to reclaim.`,
       };
   }
-  throw stage.fail('every member was defragmented, but one database file is still too large');
+  throw context.fail('every member was defragmented, but one database file is still too large');
 }
 
 export const disarm: SpaceStep = {
@@ -66,12 +66,12 @@ export const disarm: SpaceStep = {
     proof: 'etcd reports no alarms',
   }),
   script: spaceScripts.disarm,
-  act: (stage) => {
-    const { cluster, pins } = stage.plan;
-    return stage.do.disarmNoSpace({ cluster, pins });
+  run: (context) => {
+    const { cluster, pins } = context.plan;
+    return context.activities.disarmNoSpace({ cluster, pins });
   },
   // etcd has filled up again, or a member was missed.
-  startsOver: { from: ['compact'], after: ['PreconditionFailed'] },
+  retryFrom: { from: ['compact'], after: ['PreconditionFailed'] },
 };
 
 export const verify: SpaceStep = {
@@ -84,15 +84,15 @@ export const verify: SpaceStep = {
   script: spaceScripts.measure,
   alsoRuns: [spaceScripts.hash],
   verifies: true,
-  act: async (stage) => {
-    const { plan, soakMs } = stage;
+  run: async (context) => {
+    const { plan, soakMs } = context;
     const { cluster, pins } = plan;
     const timeoutMs = settleMs + soakMs;
     const minutes = Math.ceil(timeoutMs / 60_000) + compareMinutes;
-    const takes: Takes = { startToCloseTimeout: `${minutes}m`, scheduleToCloseTimeout: `${2 * minutes}m` };
-    const { outlook, ...proved } = await stage.do.proveSpace({ cluster, pins, soakMs, timeoutMs }, takes);
-    return { ...proved, next: outlook };
+    const timeouts: StepTimeouts = { startToCloseTimeout: `${minutes}m`, scheduleToCloseTimeout: `${2 * minutes}m` };
+    const { outlook, ...result } = await context.activities.proveSpace({ cluster, pins, soakMs, timeoutMs }, timeouts);
+    return { ...result, next: outlook };
   },
   // If the alarm returns, etcd has filled up again and needs another compaction.
-  startsOver: { from: ['compact'] },
+  retryFrom: { from: ['compact'] },
 };

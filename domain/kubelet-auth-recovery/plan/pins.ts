@@ -1,13 +1,13 @@
 import type { CsrPredicate } from '../../cluster/kubelet/names.ts';
-import type { RemediatorPin } from '../../cluster/platform-view.ts';
-import type { Plan, RunPins } from '../../run/plan.ts';
+import type { PlannedRemediator } from '../../cluster/platform-view.ts';
+import type { Plan, RunParameters } from '../../run/plan.ts';
 import type { PriorFaults } from '../../run/proof/kubelet.ts';
-import type { Rung } from '../rungs/rung.ts';
+import type { KubeletStrategy } from '../rungs/rung.ts';
 
-export type KubeletPlan = Plan<'KubeletAuthRecovery', KubeletPins>;
+export type KubeletPlan = Plan<'KubeletAuthRecovery', KubeletParameters>;
 
 /** The plan parameters of KubeletAuthRecovery. */
-export interface KubeletPins extends RunPins, PriorFaults {
+export interface KubeletParameters extends RunParameters, PriorFaults {
   /** Server and CA for both bootstrap kubeconfigs, taken from the node's own kubeconfig. */
   server: string;
   caSha256: string;
@@ -16,17 +16,17 @@ export interface KubeletPins extends RunPins, PriorFaults {
   /** Criteria for the single CSR that may be approved. */
   csr: CsrPredicate;
   /** The strategy. Absent in old plans, where it is always R2b. */
-  rung?: Rung;
+  rung?: KubeletStrategy;
   /** The file on the node that supplies the server and CA. Defaults to the kubelet's own kubeconfig. */
   source?: string;
   /** R1: the new target of the symlink. */
-  kept?: PinnedFile;
+  kept?: FileWithHash;
   /** SHA-256 of a readable client certificate file that the restart quarantines. */
   unusable?: string;
   /** R4a, R4b: the admin kubeconfig. */
-  admin?: PinnedFile;
+  admin?: FileWithHash;
   /** Paused during the run, because they might remediate the master. */
-  remediators?: RemediatorPin[];
+  remediators?: PlannedRemediator[];
   /** The cluster has operators, and the run waits until they report the node healthy. */
   platform?: true;
   /** ClusterOperators that were unhealthy before the node failed. The run does not wait for them. */
@@ -35,7 +35,7 @@ export interface KubeletPins extends RunPins, PriorFaults {
   bootstrapOwed?: true;
 }
 
-export interface PinnedFile {
+export interface FileWithHash {
   path: string;
   sha256: string;
 }

@@ -2,34 +2,34 @@ import { mastersGroup } from '../../cluster/kubelet/identity.ts';
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import { planSteps } from '../../run/step.ts';
 import { kubeletSteps } from '../steps/index.ts';
-import type { KubeletCase } from './case.ts';
+import type { KubeletPlanInput } from './case.ts';
 import type { KubeletPlan } from './pins.ts';
 
-export function planRecovery(found: KubeletCase): KubeletPlan {
-  const { cluster, node, because, pins } = found;
+export function planRecovery(input: KubeletPlanInput): KubeletPlan {
+  const { cluster, node, because, pins } = input;
   return {
     runbook: 'KubeletAuthRecovery',
     cluster,
     target: node,
     because,
-    steps: planSteps(kubeletSteps, found, node),
-    proof: proofOf(found),
-    residualRisk: residualRiskOf(found),
+    steps: planSteps(kubeletSteps, input, node),
+    proof: successCriteria(input),
+    residualRisk: residualRiskOf(input),
     pins,
   };
 }
 
-function proofOf({ pins }: KubeletCase): string[] {
-  const serves = [
+function successCriteria({ pins }: KubeletPlanInput): string[] {
+  const serving = [
     'the Lease is fresh and the Node is Ready',
     'every manifest has a mirror pod with a matching hash and a status newer than the restart',
     'etcd and the API server are healthy on this master',
   ];
-  if (pins.rung === 'R4b') return serves;
+  if (pins.rung === 'R4b') return serving;
   return [
     `the kubelet has its own certificate (O=system:nodes, CN=${pins.csr.commonName}), and the API server authenticates it as that identity`,
     `the kubeconfig is canonical and points to ${pins.server}`,
-    ...serves,
+    ...serving,
     ...(pins.bootstrapOwed
       ? []
       : ['the bootstrap kubeconfig is accepted and its credential does not expire']),
@@ -40,10 +40,10 @@ function proofOf({ pins }: KubeletCase): string[] {
   ];
 }
 
-function residualRiskOf(input: KubeletCase): string[] {
+function residualRiskOf(input: KubeletPlanInput): string[] {
   const { node, pins } = input;
   return [
-    ...ofRung(input),
+    ...strategyRisks(input),
     `The backup ${backupDirectory(pins.runId)} stays on ${node} until you delete it.`,
     `This run did not determine what removed the certificate on ${node}. Find the cause, or the fault will recur.`,
     'The kubelet rotates its certificate at 70–90% of its lifetime. The first rotation has not been observed yet; if the certificate is new, the KubeletFollowUp workflow watches for it.',
@@ -51,8 +51,8 @@ function residualRiskOf(input: KubeletCase): string[] {
   ];
 }
 
-function ofRung({ node, pins }: KubeletCase): string[] {
-  const owed = pins.bootstrapOwed
+function strategyRisks({ node, pins }: KubeletPlanInput): string[] {
+  const followUp = pins.bootstrapOwed
     ? [
         `A long-lived bootstrap kubeconfig cannot be created because its secret is unusable, so ${node} cannot recover automatically if it loses its certificate again. Restore the secret, then run the recovery again.`,
       ]
@@ -76,6 +76,6 @@ function ofRung({ node, pins }: KubeletCase): string[] {
     case 'G':
     case 'R2a':
     case 'R3':
-      return owed;
+      return followUp;
   }
 }

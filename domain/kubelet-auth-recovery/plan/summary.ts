@@ -1,4 +1,4 @@
-import type { Rung } from '../rungs/rung.ts';
+import type { KubeletStrategy } from '../rungs/rung.ts';
 import type { KubeletPlan } from './pins.ts';
 
 export function summaryOfKubeletPlan({ target, because, steps, pins }: KubeletPlan) {
@@ -40,7 +40,7 @@ function withoutClass(because: string): string {
     .replaceAll(/ \(class \w+\)/g, '');
 }
 
-const plans: Record<Rung, string> = {
+const plans: Record<KubeletStrategy, string> = {
   R0: "Approve the kubelet's pending CSR.",
   R1: 'Relink the valid certificate that is still on the node, and restart the kubelet.',
   G: 'Remove cluster-admin from the kubelet, which has its own certificate.',
@@ -51,7 +51,7 @@ const plans: Record<Rung, string> = {
   R4b: 'BREAK-GLASS: run the kubelet as cluster-admin until certificates can be signed again.',
 };
 
-const done: Record<Rung, string> = {
+const done: Record<KubeletStrategy, string> = {
   R0: "Approved the kubelet's pending CSR.",
   R1: 'Relinked the valid certificate that was still on the node, and restarted the kubelet.',
   G: 'Removed cluster-admin from the kubelet, which has its own certificate.',

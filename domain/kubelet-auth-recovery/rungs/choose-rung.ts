@@ -1,19 +1,19 @@
-import type { KubeletObjection } from '../refusals.ts';
-import { breakGlassRungs } from './break-glass.ts';
-import { certificateRungs } from './certificate.ts';
-import { requestRungs } from './request.ts';
-import type { Rung, RungInput, RungRule } from './rung.ts';
+import type { KubeletPreflightFailure } from '../refusals.ts';
+import { breakGlassStrategies } from './break-glass.ts';
+import { certificateStrategies } from './certificate.ts';
+import { csrStrategies } from './request.ts';
+import type { KubeletStrategy, StrategyInput, StrategyRule } from './rung.ts';
 
-export interface Choice {
-  rung: Rung;
+export interface StrategyChoice {
+  rung: KubeletStrategy;
   /** The safer strategies, each with the reason it does not apply. */
-  passedOver: [Rung, KubeletObjection][];
+  passedOver: [KubeletStrategy, KubeletPreflightFailure][];
 }
 
-const rules: Record<Rung, RungRule> = { ...certificateRungs, ...requestRungs, ...breakGlassRungs };
+const rules: Record<KubeletStrategy, StrategyRule> = { ...certificateStrategies, ...csrStrategies, ...breakGlassStrategies };
 
 /** A kubelet that still works gets a new certificate before it is restarted, if possible. */
-function order({ seen }: RungInput): Rung[] {
+function order({ seen }: StrategyInput): KubeletStrategy[] {
   return seen.standing === 'latent'
     ? ['R1', 'G', 'R3', 'R2a', 'R2b']
     : ['R0', 'R1', 'G', 'R2a', 'R2b', 'R3', 'R4a', 'R4b'];
@@ -23,15 +23,15 @@ function order({ seen }: RungInput): Rung[] {
  * Returns the safest strategy that applies or, if none does, the reason for each. The search stops at a strategy that
  * cannot be evaluated: missing evidence does not justify a riskier one.
  */
-export function chooseRung(found: RungInput): Choice | { none: [Rung, KubeletObjection][] } {
-  const passed: [Rung, KubeletObjection][] = [];
+export function chooseStrategy(found: StrategyInput): StrategyChoice | { none: [KubeletStrategy, KubeletPreflightFailure][] } {
+  const skipped: [KubeletStrategy, KubeletPreflightFailure][] = [];
   for (const rung of order(found)) {
-    const objection = rules[rung](found);
-    if (!objection) return { rung, passedOver: passed };
-    passed.push([rung, objection]);
-    if (objection.reason === 'EvidenceIncomplete') break;
+    const failure = rules[rung](found);
+    if (!failure) return { rung, passedOver: skipped };
+    skipped.push([rung, failure]);
+    if (failure.reason === 'EvidenceIncomplete') break;
   }
-  return { none: passed };
+  return { none: skipped };
 }
 
 /** The most actionable reasons first. */
@@ -43,9 +43,9 @@ const mostUsefulFirst = [
   'BootstrapSecretMissing',
 ] as const;
 
-export function mostUsefulReason(all: KubeletObjection[]): KubeletObjection | undefined {
+export function mostUsefulReason(all: KubeletPreflightFailure[]): KubeletPreflightFailure | undefined {
   for (const reason of mostUsefulFirst) {
-    const found = all.find((objection) => objection.reason === reason);
+    const found = all.find((failure) => failure.reason === reason);
     if (found) return found;
   }
   return undefined;

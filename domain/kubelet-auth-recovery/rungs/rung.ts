@@ -1,17 +1,17 @@
 import type { KubeletEvidence } from '../../cluster/kubelet-evidence.ts';
-import type { Classification, Seen } from '../../cluster/kubelet/classification/classes.ts';
+import type { Classification, ObservedKubelet } from '../../cluster/kubelet/classification/classes.ts';
 import { valueOf } from '../../cluster/reading.ts';
 import type { Situation } from '../../run/guards/masters.ts';
-import { objection } from '../../run/refusals.ts';
+import { preflightFailure } from '../../run/refusals.ts';
 import type { RecoveryRequest } from '../../run/run.ts';
-import type { KubeletObjection } from '../refusals.ts';
+import type { KubeletPreflightFailure } from '../refusals.ts';
 
 /**
  * The strategies for restoring a node's identity, safest first; see the table in
  * docs/runbooks/kubelet-auth-recovery.md. The codes are stored, but users see only the names. A description must not
  * contain a period, because the plan summary strips it by pattern.
  */
-export const rungs = {
+export const kubeletStrategies = {
   R0: {
     name: 'approve the pending CSR',
     description: 'approve the CSR that the running kubelet is waiting for',
@@ -48,13 +48,13 @@ export const rungs = {
   },
 } as const;
 
-export type Rung = keyof typeof rungs;
+export type KubeletStrategy = keyof typeof kubeletStrategies;
 
 /** The credential the kubelet uses next: its own certificate, or its bootstrap credential to request one. */
-export type Means = 'certificate' | 'bootstrap';
+export type NextCredential = 'certificate' | 'bootstrap';
 
 /** The credential that the API server must accept just before the kubelet loses its others. Undefined: no check. */
-export function meansOf(rung: Rung): Means | undefined {
+export function nextCredentialOf(rung: KubeletStrategy): NextCredential | undefined {
   switch (rung) {
     case 'R1':
     case 'G':
@@ -71,37 +71,37 @@ export function meansOf(rung: Rung): Means | undefined {
 }
 
 /** The input for deciding whether a strategy applies. */
-export interface RungInput extends Situation {
+export interface StrategyInput extends Situation {
   seen: Classification;
   kubelet: KubeletEvidence;
   request: RecoveryRequest;
 }
 
 /** Returns why a strategy does not apply, or undefined if it does. */
-export type RungRule = (found: RungInput) => KubeletObjection | undefined;
+export type StrategyRule = (found: StrategyInput) => KubeletPreflightFailure | undefined;
 
-export function seenOf({ target, kubelet, observation }: RungInput): Seen {
+export function observedKubeletOf({ target, kubelet, observation }: StrategyInput): ObservedKubelet {
   return { master: target, kubelet, observation };
 }
 
 /** The strategy is meant for a different situation; there is nothing for the user to fix. */
-export function unfit(because: string): KubeletObjection {
-  return objection('ClassNotSupported', because, []);
+export function inapplicable(because: string): KubeletPreflightFailure {
+  return preflightFailure('ClassNotSupported', because, []);
 }
 
-const powerWords = {
+const permissionDescriptions = {
   mintBootstrapToken: 'create a node-bootstrapper token',
   approveRequests: 'approve kubelet CSRs',
 } as const;
 
 /** Fails only on a confirmed denial: unreadable permissions must not lead to a riskier strategy. */
-export function powersObjection(
-  { observation: { powers } }: Pick<RungInput, 'observation'>,
-  power: keyof typeof powerWords,
-): KubeletObjection | undefined {
-  const ours = valueOf(powers);
-  if (ours?.[power] !== false) return undefined;
-  return objection('PowersMissing', `cpr does not have permission to ${powerWords[power]}`, [
-    { fact: `${ours.username} does not have permission to ${powerWords[power]}`, source: powers.source },
+export function checkPermission(
+  { observation: { powers } }: Pick<StrategyInput, 'observation'>,
+  permission: keyof typeof permissionDescriptions,
+): KubeletPreflightFailure | undefined {
+  const permissions = valueOf(powers);
+  if (permissions?.[permission] !== false) return undefined;
+  return preflightFailure('PowersMissing', `cpr does not have permission to ${permissionDescriptions[permission]}`, [
+    { fact: `${permissions.username} does not have permission to ${permissionDescriptions[permission]}`, source: powers.source },
   ]);
 }

@@ -1,21 +1,21 @@
 import { mastersGroup } from '../../cluster/kubelet/identity.ts';
 import { bootstrapPath, isRemovable, kubeconfigPath } from '../../cluster/kubelet/names.ts';
 import type { StepText } from '../../run/step.ts';
-import { type KubeletCase, rungOf, withdrawsAdmin } from '../plan/case.ts';
-import { meansOf } from '../rungs/rung.ts';
-import { type KubeletStage, type KubeletStep, pinned } from '../stage.ts';
-import { restoreBackup, runOn } from './backup.ts';
-import { foundBootstrap } from './bootstrap.ts';
+import { type KubeletPlanInput, strategyOf, removesAdmin } from '../plan/case.ts';
+import { nextCredentialOf } from '../rungs/rung.ts';
+import { type KubeletContext, type KubeletStep, requiredParameter } from '../stage.ts';
+import { restoreBackup, runRefOf } from './backup.ts';
+import { describeBootstrap } from './bootstrap.ts';
 
 /** Steps that give a kubelet temporary cluster-admin when nothing safer applies, and remove it. */
 
-const warning = `${mastersGroup}, which bypasses authorization and can read every Secret and modify every object in the cluster`;
+const adminWarning = `${mastersGroup}, which bypasses authorization and can read every Secret and modify every object in the cluster`;
 
 /** The admin credential is not backed up, because any copy grants cluster-admin. The platform keeps the original. */
 export const withdrawAdmin: KubeletStep = {
   id: 'withdraw-admin',
   title: 'Remove cluster-admin from the kubelet',
-  needed: withdrawsAdmin,
+  when: removesAdmin,
   text: ({ node, kubelet }) => ({
     sentence: `Remove cluster-admin from the kubelet's credential files on ${node}`,
     changes: kubelet.adminCredentials
@@ -30,11 +30,11 @@ export const withdrawAdmin: KubeletStep = {
     pointOfNoReturn: true,
   }),
   script: 'withdraw-admin.sh',
-  act: (stage) =>
-    stage.beyondReturn(() =>
-      stage.do.withdrawAdmin({
-        ...runOn(stage),
-        means: pinned(meansOf(stage.plan.pins.rung ?? 'R2b')),
+  run: (context) =>
+    context.pastPointOfNoReturn(() =>
+      context.activities.withdrawAdmin({
+        ...runRefOf(context),
+        means: requiredParameter(nextCredentialOf(context.plan.pins.rung ?? 'R2b')),
       }),
     ),
 };
@@ -42,43 +42,43 @@ export const withdrawAdmin: KubeletStep = {
 export const adminBootstrap: KubeletStep = {
   id: 'admin-bootstrap',
   title: 'Bootstrap the kubelet as cluster-admin',
-  needed: (found) => rungOf(found) === 'R4a',
-  text: (found) => ({
-    ...loan(
-      found,
+  when: (input) => strategyOf(input) === 'R4a',
+  text: (input) => ({
+    ...temporaryAdminText(
+      input,
       bootstrapPath,
-      foundBootstrap(found.pins.bootstrapSha256),
+      describeBootstrap(input.pins.bootstrapSha256),
       'until the long-lived bootstrap kubeconfig is installed',
     ),
-    sentence: `Bootstrap the kubelet as cluster-admin on ${found.node} (BREAK-GLASS): it requests its certificate as ${warning}`,
+    sentence: `Bootstrap the kubelet as cluster-admin on ${input.node} (BREAK-GLASS): it requests its certificate as ${adminWarning}`,
     undo: 'the bootstrap kubeconfig is restored from the backup',
   }),
   script: 'install-admin.sh',
-  act: (stage) => lend(stage, 'bootstrap'),
-  undo: restoreBackup,
+  run: (context) => installAdmin(context, 'bootstrap'),
+  rollback: restoreBackup,
 };
 
 export const adminKubeconfig: KubeletStep = {
   id: 'admin-kubeconfig',
   title: 'Run the kubelet as cluster-admin',
-  needed: (found) => rungOf(found) === 'R4b',
-  text: (found) => ({
-    ...loan(
-      found,
+  when: (input) => strategyOf(input) === 'R4b',
+  text: (input) => ({
+    ...temporaryAdminText(
+      input,
       kubeconfigPath,
       'current file',
       'until certificates can be signed and the credentials are finalized',
     ),
-    sentence: `Run the kubelet as cluster-admin on ${found.node} (BREAK-GLASS): it authenticates as ${warning}`,
+    sentence: `Run the kubelet as cluster-admin on ${input.node} (BREAK-GLASS): it authenticates as ${adminWarning}`,
     undo: 'the kubeconfig is restored from the backup',
   }),
   script: 'install-admin.sh',
-  act: (stage) => lend(stage, 'kubeconfig'),
-  undo: restoreBackup,
+  run: (context) => installAdmin(context, 'kubeconfig'),
+  rollback: restoreBackup,
 };
 
-function loan(
-  { pins: { admin } }: KubeletCase,
+function temporaryAdminText(
+  { pins: { admin } }: KubeletPlanInput,
   what: string,
   from: string,
   until: string,
@@ -91,12 +91,12 @@ function loan(
   };
 }
 
-async function lend(stage: KubeletStage, place: 'bootstrap' | 'kubeconfig') {
-  await stage.proveOthersWell('lending');
-  const { admin, bootstrapSha256 } = stage.plan.pins;
-  return await stage.do.lendAdmin({
-    ...runOn(stage),
-    admin: pinned(admin),
+async function installAdmin(context: KubeletContext, place: 'bootstrap' | 'kubeconfig') {
+  await context.verifyOtherMasters('lending');
+  const { admin, bootstrapSha256 } = context.plan.pins;
+  return await context.activities.lendAdmin({
+    ...runRefOf(context),
+    admin: requiredParameter(admin),
     place,
     expectedBootstrapSha256: bootstrapSha256,
   });

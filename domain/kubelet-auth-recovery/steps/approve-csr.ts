@@ -1,13 +1,13 @@
 import { clientSigner } from '../../cluster/kubelet/names.ts';
-import { rungOf } from '../plan/case.ts';
-import type { KubeletStage, KubeletStep } from '../stage.ts';
-import { patient } from './certificate.ts';
-import { backToCredential } from './restart.ts';
+import { strategyOf } from '../plan/case.ts';
+import type { KubeletContext, KubeletStep } from '../stage.ts';
+import { fewerRetries } from './certificate.ts';
+import { retryFromCredential } from './restart.ts';
 
 export const approveCsr: KubeletStep = {
   id: 'approve-csr',
   title: 'Approve the kubelet CSR',
-  needed: (found) => ['R0', 'R2a', 'R2b'].includes(rungOf(found)),
+  when: (found) => ['R0', 'R2a', 'R2b'].includes(strategyOf(found)),
   text: ({ node, pins: { csr, rung } }) => {
     const isWaiting = rung === 'R0';
     const which = isWaiting
@@ -26,15 +26,15 @@ export const approveCsr: KubeletStep = {
       proof: 'the CSR has an issued certificate',
     };
   },
-  act: async (stage) => {
-    const { cluster, target: node, pins } = stage.plan;
-    if (pins.rung === 'R0') await noteWaiting(stage);
-    return await stage.do.approveKubeletCsr(
-      { cluster, node, ...pins.csr, before: stage.memory.before },
-      patient,
+  run: async (context) => {
+    const { cluster, target: node, pins } = context.plan;
+    if (pins.rung === 'R0') await findPendingCsr(context);
+    return await context.activities.approveKubeletCsr(
+      { cluster, node, ...pins.csr, before: context.memory.before },
+      fewerRetries,
     );
   },
-  startsOver: { from: backToCredential, after: ['TwoMatchingCsrs', 'CsrDenied', 'CsrNotYetThere'] },
+  retryFrom: { from: retryFromCredential, after: ['TwoMatchingCsrs', 'CsrDenied', 'CsrNotYetThere'] },
   advice: ({ target }, errorType) => {
     switch (errorType) {
       case 'TwoMatchingCsrs':
@@ -50,12 +50,12 @@ export const approveCsr: KubeletStep = {
 };
 
 /** R0 does not restart, so the CSRs to ignore are those created before the running kubelet started. */
-async function noteWaiting({ plan, do: acts, memory }: KubeletStage): Promise<void> {
+async function findPendingCsr({ plan, activities, memory }: KubeletContext): Promise<void> {
   const { cluster, target: node, pins } = plan;
-  const noted = await acts.noteWaitingRequest(
+  const pending = await activities.noteWaitingRequest(
     { cluster, node, csr: pins.csr },
-    { ...patient, note: "find the running kubelet's CSR" },
+    { ...fewerRetries, note: "find the running kubelet's CSR" },
   );
-  memory.before = noted.before;
-  memory.since ??= noted.startedAt;
+  memory.before = pending.before;
+  memory.since ??= pending.startedAt;
 }

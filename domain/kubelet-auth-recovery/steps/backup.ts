@@ -1,14 +1,14 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import type { Kubeconfig } from '../../cluster/observation.ts';
-import type { KubeletStage, KubeletStep } from '../stage.ts';
+import type { KubeletContext, KubeletStep } from '../stage.ts';
 
 export const backup: KubeletStep = {
   id: 'backup',
   title: "Back up the kubelet's credentials",
   text: ({ node, kubelet, pins }) => {
     const copied = [
-      `bootstrap kubeconfig (${formOf(kubelet.bootstrap.file)})`,
-      `kubeconfig (${formOf(kubelet.kubeconfig)})`,
+      `bootstrap kubeconfig (${describeFile(kubelet.bootstrap.file)})`,
+      `kubeconfig (${describeFile(kubelet.kubeconfig)})`,
       'client certificates',
     ];
     return {
@@ -23,22 +23,22 @@ export const backup: KubeletStep = {
     };
   },
   script: 'back-up-kubelet.sh',
-  act: (stage) => stage.do.backUpKubelet(runOn(stage)),
+  run: (context) => context.activities.backUpKubelet(runRefOf(context)),
   // Nothing needs restoring yet, but this records on the node that the run finished.
-  undo: restoreBackup,
+  rollback: restoreBackup,
   alsoRuns: ['restore-kubelet.sh'],
 };
 
-function formOf(file: Kubeconfig): string {
+function describeFile(file: Kubeconfig): string {
   return file.state === 'present' ? `SHA-256 ${file.sha256}` : file.state;
 }
 
 /** Includes the approved script hashes, so that a worker upgraded since then cannot run different scripts. */
-export function runOn({ plan: { cluster, target: node, pins } }: KubeletStage) {
+export function runRefOf({ plan: { cluster, target: node, pins } }: KubeletContext) {
   return { cluster, node, runId: pins.runId, scripts: pins.scripts };
 }
 
 /** Shared by several steps: the first rollback that finds this run's credential restores the previous one. */
-export function restoreBackup(stage: KubeletStage) {
-  return stage.do.restoreKubeletBackup(runOn(stage));
+export function restoreBackup(context: KubeletContext) {
+  return context.activities.restoreKubeletBackup(runRefOf(context));
 }

@@ -5,80 +5,80 @@ import {
   bootstrapSecretName,
 } from '../../cluster/kubelet/names.ts';
 import {
-  graduates,
-  graduatesFirst,
-  type KubeletCase,
+  finalizesCredentials,
+  finalizesCredentialsFirst,
+  type KubeletPlanInput,
   restarts,
-  rungOf,
-  withdrawsAdmin,
+  strategyOf,
+  removesAdmin,
 } from '../plan/case.ts';
-import type { KubeletStage, KubeletStep } from '../stage.ts';
-import { restoreBackup, runOn } from './backup.ts';
+import type { KubeletContext, KubeletStep } from '../stage.ts';
+import { restoreBackup, runRefOf } from './backup.ts';
 
 export const bootstrap: KubeletStep = {
   id: 'bootstrap',
   title: 'Install a one-hour bootstrap credential',
-  needed: (found) => rungOf(found) === 'R2b',
+  when: (input) => strategyOf(input) === 'R2b',
   text: ({ node, pins }) => ({
     sentence: `Install a one-hour bootstrap credential on ${node}`,
     changes: {
       what: bootstrapPath,
-      from: foundBootstrap(pins.bootstrapSha256),
+      from: describeBootstrap(pins.bootstrapSha256),
       to: `one-hour token for ${bootstrapRequester}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
     },
     undo: 'the bootstrap kubeconfig is restored from the backup',
     proof: 'the API server accepts the new kubeconfig from the node',
   }),
   script: 'install-bootstrap.sh',
-  act: (stage) => stage.do.installBootstrapCredential(bootstrapFile(stage)),
-  undo: restoreBackup,
+  run: (context) => context.activities.installBootstrapCredential(bootstrapInput(context)),
+  rollback: restoreBackup,
 };
 
-const graduation: KubeletStep = {
+const finalization: KubeletStep = {
   id: 'graduate',
   title: 'Install a long-lived bootstrap kubeconfig',
-  text: (found) => {
-    const { node, pins } = found;
-    const isBeforeReturn = graduatesFirst(found) || !(restarts(found) || withdrawsAdmin(found));
+  text: (input) => {
+    const { node, pins } = input;
+    const isBeforePointOfNoReturn = finalizesCredentialsFirst(input) || !(restarts(input) || removesAdmin(input));
     return {
       sentence: `Install a long-lived bootstrap kubeconfig on ${node}, so that it can recover automatically next time`,
       changes: {
         what: bootstrapPath,
-        from: temporaryForm(found),
+        from: describeReplacedBootstrap(input),
         to: `non-expiring token from secret ${bootstrapNamespace}/${bootstrapSecretName}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
       },
-      undo: isBeforeReturn
+      undo: isBeforePointOfNoReturn
         ? 'the bootstrap kubeconfig is restored from the backup'
         : 'not needed: the running kubelet does not read this file',
       proof: 'the API server accepts the new kubeconfig from the node, and its token does not expire',
     };
   },
   script: 'install-bootstrap.sh',
-  act: (stage) => stage.do.installDurableBootstrap(bootstrapFile(stage)),
-  undo: restoreBackup,
+  run: (context) => context.activities.installDurableBootstrap(bootstrapInput(context)),
+  rollback: restoreBackup,
 };
 
-export const graduateFirst: KubeletStep = { ...graduation, needed: graduatesFirst };
+export const finalizeCredentialsFirst: KubeletStep = { ...finalization, when: finalizesCredentialsFirst };
 
-export const graduate: KubeletStep = {
-  ...graduation,
-  needed: (found) => graduates(found) && !graduatesFirst(found),
+export const finalizeCredentials: KubeletStep = {
+  ...finalization,
+  when: (input) => finalizesCredentials(input) && !finalizesCredentialsFirst(input),
 };
 
-export function foundBootstrap(sha256: string): string {
+export function describeBootstrap(sha256: string): string {
   return sha256 === 'missing' ? 'missing' : `SHA-256 ${sha256}`;
 }
 
-function temporaryForm(found: KubeletCase): string {
-  const rung = rungOf(found);
+function describeReplacedBootstrap(input: KubeletPlanInput): string {
+  const rung = strategyOf(input);
   if (rung === 'R2b') return `one-hour token for ${bootstrapRequester}`;
-  return rung === 'R4a' ? 'cluster-admin' : foundBootstrap(found.pins.bootstrapSha256);
+  return rung === 'R4a' ? 'cluster-admin' : describeBootstrap(input.pins.bootstrapSha256);
 }
 
-function bootstrapFile(stage: KubeletStage) {
-  const { server, caSha256, source, bootstrapSha256 } = stage.plan.pins;
+function bootstrapInput(context: KubeletContext) {
+  const { server, caSha256, source, bootstrapSha256 } = context.plan.pins;
   return {
-    ...runOn(stage),
+    ...runRefOf(context),
     expectedBootstrapSha256: bootstrapSha256,
     server,
     caSha256,

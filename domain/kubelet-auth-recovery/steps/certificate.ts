@@ -2,34 +2,34 @@ import {
   backupDirectory,
   clientCertificatePath,
   clientSigner,
-  ownRequestName,
+  manualCsrName,
 } from '../../cluster/kubelet/names.ts';
-import { type KubeletCase, rungOf } from '../plan/case.ts';
-import { type KubeletStage, type KubeletStep, pinned } from '../stage.ts';
-import { restoreBackup, runOn } from './backup.ts';
+import { type KubeletPlanInput, strategyOf } from '../plan/case.ts';
+import { type KubeletContext, type KubeletStep, requiredParameter } from '../stage.ts';
+import { restoreBackup, runRefOf } from './backup.ts';
 
 /** Steps that relink an existing certificate (R1), or request one for a new key generated on the node (R3). */
 
-const isOwnRequest = (found: KubeletCase) => rungOf(found) === 'R3';
+const isManualCsr = (input: KubeletPlanInput) => strategyOf(input) === 'R3';
 
 /**
  * Kubernetes deletes a pending CSR after a day, and any other after an hour. A step may be blocked for longer, so a
  * retry resubmits the CSR if it is gone.
  */
-const backToRequest = { from: ['file-request'], patch: 'request-filed-again' } as const;
+const retryFromSubmit = { from: ['file-request'], patch: 'request-filed-again' } as const;
 
-const requestAdvice: KubeletStep['advice'] = ({ target, pins }, errorType) =>
+const csrAdvice: KubeletStep['advice'] = ({ target, pins }, errorType) =>
   errorType === 'CsrDenied'
-    ? `The CSR was denied or failed. Find out why, then delete it (kubectl delete csr ${ownRequestName(pins.runId, target)}) or wait an hour for Kubernetes to delete it. Then retry to resubmit the same CSR.`
+    ? `The CSR was denied or failed. Find out why, then delete it (kubectl delete csr ${manualCsrName(pins.runId, target)}) or wait an hour for Kubernetes to delete it. Then retry to resubmit the same CSR.`
     : 'Fix the reported error, then retry. If Kubernetes has deleted the CSR in the meantime (it does after an hour), the CSR is resubmitted.';
 
-const certificateIsItsOwn =
+const noRollbackNeeded =
   "not needed: the certificate is the node's own, and the kubelet reads the symlink only at startup";
 
 export const relink: KubeletStep = {
   id: 'relink',
   title: 'Relink the valid certificate',
-  needed: (found) => rungOf(found) === 'R1',
+  when: (input) => strategyOf(input) === 'R1',
   text: ({ node, pins }) => ({
     sentence: `Relink the valid certificate that is still on ${node}`,
     changes: {
@@ -37,18 +37,18 @@ export const relink: KubeletStep = {
       from: 'current state',
       to: `a symlink to ${pins.kept?.path ?? ''} (SHA-256 ${pins.kept?.sha256 ?? ''}); any existing file is moved to ${backupDirectory(pins.runId)}`,
     },
-    undo: certificateIsItsOwn,
+    undo: noRollbackNeeded,
     proof:
       'from the node, the API server authenticates the certificate as the node; the symlink points to it',
   }),
   script: 'relink-certificate.sh',
-  act: (stage) => stage.do.relinkCertificate({ ...runOn(stage), kept: pinned(stage.plan.pins.kept) }),
+  run: (context) => context.activities.relinkCertificate({ ...runRefOf(context), kept: requiredParameter(context.plan.pins.kept) }),
 };
 
-export const makeKey: KubeletStep = {
+export const generateKey: KubeletStep = {
   id: 'make-key',
   title: 'Generate a private key',
-  needed: isOwnRequest,
+  when: isManualCsr,
   text: ({ node, pins }) => ({
     sentence: `Generate a private key on ${node}; the key never leaves the node`,
     changes: {
@@ -60,58 +60,58 @@ export const makeKey: KubeletStep = {
     proof: 'the CSR contains the matching public key',
   }),
   script: 'make-kubelet-key.sh',
-  act: async (stage) => {
-    const report = await stage.do.makeKubeletKey(runOn(stage));
-    stage.memory.own.publicKeySha256 = report.publicKeySha256;
+  run: async (context) => {
+    const report = await context.activities.makeKubeletKey(runRefOf(context));
+    context.memory.own.publicKeySha256 = report.publicKeySha256;
     return report;
   },
-  undo: restoreBackup,
+  rollback: restoreBackup,
 };
 
-export const fileRequest: KubeletStep = {
+export const submitCsr: KubeletStep = {
   id: 'file-request',
   title: 'Submit a CSR',
-  needed: isOwnRequest,
+  when: isManualCsr,
   text: ({ node, pins: { csr, runId } }) => ({
     sentence: `Submit a CSR for ${node}, using the key generated there`,
     changes: {
-      what: `CertificateSigningRequest ${ownRequestName(runId, node)} for ${clientSigner}`,
+      what: `CertificateSigningRequest ${manualCsrName(runId, node)} for ${clientSigner}`,
       from: 'absent',
       to: `requester ${csr.requester}, O=${csr.organizations.join('+')}, CN=${csr.commonName}`,
     },
     undo: 'the CSR is left unapproved, and Kubernetes deletes it within a day',
     proof: 'the CSR exists, and its public key matches the key on the node',
   }),
-  act: async (stage) => {
-    const report = await stage.do.fileKubeletRequest(ownRequest(stage));
-    stage.memory.own.uid = report.uid;
+  run: async (context) => {
+    const report = await context.activities.fileKubeletRequest(manualCsrInput(context));
+    context.memory.own.uid = report.uid;
     return report;
   },
 };
 
-export const approveRequest: KubeletStep = {
+export const approveManualCsr: KubeletStep = {
   id: 'approve-request',
   title: 'Approve the CSR',
-  needed: isOwnRequest,
+  when: isManualCsr,
   text: ({ node, pins: { csr, runId } }) => ({
     sentence: `Approve the CSR that matches the key on ${node}`,
     changes: {
-      what: `CertificateSigningRequest ${ownRequestName(runId, node)}: by UID, requester ${csr.requester}, O=${csr.organizations.join('+')}, CN=${csr.commonName}, usages limited to ${csr.usages.join(', ')}, no subject alternative names, public key matching the key on the node`,
+      what: `CertificateSigningRequest ${manualCsrName(runId, node)}: by UID, requester ${csr.requester}, O=${csr.organizations.join('+')}, CN=${csr.commonName}, usages limited to ${csr.usages.join(', ')}, no subject alternative names, public key matching the key on the node`,
       from: 'Pending',
       to: 'Approved and issued by the signer',
     },
     risk: 'irreversible',
     proof: 'the CSR has an issued certificate',
   }),
-  act: (stage) => stage.do.approveOwnRequest(ownRequest(stage), patient),
-  startsOver: backToRequest,
-  advice: requestAdvice,
+  run: (context) => context.activities.approveOwnRequest(manualCsrInput(context), fewerRetries),
+  retryFrom: retryFromSubmit,
+  advice: csrAdvice,
 };
 
 export const installCertificate: KubeletStep = {
   id: 'install-certificate',
   title: 'Install the certificate',
-  needed: isOwnRequest,
+  when: isManualCsr,
   text: ({ node, pins }) => ({
     sentence: `Install the certificate and its key for the kubelet on ${node}`,
     changes: {
@@ -119,19 +119,19 @@ export const installCertificate: KubeletStep = {
       from: 'current state',
       to: `a symlink to a new file with the certificate and its key; any existing file is moved to ${backupDirectory(pins.runId)}`,
     },
-    undo: certificateIsItsOwn,
+    undo: noRollbackNeeded,
     proof:
       'from the node, the API server authenticates the certificate as the node; the symlink points to it and to the key generated there',
   }),
   script: 'install-certificate.sh',
-  act: (stage) => stage.do.installKubeletCertificate(ownRequest(stage)),
-  startsOver: backToRequest,
-  advice: requestAdvice,
+  run: (context) => context.activities.installKubeletCertificate(manualCsrInput(context)),
+  retryFrom: retryFromSubmit,
+  advice: csrAdvice,
 };
 
 /** Each attempt already waits 30 seconds, so the default of ten attempts would report a failure too late. */
-export const patient = { retry: { maximumAttempts: 4 } };
+export const fewerRetries = { retry: { maximumAttempts: 4 } };
 
-function ownRequest(stage: KubeletStage) {
-  return { ...runOn(stage), csr: stage.plan.pins.csr, ...stage.memory.own };
+function manualCsrInput(context: KubeletContext) {
+  return { ...runRefOf(context), csr: context.plan.pins.csr, ...context.memory.own };
 }

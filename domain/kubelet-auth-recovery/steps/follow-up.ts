@@ -1,14 +1,14 @@
-import { rungOf } from '../plan/case.ts';
-import type { KubeletStage, KubeletStep } from '../stage.ts';
+import { strategyOf } from '../plan/case.ts';
+import type { KubeletContext, KubeletStep } from '../stage.ts';
 
 /** Starts before cluster-admin is installed, so that the credential is tracked even if the run is killed. */
-export const watchLoan: KubeletStep = {
+export const watchTemporaryAdmin: KubeletStep = {
   id: 'follow-up',
   title: ({ pins }) =>
     pins.rung === 'R4b'
       ? 'Start a follow-up to remove cluster-admin'
       : 'Start a follow-up to watch certificate rotation',
-  needed: (found) => rungOf(found) === 'R4b',
+  when: (input) => strategyOf(input) === 'R4b',
   text: ({ node }) => ({
     sentence: `Start a follow-up to remove cluster-admin from ${node} as soon as certificates can be signed`,
     changes: {
@@ -19,13 +19,13 @@ export const watchLoan: KubeletStep = {
     undo: 'not needed: the workflow only observes and sends reminders',
     proof: 'the workflow is running',
   }),
-  act: openFollowUp,
+  run: openFollowUp,
 };
 
 /** Only for a new certificate: the kubelet has not yet shown that it can rotate it. */
 export const watchRenewal: KubeletStep = {
-  ...watchLoan,
-  needed: (found) => ['R0', 'R2a', 'R2b', 'R3', 'R4a'].includes(rungOf(found)),
+  ...watchTemporaryAdmin,
+  when: (input) => ['R0', 'R2a', 'R2b', 'R3', 'R4a'].includes(strategyOf(input)),
   text: ({ node }) => ({
     sentence: `Start a follow-up to watch certificate rotation on ${node}, until the kubelet has rotated once`,
     changes: {
@@ -39,11 +39,11 @@ export const watchRenewal: KubeletStep = {
   }),
 };
 
-async function openFollowUp(stage: KubeletStage) {
-  const { workflowId, ...report } = await stage.openFollowUp();
-  stage.keep(
+async function openFollowUp(context: KubeletContext) {
+  const { workflowId, ...report } = await context.openFollowUp();
+  context.keep(
     'follow-up',
-    `Workflow ${workflowId} watches ${stage.plan.target} and finishes when the kubelet has rotated its certificate. To stop it earlier: temporal workflow cancel --workflow-id ${workflowId}`,
+    `Workflow ${workflowId} watches ${context.plan.target} and finishes when the kubelet has rotated its certificate. To stop it earlier: temporal workflow cancel --workflow-id ${workflowId}`,
   );
   return report;
 }

@@ -1,16 +1,16 @@
 import { pausingSteps } from '../../run/remediators/steps.ts';
-import type { KubeletCase } from '../plan/case.ts';
+import type { KubeletPlanInput } from '../plan/case.ts';
 import type { KubeletStep } from '../stage.ts';
 import { adminBootstrap, adminKubeconfig, withdrawAdmin } from './admin.ts';
 import { approveCsr } from './approve-csr.ts';
 import { backup } from './backup.ts';
-import { bootstrap, graduate, graduateFirst } from './bootstrap.ts';
-import { approveRequest, fileRequest, installCertificate, makeKey, relink } from './certificate.ts';
-import { watchLoan, watchRenewal } from './follow-up.ts';
+import { bootstrap, finalizeCredentials, finalizeCredentialsFirst } from './bootstrap.ts';
+import { approveManualCsr, submitCsr, installCertificate, generateKey, relink } from './certificate.ts';
+import { watchTemporaryAdmin, watchRenewal } from './follow-up.ts';
 import { restart } from './restart.ts';
-import { verify, verifyGraduated, verifyPlatform, verifyServing } from './verify.ts';
+import { verify, verifyCredentialsFinalized, verifyPlatform, verifyServing } from './verify.ts';
 
-const { pauseRemediators, resumeRemediators } = pausingSteps<KubeletCase>({
+const { pauseRemediators, resumeRemediators } = pausingSteps<KubeletPlanInput>({
   paused: 'paused by this run',
   pause: ({ node }) => ({
     sentence: `Pause health checks that might reboot or replace ${node} during the run`,
@@ -29,14 +29,14 @@ const { pauseRemediators, resumeRemediators } = pausingSteps<KubeletCase>({
 export const kubeletSteps: readonly KubeletStep[] = [
   backup,
   pauseRemediators,
-  graduateFirst,
-  watchLoan,
+  finalizeCredentialsFirst,
+  watchTemporaryAdmin,
   adminKubeconfig,
   relink,
   bootstrap,
-  makeKey,
-  fileRequest,
-  approveRequest,
+  generateKey,
+  submitCsr,
+  approveManualCsr,
   installCertificate,
   adminBootstrap,
   withdrawAdmin,
@@ -44,8 +44,8 @@ export const kubeletSteps: readonly KubeletStep[] = [
   approveCsr,
   verify,
   verifyServing,
-  graduate,
-  verifyGraduated,
+  finalizeCredentials,
+  verifyCredentialsFinalized,
   watchRenewal,
   resumeRemediators,
   verifyPlatform,

@@ -1,14 +1,14 @@
 import { backupDirectory, clientCertificatePath, kubeconfigPath } from '../../cluster/kubelet/names.ts';
 import type { ClientCertificate } from '../../cluster/observation.ts';
 import type { Change } from '../../run/plan.ts';
-import { type KubeletCase, restarts, rungOf, withdrawsAdmin } from '../plan/case.ts';
-import type { KubeletPins } from '../plan/pins.ts';
-import { meansOf, type Rung } from '../rungs/rung.ts';
+import { type KubeletPlanInput, restarts, strategyOf, removesAdmin } from '../plan/case.ts';
+import type { KubeletParameters } from '../plan/pins.ts';
+import { nextCredentialOf, type KubeletStrategy } from '../rungs/rung.ts';
 import type { KubeletStep } from '../stage.ts';
-import { runOn } from './backup.ts';
+import { runRefOf } from './backup.ts';
 
 /** Where a retry resumes: the bootstrap credential may have expired while the step was blocked. */
-export const backToCredential = ['bootstrap', 'restart'] as const;
+export const retryFromCredential = ['bootstrap', 'restart'] as const;
 
 /**
  * The risk is `reversible` because restarting a kubelet that cannot authenticate stops no container and replaces no
@@ -18,13 +18,13 @@ export const backToCredential = ['bootstrap', 'restart'] as const;
 export const restart: KubeletStep = {
   id: 'restart',
   title: 'Restart the kubelet',
-  needed: restarts,
-  text: (found) => {
-    const { node, pins } = found;
+  when: restarts,
+  text: (input) => {
+    const { node, pins } = input;
     return {
       sentence: `Restart the kubelet on ${node}; its containers keep running`,
       changes: [
-        ...certificateChange(found),
+        ...certificateChange(input),
         {
           what: kubeconfigPath,
           from: 'current state',
@@ -36,13 +36,13 @@ export const restart: KubeletStep = {
         {
           what: 'kubelet.service',
           from: 'running with the credentials it started with',
-          to: `started with ${startsWith[rungOf(found)]}`,
+          to: `started with ${startCredentials[strategyOf(input)]}`,
         },
       ],
       undo: 'not needed: a restart stops no containers and is safe to repeat',
       proof: 'the unit is active with a new invocation ID',
       // If the plan removes cluster-admin, that earlier step is the point of no return.
-      ...(withdrawsAdmin(found) ? {} : { pointOfNoReturn: true as const }),
+      ...(removesAdmin(input) ? {} : { pointOfNoReturn: true as const }),
     };
   },
   script: 'restart-kubelet.sh',
@@ -51,53 +51,53 @@ export const restart: KubeletStep = {
    * retry records them again and restarts again, even if the last restart may have happened: the kubelet exits every
    * five minutes and submits a new CSR each time, so a CSR created while the step was blocked is from a dead process.
    */
-  act: async (stage) => {
-    const { memory, plan } = stage;
+  run: async (context) => {
+    const { memory, plan } = context;
     const { cluster, target: node, pins } = plan;
-    const { uids } = await stage.unpaused(async () => {
-      await stage.proveOthersWell();
-      return await stage.do.recordCsrs({ cluster, node }, { note: 'record existing CSRs' });
+    const { uids } = await context.recheckAfterPause(async () => {
+      await context.verifyOtherMasters();
+      return await context.activities.recordCsrs({ cluster, node }, { note: 'record existing CSRs' });
     });
     const attempt = memory.attempt + 1;
-    const means = meansOf(pins.rung ?? 'R2b');
+    const means = nextCredentialOf(pins.rung ?? 'R2b');
     const how = {
       ...(pins.unusable === undefined ? {} : { unusable: pins.unusable }),
       ...(means === undefined ? {} : { means }),
     };
     try {
-      const report = await stage.beyondReturn(() => {
+      const report = await context.pastPointOfNoReturn(() => {
         Object.assign(memory, { before: uids, attempt });
-        return stage.do.restartKubelet({ ...runOn(stage), ...how, attempt });
+        return context.activities.restartKubelet({ ...runRefOf(context), ...how, attempt });
       });
       memory.since ??= report.startedAt;
       return report;
     } catch (error) {
-      if (stage.failureOf(error).notStarted) memory.attempt = attempt - 1;
+      if (context.describeFailure(error).notStarted) memory.attempt = attempt - 1;
       throw error;
     }
   },
-  startsOver: { from: backToCredential },
+  retryFrom: { from: retryFromCredential },
   advice: () =>
     'Fix the reported error, then retry. The run renews the bootstrap credential if it has expired, records all existing CSRs, and restarts the kubelet again.',
 };
 
-const askedBefore = 'checked against the API server from the node immediately before';
+const checkedFirst = 'checked against the API server from the node immediately before';
 
-const startsWith: Record<Rung, string> = {
+const startCredentials: Record<KubeletStrategy, string> = {
   R0: 'no new credential',
-  R1: `its own certificate, ${askedBefore}`,
-  G: `its own certificate, ${askedBefore}, and nothing else`,
-  R2a: `its bootstrap credential, ${askedBefore}`,
-  R2b: `the new bootstrap credential, ${askedBefore}`,
-  R3: `the newly issued certificate, ${askedBefore}`,
-  R4a: `cluster-admin as its bootstrap credential, ${askedBefore}`,
+  R1: `its own certificate, ${checkedFirst}`,
+  G: `its own certificate, ${checkedFirst}, and nothing else`,
+  R2a: `its bootstrap credential, ${checkedFirst}`,
+  R2b: `the new bootstrap credential, ${checkedFirst}`,
+  R3: `the newly issued certificate, ${checkedFirst}`,
+  R4a: `cluster-admin as its bootstrap credential, ${checkedFirst}`,
   R4b: 'cluster-admin as its credential',
 };
 
 /** The restart does not change a certificate that an earlier step installed. */
-function certificateChange(found: KubeletCase): Change[] {
-  const { kubelet, pins } = found;
-  const rung = rungOf(found);
+function certificateChange(input: KubeletPlanInput): Change[] {
+  const { kubelet, pins } = input;
+  const rung = strategyOf(input);
   if (rung === 'R1' || rung === 'R3' || rung === 'G') return [];
   const to =
     rung === 'R4b'
@@ -106,14 +106,14 @@ function certificateChange(found: KubeletCase): Change[] {
   return [
     {
       what: clientCertificatePath,
-      from: certificateForm(kubelet.clientCertificate),
-      to: `${certificateFate(kubelet.clientCertificate, pins)}${to}, written by the kubelet`,
+      from: describeCertificate(kubelet.clientCertificate),
+      to: `${describeQuarantine(kubelet.clientCertificate, pins)}${to}, written by the kubelet`,
     },
   ];
 }
 
 /** Includes subject and expiry; otherwise an expired certificate and another node's would look the same. */
-function certificateForm(certificate: ClientCertificate): string {
+function describeCertificate(certificate: ClientCertificate): string {
   if (certificate.state === 'dangling') return `a symlink to ${certificate.target}, which is missing`;
   if (certificate.state !== 'present') return certificate.state;
   const { isSymlink, organizations, commonName, notAfter, serial } = certificate;
@@ -122,7 +122,7 @@ function certificateForm(certificate: ClientCertificate): string {
 }
 
 /** Mirrors restart-kubelet.sh, which moves only a file that would stop the kubelet from requesting a certificate. */
-function certificateFate({ state }: ClientCertificate, { runId, unusable }: KubeletPins): string {
+function describeQuarantine({ state }: ClientCertificate, { runId, unusable }: KubeletParameters): string {
   const moves = state === 'dangling' || state === 'corrupt' || unusable !== undefined;
   return moves ? `moved to ${backupDirectory(runId)}; ` : '';
 }

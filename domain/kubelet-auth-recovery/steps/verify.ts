@@ -1,25 +1,25 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import { listOf } from '../../text.ts';
-import { type KubeletCase, rungOf } from '../plan/case.ts';
+import { type KubeletPlanInput, strategyOf } from '../plan/case.ts';
 import type { KubeletStep } from '../stage.ts';
-import { backToCredential } from './restart.ts';
+import { retryFromCredential } from './restart.ts';
 
-const becomesItself = (found: KubeletCase) => rungOf(found) !== 'R4b';
+const restoresIdentity = (input: KubeletPlanInput) => strategyOf(input) !== 'R4b';
 
-const aWordAboutThisRun = 'not needed: the step only records the outcome in the run directory';
+const onlyRecordsOutcome = 'not needed: the step only records the outcome in the run directory';
 
 export const verify: KubeletStep = {
   id: 'verify',
   title: 'Verify that the node is healthy',
-  needed: becomesItself,
+  when: restoresIdentity,
   text: ({ node, pins }) => ({
     sentence: `Verify that the node is healthy: ${node} has its own identity again and stays healthy`,
     proof: `identity, kubeconfig, Lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, all stable for the soak time`,
   }),
   script: 'observe-kubelet.sh',
   verifies: true,
-  act: (stage) => stage.prove('recovered'),
-  startsOver: { from: backToCredential, after: ['IdentityMissing'] },
+  run: (context) => context.verify('recovered'),
+  retryFrom: { from: retryFromCredential, after: ['IdentityMissing'] },
   advice: ({ target }, errorType) =>
     errorType === 'IdentityMissing'
       ? `The kubelet on ${target} has no valid certificate of its own yet. Check why (journalctl -u kubelet). A retry renews the bootstrap credential if it has expired, and restarts the kubelet again.`
@@ -29,7 +29,7 @@ export const verify: KubeletStep = {
 export const verifyServing: KubeletStep = {
   id: 'verify-serving',
   title: 'Verify that the node is serving',
-  needed: (found) => !becomesItself(found),
+  when: (input) => !restoresIdentity(input),
   text: ({ node, pins }) => ({
     sentence: `Verify that the node is serving: ${node} works again, although not yet with its own identity`,
     changes: {
@@ -37,22 +37,22 @@ export const verifyServing: KubeletStep = {
       from: 'absent',
       to: '`left owing` (follow-up required), once verification passes',
     },
-    undo: aWordAboutThisRun,
+    undo: onlyRecordsOutcome,
     proof: 'Lease, Ready, every mirror pod, etcd and API server, all stable for the soak time',
   }),
   script: 'conclude-run.sh',
   verifies: true,
-  act: async (stage) => {
-    const report = await stage.prove('serving');
-    await stage.conclude('left owing');
+  run: async (context) => {
+    const report = await context.verify('serving');
+    await context.conclude('left owing');
     return report;
   },
 };
 
-export const verifyGraduated: KubeletStep = {
+export const verifyCredentialsFinalized: KubeletStep = {
   id: 'verify-graduated',
   title: 'Verify that no temporary credentials remain',
-  needed: becomesItself,
+  when: restoresIdentity,
   text: ({ node, pins }) => ({
     sentence: `Verify that no temporary credentials remain on ${node}, and no admin credentials`,
     changes: {
@@ -60,14 +60,14 @@ export const verifyGraduated: KubeletStep = {
       from: 'absent',
       to: '`healed`, once verification passes; any copy of an expiring token is removed from the backup',
     },
-    undo: aWordAboutThisRun,
+    undo: onlyRecordsOutcome,
     proof: `the node passes verification again; ${pins.bootstrapOwed ? 'the bootstrap kubeconfig needs follow-up and is not checked' : 'the bootstrap kubeconfig is long-lived'}; no other credential is in the kubelet’s directories or in cpr’s backups`,
   }),
   script: 'conclude-run.sh',
   verifies: true,
-  act: async (stage) => {
-    const report = await stage.prove('graduated');
-    await stage.conclude('healed');
+  run: async (context) => {
+    const report = await context.verify('graduated');
+    await context.conclude('healed');
     return report;
   },
 };
@@ -75,12 +75,12 @@ export const verifyGraduated: KubeletStep = {
 export const verifyPlatform: KubeletStep = {
   id: 'verify-platform',
   title: 'Verify that the operators are healthy',
-  needed: (found) => becomesItself(found) && found.pins.platform === true,
+  when: (input) => restoresIdentity(input) && input.pins.platform === true,
   text: ({ node, pins: { unwellBefore } }) => ({
     sentence: `Verify that the operators are healthy after the recovery of ${node}`,
     proof: `guard pods ready, no installer pod unacknowledged, revisions equal, no operator degraded${unwellBefore ? ` (except ${listOf(unwellBefore)}: already unhealthy before ${node} failed)` : ''}, metal3 available`,
     skipMeans: 'the node has its own identity again, but you must check the operators manually.',
   }),
   verifies: true,
-  act: (stage) => stage.provePlatform(),
+  run: (context) => context.verifyPlatform(),
 };

@@ -1,15 +1,15 @@
 import type { KubeletRestartStep } from '../stage.ts';
-import { runOn } from './traces.ts';
+import { runRefOf } from './traces.ts';
 
 const undo = 'not needed: a restart stops no containers and is safe to repeat';
 
 /** Stopping a service that ignores signals and starting it again can exceed the default activity timeout. */
-const takes = { startToCloseTimeout: '4m' } as const;
+const timeouts = { startToCloseTimeout: '4m' } as const;
 
 export const restartRuntime: KubeletRestartStep = {
   id: 'restart-runtime',
   title: ({ pins }) => `${pins.stall.runtime?.was === 'stopped' ? 'Start' : 'Restart'} the container runtime`,
-  needed: ({ pins }) => pins.stall.runtime !== undefined,
+  when: ({ pins }) => pins.stall.runtime !== undefined,
   text: ({ node, pins }) => {
     const { unit, was } = pins.stall.runtime!;
     return {
@@ -25,13 +25,13 @@ export const restartRuntime: KubeletRestartStep = {
     };
   },
   script: 'restart-runtime.sh',
-  act: (stage) => stage.do.restartRuntime({ ...runOn(stage), attempt: stage.attempt }, takes),
+  run: (context) => context.activities.restartRuntime({ ...runRefOf(context), attempt: context.attempt }, timeouts),
 };
 
 export const restart: KubeletRestartStep = {
   id: 'restart',
   title: ({ pins }) => `${pins.stall.kubelet === 'stopped' ? 'Start' : 'Restart'} the kubelet`,
-  needed: ({ pins }) => pins.stall.kubelet !== undefined,
+  when: ({ pins }) => pins.stall.kubelet !== undefined,
   text: ({ node, pins }) => ({
     ...(pins.stall.kubelet === 'stopped'
       ? {
@@ -51,5 +51,5 @@ export const restart: KubeletRestartStep = {
     skipMeans: 'the kubelet is left unchanged, unless it was restarted manually',
   }),
   script: 'restart-stalled-kubelet.sh',
-  act: (stage) => stage.do.restartStalledKubelet({ ...runOn(stage), attempt: stage.attempt }, takes),
+  run: (context) => context.activities.restartStalledKubelet({ ...runRefOf(context), attempt: context.attempt }, timeouts),
 };

@@ -1,8 +1,8 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
-import type { KubeletRestartStage, KubeletRestartStep } from '../stage.ts';
+import type { KubeletRestartContext, KubeletRestartStep } from '../stage.ts';
 
 /** A restart destroys the evidence of where the kubelet was hung. */
-export const keepTraces: KubeletRestartStep = {
+export const saveDiagnostics: KubeletRestartStep = {
   id: 'keep-traces',
   title: 'Save diagnostics',
   text: ({ node, pins }) => ({
@@ -17,13 +17,13 @@ export const keepTraces: KubeletRestartStep = {
     skipMeans: 'the root cause may never be found',
   }),
   script: 'keep-kubelet-traces.sh',
-  act: (stage) => stage.do.keepKubeletTraces(runOn(stage)),
+  run: (context) => context.activities.keepKubeletTraces(runRefOf(context)),
   // Otherwise the directory would look like a leftover from a killed run.
-  undo: (stage) => stage.do.concludeRun({ ...runOn(stage), how: 'put back' }),
+  rollback: (context) => context.activities.concludeRun({ ...runRefOf(context), how: 'put back' }),
   alsoRuns: ['conclude-run.sh'],
 };
 
 /** Includes the approved script hashes, so that a worker upgraded since then cannot run different scripts. */
-export function runOn({ plan: { cluster, target: node, pins } }: KubeletRestartStage) {
+export function runRefOf({ plan: { cluster, target: node, pins } }: KubeletRestartContext) {
   return { cluster, node, runId: pins.runId, scripts: pins.scripts };
 }

@@ -1,6 +1,6 @@
 import { backupDirectory } from '../../cluster/kubelet/names.ts';
 import type { KubeletRestartStep } from '../stage.ts';
-import { runOn } from './traces.ts';
+import { runRefOf } from './traces.ts';
 
 /** Time allowed for the Lease, Ready status and mirror pods to appear, before the soak time starts. */
 const recoveryTimeMs = 4 * 60_000;
@@ -22,18 +22,18 @@ export const verify: KubeletRestartStep = {
   script: 'observe-kubelet.sh',
   alsoRuns: ['conclude-run.sh'],
   verifies: true,
-  act: (stage) => {
-    const { soakMs } = stage;
+  run: (context) => {
+    const { soakMs } = context;
     const timeoutMs = recoveryTimeMs + soakMs;
     const minutes = Math.ceil(timeoutMs / 60_000);
-    return stage.do.proveKubeletServes(
-      { ...runOn(stage), etcdWasUnhealthy: stage.plan.pins.etcdWasUnhealthy, soakMs, timeoutMs },
+    return context.activities.proveKubeletServes(
+      { ...runRefOf(context), etcdWasUnhealthy: context.plan.pins.etcdWasUnhealthy, soakMs, timeoutMs },
       // The cpr worker may be unavailable for a while.
       { startToCloseTimeout: `${minutes + 1}m`, scheduleToCloseTimeout: `${minutes + 30}m` },
     );
   },
   // Responsive components are left alone, so a retry restarts only those that are hung again.
-  startsOver: { from: ['restart-runtime', 'restart'], after: ['NotYetHealthy'] },
+  retryFrom: { from: ['restart-runtime', 'restart'], after: ['NotYetHealthy'] },
   advice: ({ target }) =>
     `Check \`journalctl -u kubelet\` on ${target}. If a component in this plan is hung again, a retry restarts it. If a different component is hung, abort and run \`cpr recover\` again.`,
 };

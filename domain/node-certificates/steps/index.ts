@@ -1,9 +1,9 @@
 import { shortListOf } from '../../text.ts';
 import type { NodeCertificateStep } from '../stage.ts';
-import { approveMasters, approveWorkers, leftSentence, waitingNow } from './approve.ts';
+import { approveMasters, approveWorkers, describeUnrecovered, readWaitingNodes } from './approve.ts';
 
 /** Allowed in addition to the soak time. A node becomes Ready within seconds of getting its client certificate. */
-const readyTakesMs = 5 * 60_000;
+const readyTimeoutMs = 5 * 60_000;
 
 const verify: NodeCertificateStep = {
   id: 'verify',
@@ -15,25 +15,25 @@ const verify: NodeCertificateStep = {
   }),
   script: 'await-certificate.sh',
   verifies: true,
-  act: async (stage) => {
-    const { memory, soakMs, plan } = stage;
-    const nodes = [...memory.helped];
+  run: async (context) => {
+    const { memory, soakMs, plan } = context;
+    const nodes = [...memory.approved];
     if (nodes.length > 0)
-      return await stage.do.proveNodesServe(
-        { cluster: plan.cluster, nodes, soakMs, timeoutMs: soakMs + readyTakesMs },
+      return await context.activities.proveNodesServe(
+        { cluster: plan.cluster, nodes, soakMs, timeoutMs: soakMs + readyTimeoutMs },
         { startToCloseTimeout: '60m', scheduleToCloseTimeout: '3h' },
       );
-    if (memory.left.size > 0) throw stage.fail(leftSentence(memory.left), 'NotYetHealthy');
+    if (memory.unrecovered.size > 0) throw context.fail(describeUnrecovered(memory.unrecovered), 'NotYetHealthy');
     // The steps may have been skipped.
-    const waiting = await waitingNow(stage);
+    const waiting = await readWaitingNodes(context);
     const { masters, workers } = plan.pins;
     const missed = [...masters, ...workers].filter((node) => waiting.has(node));
     if (missed.length > 0)
-      throw stage.fail(`still waiting for certificates: ${shortListOf(missed)}`, 'NotYetHealthy');
+      throw context.fail(`still waiting for certificates: ${shortListOf(missed)}`, 'NotYetHealthy');
     const sentence = `no kubelet on ${plan.target} is still waiting for a certificate: the CSRs were approved outside this run`;
     return { changed: false, sentence, proofs: [sentence] };
   },
-  startsOver: { from: ['masters', 'workers'] },
+  retryFrom: { from: ['masters', 'workers'] },
   advice: () =>
     'Fix the reported error, then retry. The run rechecks which nodes are waiting and approves the remaining CSRs.',
 };

@@ -1,13 +1,13 @@
 import type { Message, NotifierKind } from '../notice.ts';
-import { forAnybody } from './json.ts';
+import { forJsonWebhook } from './json.ts';
 import { forPagerDuty } from './pagerduty.ts';
 import { forSlack } from './slack.ts';
 import { forTeams } from './teams.ts';
 
 /** The payload for each notifier kind; undefined sends nothing. Only PagerDuty puts `secret` in the body. */
-export const forms: Record<NotifierKind, (message: Message, secret: string) => object | undefined> = {
+export const payloadBuilders: Record<NotifierKind, (message: Message, secret: string) => object | undefined> = {
   slack: forSlack,
   teams: forTeams,
   pagerduty: forPagerDuty,
-  json: forAnybody,
+  json: forJsonWebhook,
 };

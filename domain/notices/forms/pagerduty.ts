@@ -1,7 +1,7 @@
 import type { Message } from '../notice.ts';
 
-const summaryAtMost = 1_024;
-const keyAtMost = 255;
+const maxSummaryLength = 1_024;
+const maxKeyLength = 255;
 
 /**
  * A PagerDuty Events API v2 event; `key` is the integration key. All notifications of a run share one alert, which is
@@ -9,13 +9,13 @@ const keyAtMost = 255;
  */
 export function forPagerDuty(message: Message, key: string): object | undefined {
   const { event, id, at, cluster, sentence, details, until, command, needsSomebody, run, page } = message;
-  const alert = { routing_key: key, dedup_key: `cpr/${cluster}/${run?.firstRun ?? id}`.slice(-keyAtMost) };
+  const alert = { routing_key: key, dedup_key: `cpr/${cluster}/${run?.firstRun ?? id}`.slice(-maxKeyLength) };
   if (event === 'ended') return needsSomebody ? undefined : { ...alert, event_action: 'resolve' };
   return {
     ...alert,
     event_action: 'trigger',
     payload: {
-      summary: sentence.slice(0, summaryAtMost),
+      summary: sentence.slice(0, maxSummaryLength),
       source: cluster,
       severity: event === 'test' ? 'info' : 'critical',
       timestamp: at,

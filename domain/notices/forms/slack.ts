@@ -1,5 +1,5 @@
 import type { Message } from '../notice.ts';
-import { momentOf } from '../words.ts';
+import { formatUtc } from '../words.ts';
 
 /**
  * A Slack incoming webhook payload. Text from a cluster or a user is sent as plain text, because formatting could turn
@@ -23,15 +23,15 @@ export function forSlack({ sentence, details, until, command, page }: Message): 
 }
 
 /** Slack rejects messages with longer text. */
-const textAtMost = 3_000;
+const maxTextLength = 3_000;
 
 function plainText(text: string): object {
-  return { type: 'section', text: { type: 'plain_text', text: text.slice(0, textAtMost), emoji: false } };
+  return { type: 'section', text: { type: 'plain_text', text: text.slice(0, maxTextLength), emoji: false } };
 }
 
 /** Slack renders this in the reader's time zone. */
 function localTime(time: string): string {
-  return `<!date^${Math.floor(Date.parse(time) / 1000)}^{time}, {date_long}|${momentOf(time)}>`;
+  return `<!date^${Math.floor(Date.parse(time) / 1000)}^{time}, {date_long}|${formatUtc(time)}>`;
 }
 
 /** Escapes Slack's three control characters. */

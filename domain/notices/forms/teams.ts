@@ -1,5 +1,5 @@
 import type { Message } from '../notice.ts';
-import { momentOf } from '../words.ts';
+import { formatUtc } from '../words.ts';
 
 /**
  * An Adaptive Card for the Teams workflow "When a Teams webhook request is received". It uses TextRun elements, which
@@ -15,7 +15,7 @@ export function forTeams({ sentence, details, until, command, page }: Message): 
     body: [
       line(sentence, { weight: 'Bolder' }),
       ...details.map((detail) => line(detail)),
-      ...(until === undefined ? [] : [line(`Until ${momentOf(until)}`)]),
+      ...(until === undefined ? [] : [line(`Until ${formatUtc(until)}`)]),
       ...(command === undefined ? [] : [line(command, { fontType: 'Monospace' })]),
     ],
     ...(page === undefined
@@ -27,6 +27,6 @@ export function forTeams({ sentence, details, until, command, page }: Message): 
   return { type: 'message', attachments: [{ contentType, contentUrl: null, content }] };
 }
 
-function line(text: string, look: Record<string, string> = {}): object {
-  return { type: 'RichTextBlock', inlines: [{ type: 'TextRun', text, ...look }] };
+function line(text: string, style: Record<string, string> = {}): object {
+  return { type: 'RichTextBlock', inlines: [{ type: 'TextRun', text, ...style }] };
 }

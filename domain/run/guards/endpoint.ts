@@ -3,7 +3,7 @@ import { mastersGroup } from '../../cluster/kubelet/identity.ts';
 import { bootstrapPath, kubeconfigPath } from '../../cluster/kubelet/names.ts';
 import type { MasterObservation, Observation } from '../../cluster/observation.ts';
 import { valueOf } from '../../cluster/reading.ts';
-import { type CommonRefusal, objection, type Objection } from '../refusals.ts';
+import { type CommonRefusal, preflightFailure, type PreflightFailure } from '../refusals.ts';
 import type { Situation } from './masters.ts';
 
 /** The server and CA for a new bootstrap kubeconfig, and the file on the node that supplies them. */
@@ -13,31 +13,31 @@ export interface Endpoint {
   source: string;
 }
 
-interface ClusterForm {
+interface ClusterEntry {
   server: string;
   caSha256: string;
   tlsServerName?: string;
 }
 
-type Where = Pick<Situation, 'observation' | 'target'>;
+type EndpointInput = Pick<Situation, 'observation' | 'target'>;
 
 /**
  * The new bootstrap kubeconfig takes its server and CA from the node's own kubeconfig. They must match the other
  * masters, or a node with a dead address would keep it. If the kubeconfig is missing or must be removed because it has
  * cluster-admin, the kubelet regenerates it from the bootstrap kubeconfig, so that file is tried first.
  */
-export function endpointFor(where: Where): Endpoint | Objection<CommonRefusal> {
-  const { target } = where;
+export function endpointFor(input: EndpointInput): Endpoint | PreflightFailure<CommonRefusal> {
+  const { target } = input;
   const kubelet = valueOf(target.kubelet);
-  const others = serversOfOthers(where);
-  const mismatch = (because: string) => mismatchOf(where, because);
-  const candidates: [string, ClusterForm | undefined][] = isToBeWritten(where)
+  const others = serversOfOthers(input);
+  const mismatch = (because: string) => mismatchOf(input, because);
+  const candidates: [string, ClusterEntry | undefined][] = willBeRegenerated(input)
     ? [
-        [bootstrapPath, formOf(kubelet?.bootstrap.file)],
-        ...(kubelet?.adminKubeconfigs ?? []).map((file): [string, ClusterForm] => [file.path, file]),
+        [bootstrapPath, clusterEntryOf(kubelet?.bootstrap.file)],
+        ...(kubelet?.adminKubeconfigs ?? []).map((file): [string, ClusterEntry] => [file.path, file]),
       ]
-    : [[kubeconfigPath, formOf(kubelet?.kubeconfig)]];
-  const usable = candidates.flatMap(([source, form]) => (form && isSound(form) ? [{ source, form }] : []));
+    : [[kubeconfigPath, clusterEntryOf(kubelet?.kubeconfig)]];
+  const usable = candidates.flatMap(([source, form]) => (form && isValid(form) ? [{ source, form }] : []));
   if (usable.length === 0) return mismatch(`no file on ${target.name} specifies a usable server and CA`);
   if (others.length === 0)
     return mismatch('could not determine which server the kubelets on the other masters use');
@@ -49,29 +49,29 @@ export function endpointFor(where: Where): Endpoint | Objection<CommonRefusal> {
 }
 
 /** For a healthy kubelet's bootstrap kubeconfig: the server and CA must come from the kubelet's own kubeconfig. */
-export function endpointObjection(where: Where): Objection<CommonRefusal> | undefined {
-  const endpoint = endpointFor(where);
+export function checkEndpoint(input: EndpointInput): PreflightFailure<CommonRefusal> | undefined {
+  const endpoint = endpointFor(input);
   if ('reason' in endpoint) return endpoint;
   return endpoint.source === kubeconfigPath
     ? undefined
-    : mismatchOf(where, `${where.target.name} has no kubeconfig of its own`);
+    : mismatchOf(input, `${input.target.name} has no kubeconfig of its own`);
 }
 
 /** Whether the entry is valid for a kubelet kubeconfig and points to the server that the other masters use. */
-export function isUsable(form: ClusterForm, where: Where): boolean {
-  const others = serversOfOthers(where);
-  return isSound(form) && others.length > 0 && others.every((server) => server === form.server);
+export function isUsable(form: ClusterEntry, input: EndpointInput): boolean {
+  const others = serversOfOthers(input);
+  return isValid(form) && others.length > 0 && others.every((server) => server === form.server);
 }
 
-function mismatchOf({ observation }: Where, because: string): Objection<CommonRefusal> {
+function mismatchOf({ observation }: EndpointInput, because: string): PreflightFailure<CommonRefusal> {
   const evidence = observation.masters.map((master) => ({
     fact: serverFact(master),
     source: master.kubelet.source,
   }));
-  return objection('EndpointMismatch', because, evidence);
+  return preflightFailure('EndpointMismatch', because, evidence);
 }
 
-function isToBeWritten({ target }: Where): boolean {
+function willBeRegenerated({ target }: EndpointInput): boolean {
   const kubeconfig = valueOf(target.kubelet)?.kubeconfig;
   if (!kubeconfig || kubeconfig.state === 'missing') return true;
   return kubeconfig.state === 'present' && (kubeconfig.embeddedOrganizations ?? []).includes(mastersGroup);
@@ -80,18 +80,18 @@ function isToBeWritten({ target }: Where): boolean {
 function serversOfOthers({ observation, target }: { observation: Observation; target: MasterObservation }) {
   return observation.masters
     .filter((master) => master.name !== target.name && master.kubelet.known)
-    .filter((master) => !isToBeWritten({ observation, target: master }))
+    .filter((master) => !willBeRegenerated({ observation, target: master }))
     .map((master) => {
-      const form = formOf(valueOf(master.kubelet)?.kubeconfig);
-      return form && isSound(form) ? form.server : undefined;
+      const form = clusterEntryOf(valueOf(master.kubelet)?.kubeconfig);
+      return form && isValid(form) ? form.server : undefined;
     });
 }
 
-function formOf(file: Kubeconfig | undefined): ClusterForm | undefined {
+function clusterEntryOf(file: Kubeconfig | undefined): ClusterEntry | undefined {
   return file?.state === 'present' ? file : undefined;
 }
 
-function isSound({ server, caSha256, tlsServerName = '' }: ClusterForm): boolean {
+function isValid({ server, caSha256, tlsServerName = '' }: ClusterEntry): boolean {
   return /^https:\/\/[^/\s]+\/?$/.test(server) && /^[0-9a-f]{64}$/.test(caSha256) && tlsServerName === '';
 }
 

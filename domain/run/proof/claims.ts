@@ -1,19 +1,19 @@
 /** A condition that must hold after a recovery. `fault` is why it does not, or undefined if it holds. */
-export interface Claim {
+export interface Postcondition {
   claim: string;
   fault: string | undefined;
 }
 
 /** One sentence per postcondition. The recovery succeeded only if `missing` is empty. */
-export interface Proved {
+export interface VerificationResult {
   proofs: string[];
   missing: string[];
 }
 
-export function prove(claims: Claim[]): Proved {
+export function evaluatePostconditions(postconditions: Postcondition[]): VerificationResult {
   return {
-    proofs: claims.filter(({ fault }) => fault === undefined).map(({ claim }) => claim),
-    missing: claims.flatMap(({ claim, fault }) =>
+    proofs: postconditions.filter(({ fault }) => fault === undefined).map(({ claim }) => claim),
+    missing: postconditions.flatMap(({ claim, fault }) =>
       fault === undefined ? [] : [`could not verify that ${claim}: ${fault}`],
     ),
   };

@@ -2,10 +2,10 @@ import type { KubeletEvidence } from '../../cluster/kubelet-evidence.ts';
 import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
 import { mirrorGaps } from '../../cluster/kubelet/mirror-pods.ts';
 import type { Health, MasterObservation, MirrorPod, NodeStatus } from '../../cluster/observation.ts';
-import { type Claim, faultOf } from './claims.ts';
+import { type Postcondition, faultOf } from './claims.ts';
 
 /** One observation of a node whose kubelet was restarted. */
-export interface ProofSeen {
+export interface VerificationObservation {
   kubelet: KubeletEvidence;
   node: NodeStatus;
   mirrorPods: MirrorPod[];
@@ -23,7 +23,7 @@ export function priorFaultsOf(master: MasterObservation | undefined): PriorFault
   return master?.etcd.known && !master.etcd.value.healthy ? { etcdWasUnhealthy: true } : {};
 }
 
-export interface Restarted extends PriorFaults {
+export interface RestartInfo extends PriorFaults {
   /** The kubelet's start on the node's clock, ISO 8601. Older evidence does not verify the restart. */
   since: string;
   /** API server time minus node time. Pod status uses the former; the start time and the Lease use the latter. */
@@ -31,10 +31,10 @@ export interface Restarted extends PriorFaults {
 }
 
 /** Postconditions for any node. */
-export function runningClaims(
-  { kubelet: { unit, nodeTime }, node }: Pick<ProofSeen, 'kubelet' | 'node'>,
-  { since }: Restarted,
-): Claim[] {
+export function runningPostconditions(
+  { kubelet: { unit, nodeTime }, node }: Pick<VerificationObservation, 'kubelet' | 'node'>,
+  { since }: RestartInfo,
+): Postcondition[] {
   return [
     {
       claim: 'the kubelet is running',
@@ -57,10 +57,10 @@ export function runningClaims(
 }
 
 /** Postconditions for a master: its control plane components are running. */
-export function carryingClaims(
-  { kubelet, node, mirrorPods, etcd, apiServer }: ProofSeen,
-  { since, apiAheadMs = 0, etcdWasUnhealthy }: Restarted,
-): Claim[] {
+export function controlPlanePostconditions(
+  { kubelet, node, mirrorPods, etcd, apiServer }: VerificationObservation,
+  { since, apiAheadMs = 0, etcdWasUnhealthy }: RestartInfo,
+): Postcondition[] {
   const manifests = kubelet.manifests.filter(({ file }) => !etcdWasUnhealthy || file !== 'etcd-pod.yaml');
   const gaps = mirrorGaps(
     { ...kubelet, manifests },
@@ -85,11 +85,11 @@ export function carryingClaims(
  * valid, because a kubelet does not rewrite a status that is still correct. A recreated pod must still have a status.
  */
 function statusNewerThan({ ready, readySince }: NodeStatus, since: string): string {
-  const stayed = ready === 'True' && readySince !== undefined && Date.parse(readySince) < Date.parse(since);
-  return stayed ? everBefore : since;
+  const stayedReady = ready === 'True' && readySince !== undefined && Date.parse(readySince) < Date.parse(since);
+  return stayedReady ? epoch : since;
 }
 
-const everBefore = new Date(0).toISOString();
+const epoch = new Date(0).toISOString();
 
 /** An invalid time stays invalid: then nothing is newer. */
 function shifted(time: string, ms: number): string {

@@ -2,37 +2,37 @@ import type { MasterObservation, Observation } from '../../cluster/observation.t
 import type { ClusterOperator, StaticPodOperator } from '../../cluster/platform-view.ts';
 import { type Reading, valueOf } from '../../cluster/reading.ts';
 import { listOf } from '../../text.ts';
-import { type Claim, faultOf, prove, type Proved } from './claims.ts';
+import { type Postcondition, faultOf, evaluatePostconditions, type VerificationResult } from './claims.ts';
 
 /**
  * Verifies that the platform operators are healthy after the node's recovery. Components that the cluster lacks are
  * skipped; unreadable ones count as failures. ClusterOperators in `unwellBefore` failed for other reasons and are
  * ignored.
  */
-export function provePlatform(
+export function verifyPlatformOperators(
   observation: Observation,
   node: string,
   unwellBefore: readonly string[] = [],
-): Proved {
+): VerificationResult {
   const { masters, platform } = observation;
-  const away = workersNotReady(observation);
+  const notReadyWorkers = workersNotReady(observation);
   const master = masters.find(({ name }) => name === node);
-  return prove([
-    ...(master ? ofPods(master.operatorPods) : [unread('the node', `${node} was not inspected`)]),
+  return evaluatePostconditions([
+    ...(master ? podPostconditions(master.operatorPods) : [unreadable('the node', `${node} was not inspected`)]),
     ...applicable(platform.operators, 'the static-pod operators', (operators) =>
-      operators.flatMap((operator) => ofOperator(operator, node)),
+      operators.flatMap((operator) => operatorPostconditions(operator, node)),
     ),
     ...applicable(platform.clusterOperators, 'the ClusterOperators', (operators) => {
       const unhealthy = operators.filter(
         (operator) =>
           isUnsettled(operator) &&
           !unwellBefore.includes(operator.name) &&
-          (away.length === 0 || controlPlaneOperators.includes(operator.name)),
+          (notReadyWorkers.length === 0 || controlPlaneOperators.includes(operator.name)),
       );
-      const says = unhealthy.map(({ name, message }) => (message === '' ? name : `${name} (${message})`));
-      const all = away.length === 0 ? 'all ClusterOperators' : 'the control plane’s ClusterOperators';
+      const faults = unhealthy.map(({ name, message }) => (message === '' ? name : `${name} (${message})`));
+      const all = notReadyWorkers.length === 0 ? 'all ClusterOperators' : 'the control plane’s ClusterOperators';
       const which = unwellBefore.length === 0 ? all : `${all} except ${listOf(unwellBefore)}`;
-      return [claim(`${which} are available, not progressing and not degraded`, says)];
+      return [claim(`${which} are available, not progressing and not degraded`, faults)];
     }),
     ...applicable(platform.metal3, 'metal3', ({ available, desired, pods }) => {
       const stuck = pods
@@ -54,7 +54,7 @@ export function workersNotReady({ workers }: Observation): string[] {
 }
 
 /** ClusterOperators that were unhealthy before the node failed, so its recovery cannot fix them. */
-export function unwellBeforeNode(
+export function operatorsUnhealthyBeforeNode(
   { platform }: Pick<Observation, 'platform'>,
   { node }: MasterObservation,
 ): string[] {
@@ -78,21 +78,21 @@ export function hasPlatform({ platform }: Pick<Observation, 'platform'>): boolea
   );
 }
 
-function claim(what: string, faults: string[]): Claim {
+function claim(what: string, faults: string[]): Postcondition {
   return { claim: what, fault: faultOf(faults) };
 }
 
-function unread(what: string, why: string): Claim {
+function unreadable(what: string, why: string): Postcondition {
   return { claim: `${what} could be checked`, fault: why };
 }
 
-function applicable<T>(reading: Reading<T | 'none'>, what: string, judge: (value: T) => Claim[]): Claim[] {
-  if (!reading.known) return [unread(what, reading.why)];
+function applicable<T>(reading: Reading<T | 'none'>, what: string, judge: (value: T) => Postcondition[]): Postcondition[] {
+  if (!reading.known) return [unreadable(what, reading.why)];
   return reading.value === 'none' ? [] : judge(reading.value);
 }
 
-function ofPods(reading: Observation['masters'][number]['operatorPods']): Claim[] {
-  if (!reading.known) return [unread('the guard and installer pods', reading.why)];
+function podPostconditions(reading: Observation['masters'][number]['operatorPods']): Postcondition[] {
+  if (!reading.known) return [unreadable('the guard and installer pods', reading.why)];
   const { guards, unacknowledged } = reading.value;
   return [
     claim(
@@ -106,10 +106,10 @@ function ofPods(reading: Observation['masters'][number]['operatorPods']): Claim[
   ];
 }
 
-function ofOperator(
+function operatorPostconditions(
   { kind, latestAvailableRevision, nodeStatuses, conditions }: StaticPodOperator,
   node: string,
-): Claim[] {
+): Postcondition[] {
   const degraded = conditions.filter(({ status }) => status !== 'False');
   const status = nodeStatuses.find(({ nodeName }) => nodeName === node);
   const behind =

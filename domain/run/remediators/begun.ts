@@ -17,10 +17,10 @@ export function remediatedBy(kind: Remediator['kind'], object: unknown): string[
   const listed = valueAt(object, ['status', 'unhealthyNodes']);
   const nodes = Array.isArray(listed) ? (listed as (UnhealthyNode | null)[]) : [];
   const older = valueAt(object, ['status', 'inFlightRemediations']);
-  return [...nodes.filter(hasBegun).map((node) => node?.name), ...Object.keys(older ?? {})].filter(isName);
+  return [...nodes.filter(hasStarted).map((node) => node?.name), ...Object.keys(older ?? {})].filter(isName);
 }
 
-function hasBegun(node: UnhealthyNode | null): boolean {
+function hasStarted(node: UnhealthyNode | null): boolean {
   const { remediations, conditionsHealthyTimestamp } = node ?? {};
   return Array.isArray(remediations) && remediations.length > 0 && conditionsHealthyTimestamp === undefined;
 }

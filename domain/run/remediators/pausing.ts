@@ -1,4 +1,4 @@
-import type { Remediator, RemediatorPin } from '../../cluster/platform-view.ts';
+import type { Remediator, PlannedRemediator } from '../../cluster/platform-view.ts';
 import { pointer, valueAt, versionOf } from '../../lease/note.ts';
 import type { JsonPatch } from '../../lease/rules.ts';
 import { remediatedBy } from './begun.ts';
@@ -23,7 +23,7 @@ const annotation = 'cluster.x-k8s.io/paused';
 const annotations = ['metadata', 'annotations'];
 const requests = ['spec', 'pauseRequests'];
 
-export type PauseJudgement =
+export type PauseDecision =
   /** Nothing to do: already paused by this run, or already resumed. */
   | { is: 'so' }
   /** Paused externally, and left that way. */
@@ -52,22 +52,22 @@ export function pausesIn(
  * left paused: only one recovery runs per cluster, so that run has finished (or is this run before a Reset), and
  * nothing else would resume them.
  */
-export function remediatorsToPause(remediators: readonly Remediator[] = []): RemediatorPin[] {
+export function remediatorsToPause(remediators: readonly Remediator[] = []): PlannedRemediator[] {
   return remediators
     .filter(({ coversMasters, paused, pausedBy }) => coversMasters && (!paused || pausedBy !== undefined))
-    .map(pinOf);
+    .map(toParameter);
 }
 
-function pinOf({ kind, namespace, name, pausedBy }: Remediator): RemediatorPin {
+function toParameter({ kind, namespace, name, pausedBy }: Remediator): PlannedRemediator {
   return { kind, namespace, name, ...(pausedBy === undefined ? {} : { pausedBy }) };
 }
 
-export function remediatorName({ kind, namespace, name }: Omit<RemediatorPin, 'pausedBy'>): string {
+export function remediatorName({ kind, namespace, name }: Omit<PlannedRemediator, 'pausedBy'>): string {
   return `${kind} ${namespace === '' ? name : `${namespace}/${name}`}`;
 }
 
 /** The remediator's current state, as shown in this run's plan. */
-export function standsAs({ pausedBy = [] }: RemediatorPin, runId: string): string {
+export function describePauseState({ pausedBy = [] }: PlannedRemediator, runId: string): string {
   const others = pausedBy.filter((run) => run !== runId);
   if (others.length > 0) return `paused by run ${others.join(' and ')}; taken over if that run has finished`;
   return pausedBy.length > 0 ? 'already paused by this run' : 'active';
@@ -77,18 +77,18 @@ export function standsAs({ pausedBy = [] }: RemediatorPin, runId: string): strin
  * A MachineHealthCheck has a single annotation, which may be set externally; a NodeHealthCheck has a list that anyone
  * can add to. This run replaces the entries of `finishedRuns` with its own, which it removes when it ends.
  */
-export function judgePause(
+export function decidePause(
   kind: Kind,
   object: unknown,
   runId: string,
-  over: ReadonlySet<string> = new Set(),
-): PauseJudgement {
-  const ours = pauseEntry(runId);
-  const isOver = (entry: unknown) => over.has(runOf(entry) ?? '');
+  finishedRuns: ReadonlySet<string> = new Set(),
+): PauseDecision {
+  const ownEntry = pauseEntry(runId);
+  const isFromFinishedRun = (entry: unknown) => finishedRuns.has(runOf(entry) ?? '');
   if (kind === 'NodeHealthCheck') {
     const list = requestsIn(object);
-    const staying = list.filter((entry) => entry !== ours && !isOver(entry));
-    if (list.includes(ours) && staying.length === list.length - 1) return { is: 'so' };
+    const remaining = list.filter((entry) => entry !== ownEntry && !isFromFinishedRun(entry));
+    if (list.includes(ownEntry) && remaining.length === list.length - 1) return { is: 'so' };
     const path = pointer(requests);
     // The patch tests that the list is unchanged, so that concurrently added entries are not lost.
     const known = Array.isArray(valueAt(object, requests))
@@ -96,41 +96,41 @@ export function judgePause(
       : [];
     return {
       is: 'open',
-      patch: [unchanged(object), ...known, { op: 'add', path, value: [...staying, ours] }],
+      patch: [testResourceVersion(object), ...known, { op: 'add', path, value: [...remaining, ownEntry] }],
     };
   }
   const found = annotationIn(object);
-  if (found === ours) return { is: 'so' };
-  if (found !== undefined && !isOver(found)) return { is: 'theirs', by: found };
+  if (found === ownEntry) return { is: 'so' };
+  if (found !== undefined && !isFromFinishedRun(found)) return { is: 'theirs', by: found };
   const add =
     valueAt(object, annotations) === undefined
-      ? { op: 'add' as const, path: pointer(annotations), value: { [annotation]: ours } }
-      : { op: 'add' as const, path: pointer([...annotations, annotation]), value: ours };
-  return { is: 'open', patch: [unchanged(object), add] };
+      ? { op: 'add' as const, path: pointer(annotations), value: { [annotation]: ownEntry } }
+      : { op: 'add' as const, path: pointer([...annotations, annotation]), value: ownEntry };
+  return { is: 'open', patch: [testResourceVersion(object), add] };
 }
 
 /** Removes only what this run wrote. */
-export function judgeResume(kind: Kind, object: unknown, runId: string): PauseJudgement {
-  const ours = pauseEntry(runId);
+export function decideResume(kind: Kind, object: unknown, runId: string): PauseDecision {
+  const ownEntry = pauseEntry(runId);
   if (kind === 'NodeHealthCheck') {
     const list = requestsIn(object);
-    const at = list.indexOf(ours);
+    const at = list.indexOf(ownEntry);
     if (at < 0) return { is: 'so' };
     // An empty list would have the same effect, but the run must leave nothing behind in the object.
-    if (list.length === 1) return { is: 'open', patch: [unchanged(object), ...takenOut(requests, list)] };
+    if (list.length === 1) return { is: 'open', patch: [testResourceVersion(object), ...removalPatch(requests, list)] };
     const path = `${pointer(requests)}/${at}`;
     return {
       is: 'open',
-      patch: [unchanged(object), { op: 'test', path, value: ours }, { op: 'remove', path }],
+      patch: [testResourceVersion(object), { op: 'test', path, value: ownEntry }, { op: 'remove', path }],
     };
   }
   const found = annotationIn(object);
   if (found === undefined) return { is: 'so' };
-  if (found !== ours) return { is: 'theirs', by: found };
-  return { is: 'open', patch: takenOut([...annotations, annotation], ours) };
+  if (found !== ownEntry) return { is: 'theirs', by: found };
+  return { is: 'open', patch: removalPatch([...annotations, annotation], ownEntry) };
 }
 
-function takenOut(field: string[], value: unknown): JsonPatch {
+function removalPatch(field: string[], value: unknown): JsonPatch {
   const path = pointer(field);
   return [
     { op: 'test', path, value },
@@ -154,6 +154,6 @@ function requestsIn(object: unknown): unknown[] {
   return Array.isArray(list) ? list : [];
 }
 
-function unchanged(object: unknown): JsonPatch[number] {
+function testResourceVersion(object: unknown): JsonPatch[number] {
   return { op: 'test', path: '/metadata/resourceVersion', value: versionOf(object) };
 }

@@ -1,63 +1,63 @@
-import type { RemediatorPin } from '../../cluster/platform-view.ts';
-import type { RunPins } from '../plan.ts';
+import type { PlannedRemediator } from '../../cluster/platform-view.ts';
+import type { RunParameters } from '../plan.ts';
 import type { Step, StepText } from '../step.ts';
-import type { RemediatorActs } from './acts.ts';
-import { remediatorName, standsAs } from './pausing.ts';
+import type { RemediatorActivities } from './acts.ts';
+import { remediatorName, describePauseState } from './pausing.ts';
 
-interface Found {
-  pins: RunPins & { remediators?: RemediatorPin[] };
+interface PausingPlanInput {
+  pins: RunParameters & { remediators?: PlannedRemediator[] };
 }
 
-interface PausingStage {
-  plan: { cluster: string; pins: Found['pins'] };
-  do: { [Name in keyof RemediatorActs]: RemediatorActs[Name] };
+interface PausingContext {
+  plan: { cluster: string; pins: PausingPlanInput['pins'] };
+  activities: { [Name in keyof RemediatorActivities]: RemediatorActivities[Name] };
 }
 
 /** Runbook-specific plan text, which becomes part of approved plans. */
-interface Words<F extends Found> {
+interface PausingText<F extends PausingPlanInput> {
   /** The state after pausing: `paused by this run`. */
   paused: string;
-  pause: (found: F) => Omit<StepText, 'changes'>;
-  resume: (found: F) => Omit<StepText, 'changes'>;
+  pause: (input: F) => Omit<StepText, 'changes'>;
+  resume: (input: F) => Omit<StepText, 'changes'>;
 }
 
 /** Two steps that wrap a runbook's own: they pause and later resume anything that might reboot or replace a master. */
-export function pausingSteps<F extends Found>({ paused, pause, resume }: Words<F>) {
+export function pausingSteps<F extends PausingPlanInput>({ paused, pause, resume }: PausingText<F>) {
   const needed = ({ pins }: F) => (pins.remediators ?? []).length > 0;
-  const mine = ({ plan: { cluster, pins } }: PausingStage) => ({
+  const pauseInput = ({ plan: { cluster, pins } }: PausingContext) => ({
     cluster,
     pins: { runId: pins.runId, remediators: pins.remediators ?? [] },
   });
-  const resumeAll = (stage: PausingStage) => stage.do.resumeRemediators(mine(stage));
-  const pauseRemediators: Step<F, PausingStage> = {
+  const resumeAll = (context: PausingContext) => context.activities.resumeRemediators(pauseInput(context));
+  const pauseRemediators: Step<F, PausingContext> = {
     id: 'pause-remediators',
     title: 'Pause health checks',
-    needed,
-    text: (found) => ({
-      ...pause(found),
-      changes: (found.pins.remediators ?? []).map((one) => ({
+    when: needed,
+    text: (input) => ({
+      ...pause(input),
+      changes: (input.pins.remediators ?? []).map((one) => ({
         what: remediatorName(one),
-        from: standsAs(one, found.pins.runId),
+        from: describePauseState(one, input.pins.runId),
         to: paused,
       })),
     }),
-    act: (stage) => stage.do.pauseRemediators(mine(stage)),
-    undo: resumeAll,
-    undoAfterReturn: true,
+    run: (context) => context.activities.pauseRemediators(pauseInput(context)),
+    rollback: resumeAll,
+    alwaysRollBack: true,
   };
-  const resumeRemediators: Step<F, PausingStage> = {
+  const resumeRemediators: Step<F, PausingContext> = {
     id: 'resume-remediators',
     title: 'Resume health checks',
-    needed,
-    text: (found) => ({
-      ...resume(found),
-      changes: (found.pins.remediators ?? []).map((one) => ({
+    when: needed,
+    text: (input) => ({
+      ...resume(input),
+      changes: (input.pins.remediators ?? []).map((one) => ({
         what: remediatorName(one),
         from: paused,
         to: 'active',
       })),
     }),
-    act: resumeAll,
+    run: resumeAll,
   };
   return { pauseRemediators, resumeRemediators };
 }

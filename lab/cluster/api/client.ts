@@ -61,7 +61,7 @@ export function openApi(
           const text = Buffer.concat(chunks).toString('utf8');
           const status = response.statusCode ?? 0;
           if (status < 300) resolve(parse(text) as T);
-          else reject(new ApiError(status, `${method} ${path}: ${status} ${answerMessage(text)}`));
+          else reject(new ApiError(status, `${method} ${path}: ${status} ${responseMessage(text)}`));
         });
       });
       out.on('timeout', () => out.destroy(new Error(`${method} ${path}: no response within 10 s`)));
@@ -80,15 +80,15 @@ const TOO_MANY_REQUESTS = 429;
  * (re)initializing".
  */
 export async function untilReady<T>(
-  ask: () => Promise<T>,
+  call: () => Promise<T>,
   { attempts = 60, everyMs = 500 } = {},
 ): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await ask();
+      return await call();
     } catch (error) {
-      const later = error instanceof ApiError && error.status === TOO_MANY_REQUESTS && attempt < attempts;
-      if (!later) throw error;
+      const shouldRetry = error instanceof ApiError && error.status === TOO_MANY_REQUESTS && attempt < attempts;
+      if (!shouldRetry) throw error;
     }
     await sleep(everyMs);
   }
@@ -117,7 +117,7 @@ function parse(text: string): unknown {
 }
 
 /** Extracts the message from a JSON error response. */
-export function answerMessage(text: string): string {
+export function responseMessage(text: string): string {
   try {
     return (JSON.parse(text) as { message?: string }).message ?? text;
   } catch {

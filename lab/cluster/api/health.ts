@@ -40,7 +40,7 @@ export async function mirrorPods(api: Api): Promise<MirrorPod[]> {
       node: pod.spec.nodeName ?? '',
       hash: pod.metadata.annotations?.[MIRROR] ?? '',
       ready: isReady(pod),
-      loops: isLooping(pod),
+      loops: isCrashLooping(pod),
     }));
 }
 
@@ -61,10 +61,10 @@ export async function missingMirrorPods(
   api: Api,
   count: number,
   node?: string,
-  isWell: (pod: MirrorPod) => boolean = (pod) => pod.ready,
+  isHealthy: (pod: MirrorPod) => boolean = (pod) => pod.ready,
 ): Promise<true | string> {
   const pods = (await mirrorPods(api)).filter((pod) => node === undefined || pod.node === node);
-  const ready = pods.filter(isWell).length;
+  const ready = pods.filter(isHealthy).length;
   return ready === count || `${ready} of ${count} mirror pods are Ready`;
 }
 
@@ -74,7 +74,7 @@ export async function unreachableKubelets(lab: Lab): Promise<true | string> {
   return true;
 }
 
-function isLooping({ status }: ApiObject): boolean {
+function isCrashLooping({ status }: ApiObject): boolean {
   return (status?.containerStatuses ?? []).some(({ state }) => state?.waiting?.reason === 'CrashLoopBackOff');
 }
 

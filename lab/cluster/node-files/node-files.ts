@@ -56,7 +56,7 @@ export function masterFiles(input: ManifestInput, pki: ClusterPki, node: string)
     ...secretFiles(input.settings, pki),
     ...kubeletFiles(pki, node),
     ...manifests.map(([file, content]) => secret(`${paths.MANIFESTS}/${file}`, content)),
-    ...convenience(node),
+    ...rootShellFiles(node),
   ];
 }
 
@@ -205,7 +205,7 @@ function podNetwork(index: number): string {
 }
 
 /** Makes kubectl and etcdctl work in root's shell on a master. */
-function convenience(node: string): NodeFile[] {
+function rootShellFiles(node: string): NodeFile[] {
   const { ca, cert, key } = paths.etcdCredential(node);
   const lines = [
     `export KUBECONFIG=${paths.NODE_KUBECONFIGS}/localhost.kubeconfig`,

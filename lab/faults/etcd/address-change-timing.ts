@@ -5,7 +5,7 @@ import { showWaiting } from '../../host/wait.ts';
 import { addressOf } from '../../settings.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import { on } from '../shared/node-health.ts';
-import { beginRollOut } from '../shared/roll-out.ts';
+import { startRollout } from '../shared/roll-out.ts';
 import { changeAddress, etcdAddressChange } from './address-change.ts';
 
 /** Too short for the operator to detect: its member cache still has three healthy members when the node returns. */
@@ -24,7 +24,7 @@ export const etcdAddressChangeFast: Fault = {
 };
 
 /** Deadlock: certificate renewal and member removal wait for a rollout, which waits for the member. */
-export const etcdAddressChangeMidRollOut: Fault = {
+export const etcdAddressChangeMidRollout: Fault = {
   name: 'etcd-address-change-mid-roll-out',
   sentence:
     "The node's address changed during a revision rollout, and its certificates still have the old address.",
@@ -39,14 +39,14 @@ export const etcdAddressChangeMidRollOut: Fault = {
       throw new Error('This fault requires platform main. Start the lab with --platform main.');
     if (lab.address(node) === addressOf(lab.settings, node)) {
       const text = 'rollout in progress';
-      await during(progress, text, () => beginRollOut(lab, node, signal), { usually: '30 s' });
+      await during(progress, text, () => startRollout(lab, node, signal), { usually: '30 s' });
     }
     await changeAddress(lab, node, { ...options, downMs: UNNOTICED_MS });
     const text = `${node}: etcd pod configured for the new address`;
-    const made = async () =>
+    const isConfigured = async () =>
       (await on(lab, node, 'cat', `${MANIFESTS}/etcd-pod.yaml`)).includes(`"${lab.address(node)}"`) ||
       'not yet';
-    await showWaiting(progress, text, made, { withinMs: 10 * 60_000, signal, usually: '3 min' });
+    await showWaiting(progress, text, isConfigured, { withinMs: 10 * 60_000, signal, usually: '3 min' });
   },
   healByForce,
 };

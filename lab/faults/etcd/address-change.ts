@@ -3,8 +3,8 @@ import { ETCD_SECRETS, MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
-import { plugCable } from '../../node/network.ts';
-import { pullPlug, startNode } from '../../node/node.ts';
+import { setLinkState } from '../../node/network.ts';
+import { cutPower, startNode } from '../../node/node.ts';
 import { waitForSsh } from '../../node/ssh.ts';
 import { addressOf } from '../../settings.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
@@ -19,7 +19,7 @@ import {
 import { rejoin } from '../shared/etcd-rejoin.ts';
 import { moveNode } from '../shared/move-node.ts';
 import { crictl, untilHealthy } from '../shared/node-health.ts';
-import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
+import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 
 const NAME = 'etcd-address-change';
 /**
@@ -56,7 +56,7 @@ export async function changeAddress(
     await rebootAs(lab, node, { progress, signal, downMs, to: otherAddress(old) });
   }
   const text = `${node}: Node reports ${lab.address(node)}, etcd fails to start`;
-  const probe = () => symptomIsThere(lab, node);
+  const probe = () => hasSymptom(lab, node);
   await showWaiting(progress, text, probe, { withinMs: 5 * 60_000, signal, usually: '20 s' });
 }
 
@@ -72,9 +72,9 @@ export async function rebootAs(
   { progress, signal, downMs, to }: FaultOptions & { downMs: number; to: string },
 ): Promise<void> {
   await during(progress, `${node}: powered off`, async () => {
-    await pullPlug(lab.settings, node);
+    await cutPower(lab.settings, node);
     // The network namespace survives, so the kernel would still respond at the node's address.
-    await plugCable(lab.settings, node, 'down');
+    await setLinkState(lab.settings, node, 'down');
   });
   if (downMs > 0) {
     const text = `${node}: powered off until the outage is detected`;
@@ -84,7 +84,7 @@ export async function rebootAs(
   }
   await during(progress, `${node}: powered on at ${to}`, async () => {
     await moveNode(lab, node, to);
-    await plugCable(lab.settings, node, 'up');
+    await setLinkState(lab.settings, node, 'up');
     await startNode(lab.settings, node);
     await waitForSsh(lab.settings, node, signal);
   });
@@ -103,7 +103,7 @@ interface ContainerState {
 }
 
 /** True if the init container failed because of the address and etcd is not running. */
-async function symptomIsThere(lab: Lab, node: string): Promise<true | string> {
+async function hasSymptom(lab: Lab, node: string): Promise<true | string> {
   const { status } = await lab.api.get<NodeObject>(`/api/v1/nodes/${node}`);
   const internal = status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
   if (internal !== lab.address(node)) return `the Node reports ${internal}`;
@@ -112,10 +112,10 @@ async function symptomIsThere(lab: Lab, node: string): Promise<true | string> {
     return 'etcd is running';
   }
   const pod = await lab.api.get<EtcdPod>(`/api/v1/namespaces/openshift-etcd/pods/etcd-${node}`);
-  return hasRefused(pod) || 'etcd-ensure-env-vars has not failed yet';
+  return hasInitFailed(pod) || 'etcd-ensure-env-vars has not failed yet';
 }
 
-function hasRefused({ status }: EtcdPod): boolean {
+function hasInitFailed({ status }: EtcdPod): boolean {
   const init = status?.initContainerStatuses?.find(({ name }) => name === 'etcd-ensure-env-vars');
   return [init?.state, init?.lastState].some((state) => (state?.terminated?.exitCode ?? 0) !== 0);
 }
@@ -133,28 +133,28 @@ async function healByForce(lab: Lab, node: string, { progress, signal }: FaultOp
   const since = new Date();
   const old = addressOf(lab.settings, node);
   // An interrupted `lab break` may have left the node powered off.
-  await plugCable(lab.settings, node, 'up');
+  await setLinkState(lab.settings, node, 'up');
   await startNode(lab.settings, node);
   if (lab.address(node) !== old && !(await isEtcdHealthy(lab, node))) {
     await rebootAs(lab, node, { progress, signal, downMs: 0, to: old });
     const text = `${node}: etcd healthy at ${old}`;
-    await during(progress, text, () => comeBack(lab, node, signal), { usually: '30 s' });
+    await during(progress, text, () => restoreMember(lab, node, signal), { usually: '30 s' });
   }
   await untilHealthy(lab, node, since, { progress, signal });
-  forget(lab, NAME, node);
+  deleteSavedFiles(lab, NAME, node);
 }
 
 /** The old files are valid again, unless the member list changed in the meantime. */
-async function comeBack(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
+async function restoreMember(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
   if (isSaved(lab, NAME, node)) await restoreFiles(lab, NAME, node);
   const mine = peerUrlOf(lab.address(node));
   const moved = peerUrlOf(otherAddress(lab.address(node)));
   const members = await membersWithout(lab, node);
-  const there = members.some(({ peerUrl }) => peerUrl === mine);
+  const isMember = members.some(({ peerUrl }) => peerUrl === mine);
   const elsewhere = members.find(({ peerUrl }) => peerUrl === moved);
-  if (!there && elsewhere?.name === node) {
+  if (!isMember && elsewhere?.name === node) {
     await lab.etcdctl(survivorOf(lab, node), ['member', 'update', elsewhere.id, `--peer-urls=${mine}`]);
-  } else if (!there) {
+  } else if (!isMember) {
     return rejoin(lab, node, NAME, signal);
   }
   await untilEtcdHealthy(lab, node, signal);

@@ -2,13 +2,13 @@ import { ETCD_SECRETS, MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
-import { plugCable } from '../../node/network.ts';
+import { setLinkState } from '../../node/network.ts';
 import { startNode } from '../../node/node.ts';
 import { addressOf } from '../../settings.ts';
 import type { Fault } from '../fault.ts';
 import { etcdContainer, isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { untilHealthy } from '../shared/node-health.ts';
-import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
+import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 import { otherAddress, rebootAs, restartPod } from './address-change.ts';
 
 const NAME = 'all-addresses-changed';
@@ -37,7 +37,7 @@ export const allAddressesChanged: Fault = {
     const since = new Date();
     for (const master of lab.masters) {
       // An interrupted `lab break` may have left the master powered off.
-      await plugCable(lab.settings, master, 'up');
+      await setLinkState(lab.settings, master, 'up');
       await startNode(lab.settings, master);
       const old = addressOf(lab.settings, master);
       if (lab.address(master) !== old) await rebootAs(lab, master, { progress, signal, downMs: 0, to: old });
@@ -56,7 +56,7 @@ export const allAddressesChanged: Fault = {
     );
     for (const master of lab.masters) {
       await untilHealthy(lab, master, since, { progress, signal });
-      forget(lab, NAME, master);
+      deleteSavedFiles(lab, NAME, master);
     }
   },
 };

@@ -6,7 +6,7 @@ import type { Fault } from '../fault.ts';
 import { etcdContainer, isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { writeSecret } from '../shared/node-files.ts';
 import { crictl, untilHealthy } from '../shared/node-health.ts';
-import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
+import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 import { untilCannotStart } from './data.ts';
 
 const NAME = 'etcd-bad-certificate';
@@ -27,7 +27,7 @@ export const etcdBadCertificate: Fault = {
     await during(progress, `${node}: etcd certificates replaced`, async () => {
       // Back up the keys too, because a rollout could replace them in the meantime.
       if (await isEtcdHealthy(lab, node)) await saveFiles(lab, NAME, node, [`${ETCD_SECRETS}/*-${node}.*`]);
-      await spoil(lab, node);
+      await replaceCertificates(lab, node);
       // etcd reads the files only for new connections and would keep the existing ones.
       const etcd = await etcdContainer(lab, node);
       if (etcd) await crictl(lab, node, 'stop', etcd.id);
@@ -51,12 +51,12 @@ export const etcdBadCertificate: Fault = {
       { usually: '15 s, up to 5 min' },
     );
     await untilHealthy(lab, node, since, { progress, signal });
-    forget(lab, NAME, node);
+    deleteSavedFiles(lab, NAME, node);
   },
 };
 
 /** Installs well-formed certificates with the correct names but the wrong key. */
-async function spoil(lab: Lab, node: string): Promise<void> {
+async function replaceCertificates(lab: Lab, node: string): Promise<void> {
   const signer = await makeSigner('somebody-elses-signer');
   const { cert } = await issue(signer, {
     commonName: 'system:etcd-server:etcd-client',

@@ -4,7 +4,7 @@ import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
 import { isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
-import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
+import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 import { untilCannotStart } from './data.ts';
 
 const NAME = 'etcd-bad-manifest';
@@ -22,7 +22,7 @@ export const etcdBadManifest: Fault = {
   heal: 'Restore the manifest from the off-node backup.',
 
   async break(lab, node, { progress, signal }) {
-    await during(progress, `${node}: etcd manifest edited`, () => spoil(lab, node));
+    await during(progress, `${node}: etcd manifest edited`, () => misspellFlag(lab, node));
     await untilCannotStart(lab, node, { progress, signal });
   },
 
@@ -34,11 +34,11 @@ export const etcdBadManifest: Fault = {
     };
     await during(progress, `${node}: etcd healthy`, work, { usually: '30 s' });
     await untilHealthy(lab, node, since, { progress, signal });
-    forget(lab, NAME, node);
+    deleteSavedFiles(lab, NAME, node);
   },
 };
 
-async function spoil(lab: Lab, node: string): Promise<void> {
+async function misspellFlag(lab: Lab, node: string): Promise<void> {
   if ((await on(lab, node, 'cat', MANIFEST)).includes(BAD)) return;
   await saveFiles(lab, NAME, node, [MANIFEST]);
   // Rename into place, so that the kubelet never reads a partial manifest.

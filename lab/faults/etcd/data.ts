@@ -4,7 +4,7 @@ import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import { isEtcdHealthy } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
-import { putManifestBack, takeManifest } from '../shared/manifest.ts';
+import { restoreManifest, removeManifest } from '../shared/manifest.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 
 /** Shell command for a node whose etcd is stopped. */
@@ -47,12 +47,12 @@ function dataFault({ name, sentence, symptom, spoil }: DataFault): Fault {
     heal: 'Remove the member, empty its data directory, and add it again so that it replicates from its peers.',
 
     async break(lab, node, { progress, signal }) {
-      if (!(await isEtcdHealthy(lab, node))) await requireOwnDoing(lab, node);
+      if (!(await isEtcdHealthy(lab, node))) await requireNoOtherFault(lab, node);
       const manifest = { fault: name, file: 'etcd-pod.yaml', container: 'etcd', signal };
       await during(progress, `${node}: etcd stopped, data damaged, etcd restarted`, async () => {
-        await takeManifest(lab, node, manifest);
+        await removeManifest(lab, node, manifest);
         await on(lab, node, 'sh', '-c', spoil);
-        await putManifestBack(lab, node, manifest);
+        await restoreManifest(lab, node, manifest);
       });
       await untilCannotStart(lab, node, { progress, signal });
     },
@@ -69,7 +69,7 @@ function dataFault({ name, sentence, symptom, spoil }: DataFault): Fault {
 }
 
 /** Avoids damaging the data of a member that is unhealthy for another reason. */
-async function requireOwnDoing(lab: Lab, node: string): Promise<void> {
+async function requireNoOtherFault(lab: Lab, node: string): Promise<void> {
   if ((await hasFailedToStart(lab, node)) === true) return;
   throw new Error(
     `${node}: the etcd member is already unhealthy. Remove that fault first with cpr lab heal.`,

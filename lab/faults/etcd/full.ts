@@ -14,7 +14,7 @@ const START = `${ETCD_SCRIPTS}/etcd-start.sh`;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const PREFIX = 'etcd-full';
 /** More writes than the quota allows, so that the loop ends even if etcd never fills up. */
-const MOST_WRITES = 2000;
+const MAX_WRITES = 2000;
 
 export const etcdFull: Fault = fullFault({
   name: 'etcd-full',
@@ -35,7 +35,7 @@ export const etcdFullOfObjects: Fault = fullFault({
     ),
 });
 
-interface Full {
+interface QuotaFault {
   name: string;
   sentence: string;
   /** Returns a function that performs one write. */
@@ -46,7 +46,7 @@ interface Full {
  * Only this node's member gets a small quota, because 2 GB per member would also fill the host's disk. One full member
  * blocks writes on all members.
  */
-function fullFault({ name, sentence, fill }: Full): Fault {
+function fullFault({ name, sentence, fill }: QuotaFault): Fault {
   return {
     name,
     sentence,
@@ -57,7 +57,7 @@ function fullFault({ name, sentence, fill }: Full): Fault {
 
     async break(lab, node, { progress, signal }) {
       // Existing history would fill the quota sooner, and with unrelated data.
-      await during(progress, 'etcd space reclaimed', () => makeRoom(lab));
+      await during(progress, 'etcd space reclaimed', () => reclaimSpace(lab));
       await during(progress, `${node}: etcd quota set to 64 MiB`, () => lowerQuota(lab, node, QUOTA, signal));
       const work = () => fillUp(lab, fill, signal);
       await during(progress, `${node}: etcd filled to its quota`, work, { usually: '20 s' });
@@ -65,7 +65,7 @@ function fullFault({ name, sentence, fill }: Full): Fault {
 
     async healByForce(lab, node, { progress, signal }) {
       const since = new Date();
-      await during(progress, 'etcd space reclaimed', () => makeRoom(lab));
+      await during(progress, 'etcd space reclaimed', () => reclaimSpace(lab));
       await during(progress, `${node}: etcd quota restored`, () => restoreQuota(lab, node, signal));
       await untilHealthy(lab, node, since, { progress, signal });
     },
@@ -95,20 +95,20 @@ async function hasSmallQuota(lab: Lab, node: string): Promise<boolean> {
 async function restartEtcd(lab: Lab, node: string, signal: AbortSignal | undefined): Promise<void> {
   const before = await etcdContainer(lab, node);
   if (before) await crictl(lab, node, 'stop', before.id);
-  const answers = async () => {
+  const isRestarted = async () => {
     const now = await etcdContainer(lab, node);
     if (now === undefined || now.id === before?.id) return 'etcd has not been restarted';
     await lab.etcdctl(node, ['get', 'health']);
     return true as const;
   };
-  await waitUntil(`${node}: etcd restarted`, answers, { withinMs: 3 * 60_000, everyMs: 1000, signal });
+  await waitUntil(`${node}: etcd restarted`, isRestarted, { withinMs: 3 * 60_000, everyMs: 1000, signal });
 }
 
 /** Writes until etcd rejects a write. */
-async function fillUp({ api }: Lab, fill: Full['fill'], signal: AbortSignal | undefined): Promise<void> {
+async function fillUp({ api }: Lab, fill: QuotaFault['fill'], signal: AbortSignal | undefined): Promise<void> {
   try {
     const write = await fill(api);
-    for (let number = 0; number < MOST_WRITES; number++) {
+    for (let number = 0; number < MAX_WRITES; number++) {
       signal?.throwIfAborted();
       await write(number);
     }
@@ -116,10 +116,10 @@ async function fillUp({ api }: Lab, fill: Full['fill'], signal: AbortSignal | un
     if (error instanceof ApiError && error.message.includes('database space exceeded')) return;
     throw error;
   }
-  throw new Error(`etcd is still not full after ${MOST_WRITES} writes`);
+  throw new Error(`etcd is still not full after ${MAX_WRITES} writes`);
 }
 
-async function makeRoom(lab: Lab): Promise<void> {
+async function reclaimSpace(lab: Lab): Promise<void> {
   const { items } = await lab.api.get<{ items: { metadata: { name: string } }[] }>(CONFIG_MAPS);
   for (const { metadata } of items)
     if (metadata.name.startsWith(PREFIX)) await remove(lab.api, `${CONFIG_MAPS}/${metadata.name}`);

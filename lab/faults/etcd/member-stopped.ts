@@ -1,7 +1,7 @@
 import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
 import { untilEtcdHealthy } from '../shared/etcd-members.ts';
-import { type ManifestFault, putManifestBack, takeManifest } from '../shared/manifest.ts';
+import { type ManifestFault, restoreManifest, removeManifest } from '../shared/manifest.ts';
 import { untilHealthy } from '../shared/node-health.ts';
 
 const MANIFEST: ManifestFault = { fault: 'etcd-member-stopped', file: 'etcd-pod.yaml', container: 'etcd' };
@@ -14,12 +14,12 @@ export const etcdMemberStopped: Fault = {
   heal: 'Restore the etcd manifest on the node.',
 
   async break(lab, node, { progress, signal }) {
-    await during(progress, `${node}: etcd stopped`, () => takeManifest(lab, node, { ...MANIFEST, signal }));
+    await during(progress, `${node}: etcd stopped`, () => removeManifest(lab, node, { ...MANIFEST, signal }));
   },
 
   async healByForce(lab, node, { progress, signal }) {
     const since = new Date();
-    await putManifestBack(lab, node, MANIFEST);
+    await restoreManifest(lab, node, MANIFEST);
     const healthy = () => untilEtcdHealthy(lab, node, signal);
     await during(progress, `${node}: etcd healthy`, healthy, { usually: '15 s' });
     await untilHealthy(lab, node, since, { progress, signal });

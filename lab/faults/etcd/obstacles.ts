@@ -7,7 +7,7 @@ import { membersWithout, peerUrlOf, survivorOf } from '../shared/etcd-members.ts
 import { on } from '../shared/node-health.ts';
 
 /** The lab's last address, which no node has. */
-const NOBODY = 254;
+const UNUSED_HOST = 254;
 
 /** Simulates a manual replacement that was abandoned after `member add`. */
 export const etcdLearnerLeft: Fault = {
@@ -18,8 +18,8 @@ export const etcdLearnerLeft: Fault = {
   heal: 'Remove the learner.',
 
   async break(lab, node, { progress, signal }) {
-    const asker = survivorOf(lab, node);
-    const add = () => addLearner(lab, node, asker);
+    const survivor = survivorOf(lab, node);
+    const add = () => addLearner(lab, node, survivor);
     await showWaiting(progress, 'unstarted learner added', add, { withinMs: 60_000, signal });
   },
 
@@ -31,13 +31,13 @@ export const etcdLearnerLeft: Fault = {
 };
 
 function learnerUrl({ settings }: Lab): string {
-  return peerUrlOf(`${settings.subnet}.${NOBODY}`);
+  return peerUrlOf(`${settings.subnet}.${UNUSED_HOST}`);
 }
 
-async function addLearner(lab: Lab, node: string, asker: string): Promise<true> {
-  const there = (await membersWithout(lab, node)).some(({ peerUrl }) => peerUrl === learnerUrl(lab));
-  if (there) return true;
-  await lab.etcdctl(asker, ['member', 'add', 'left-over', '--learner', `--peer-urls=${learnerUrl(lab)}`]);
+async function addLearner(lab: Lab, node: string, survivor: string): Promise<true> {
+  const exists = (await membersWithout(lab, node)).some(({ peerUrl }) => peerUrl === learnerUrl(lab));
+  if (exists) return true;
+  await lab.etcdctl(survivor, ['member', 'add', 'left-over', '--learner', `--peer-urls=${learnerUrl(lab)}`]);
   return true;
 }
 
@@ -70,10 +70,10 @@ async function raise(lab: Lab, node: string): Promise<void> {
   const body = JSON.stringify({ action: 'ACTIVATE', memberID, alarm: 'NOSPACE' });
   const { ca, cert, key } = etcdCredential(node);
   const tls = ['--cacert', ca, '--cert', cert, '--key', key];
-  const ask = async (port: number) => {
+  const post = async (port: number) => {
     const url = `https://localhost:${port}/v3/maintenance/alarm`;
     await on(lab, node, 'curl', '-sS', '--fail-with-body', '--max-time', '10', ...tls, '-d', body, url);
   };
   // With OpenShift's flags, the gateway listens on a separate port.
-  await ask(2379).catch(() => ask(2381));
+  await post(2379).catch(() => post(2381));
 }

@@ -3,8 +3,8 @@ import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import { isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
-import { forgetData, isDataKept, keepData, putDataBack, stillDamaged } from '../shared/kept-data.ts';
-import { type ManifestFault, putManifestBack, takeManifest } from '../shared/manifest.ts';
+import { deleteDataBackup, hasDataBackup, backUpData, restoreData, stillDamaged } from '../shared/kept-data.ts';
+import { type ManifestFault, restoreManifest, removeManifest } from '../shared/manifest.ts';
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 import { OVERWRITE_DATABASE } from './data.ts';
 
@@ -53,19 +53,19 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
       const damaged = victims(lab, node);
       const since = Date.now();
       await stillDamaged(lab, name, damaged);
-      for (const master of damaged) await requireGoodData(lab, name, master);
+      for (const master of damaged) await requireValidData(lab, name, master);
       await during(progress, `${damaged.join(', ')}: etcd data damaged`, async () => {
         await whileStopped(lab, damaged, { ...manifest, signal }, async (master) => {
-          await keepData(lab, name, master);
+          await backUpData(lab, name, master);
           await on(lab, master, 'sh', '-c', spoil);
         });
       });
       const text = 'etcd has no quorum, and the API is down';
       const probe = async () => {
         for (const master of damaged)
-          if (!(await hasEnded(lab, master, since))) return `${master}: etcd is running`;
+          if (!(await hasExited(lab, master, since))) return `${master}: etcd is running`;
         const shown = await shows(lab, node);
-        return shown === true ? apiIsGone(lab) : shown;
+        return shown === true ? isApiDown(lab) : shown;
       };
       await showWaiting(progress, text, probe, { withinMs: 3 * 60_000, signal, usually: '40 s' });
     },
@@ -74,11 +74,11 @@ function outage({ name, sentence, symptom, victims, spoil, shows }: Outage): Fau
       const since = new Date();
       const damaged = await stillDamaged(lab, name, victims(lab, node));
       await during(progress, `${damaged.join(', ')}: data restored`, () =>
-        whileStopped(lab, damaged, { ...manifest, signal }, (master) => putDataBack(lab, name, master)),
+        whileStopped(lab, damaged, { ...manifest, signal }, (master) => restoreData(lab, name, master)),
       );
       await during(progress, 'etcd healthy', () => untilAllHealthy(lab, signal), { usually: '20 s' });
       for (const master of lab.masters) await untilHealthy(lab, master, since, { progress, signal });
-      for (const master of damaged) forgetData(lab, name, master);
+      for (const master of damaged) deleteDataBackup(lab, name, master);
     },
   };
 }
@@ -90,21 +90,21 @@ async function whileStopped(
   manifest: ManifestFault,
   work: (master: string) => Promise<void>,
 ): Promise<void> {
-  await Promise.all(masters.map((master) => takeManifest(lab, master, manifest)));
+  await Promise.all(masters.map((master) => removeManifest(lab, master, manifest)));
   await Promise.all(masters.map(work));
-  await Promise.all(masters.map((master) => putManifestBack(lab, master, manifest)));
+  await Promise.all(masters.map((master) => restoreManifest(lab, master, manifest)));
 }
 
 /** Otherwise data that another fault damaged would be backed up as valid. */
-async function requireGoodData(lab: Lab, fault: string, master: string): Promise<void> {
-  if (isDataKept(lab, fault, master) || (await isEtcdHealthy(lab, master))) return;
+async function requireValidData(lab: Lab, fault: string, master: string): Promise<void> {
+  if (hasDataBackup(lab, fault, master) || (await isEtcdHealthy(lab, master))) return;
   throw new Error(
     `${master}: the etcd member is already unhealthy. Remove that fault first with cpr lab heal.`,
   );
 }
 
 /** True if the newest etcd container was created after `sinceMs` and has exited. The next restart can take minutes. */
-async function hasEnded(lab: Lab, master: string, sinceMs: number): Promise<boolean> {
+async function hasExited(lab: Lab, master: string, sinceMs: number): Promise<boolean> {
   const list = JSON.parse(await crictl(lab, master, 'ps', '-a', '-o', 'json', '--name', '^etcd$')) as {
     containers: { createdAt: string; state: string }[];
   };
@@ -114,7 +114,7 @@ async function hasEnded(lab: Lab, master: string, sinceMs: number): Promise<bool
   );
 }
 
-function apiIsGone({ api }: Lab): Promise<true | string> {
+function isApiDown({ api }: Lab): Promise<true | string> {
   return api.get('/readyz').then(
     () => 'the API still responds',
     () => true as const,

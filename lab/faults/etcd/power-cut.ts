@@ -2,8 +2,8 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
 import { untilEtcdHealthy } from '../shared/etcd-members.ts';
-import { eraseData, forgetData, keepData, putDataBack, stillDamaged } from '../shared/kept-data.ts';
-import { switchOff, switchOn } from '../shared/power.ts';
+import { eraseData, deleteDataBackup, backUpData, restoreData, stillDamaged } from '../shared/kept-data.ts';
+import { powerOff, powerOn } from '../shared/power.ts';
 
 export const powerCutOneDisk = powerCut((_, node) => [node], {
   name: 'power-cut-one-disk',
@@ -21,33 +21,33 @@ export const powerCutTwoDisks = powerCut(({ masters }, node) => masters.filter((
 
 function powerCut(
   victims: (lab: Lab, node: string) => string[],
-  told: Pick<Fault, 'name' | 'sentence' | 'symptom'>,
+  description: Pick<Fault, 'name' | 'sentence' | 'symptom'>,
 ): Fault {
-  const { name } = told;
+  const { name } = description;
   return {
-    ...told,
+    ...description,
     heal: 'Power off the masters that lost a disk, restore their data from the off-node backups, and power them on.',
 
     async break(lab, node, { progress, signal }) {
       await stillDamaged(lab, name, victims(lab, node));
-      await during(progress, 'all masters powered off', () => switchOff(lab, lab.masters));
+      await during(progress, 'all masters powered off', () => powerOff(lab, lab.masters));
       for (const master of victims(lab, node)) {
-        await keepData(lab, name, master);
+        await backUpData(lab, name, master);
         await eraseData(lab, master);
       }
-      await during(progress, 'all masters powered on', () => switchOn(lab, lab.masters, signal), {
+      await during(progress, 'all masters powered on', () => powerOn(lab, lab.masters, signal), {
         usually: '20 s',
       });
     },
 
     async healByForce(lab, node, { progress, signal }) {
       const damaged = await stillDamaged(lab, name, victims(lab, node));
-      await switchOff(lab, damaged);
-      for (const master of damaged) await putDataBack(lab, name, master);
-      await during(progress, 'all masters powered on', () => switchOn(lab, lab.masters, signal));
+      await powerOff(lab, damaged);
+      for (const master of damaged) await restoreData(lab, name, master);
+      await during(progress, 'all masters powered on', () => powerOn(lab, lab.masters, signal));
       for (const master of damaged) {
         await during(progress, `${master}: etcd healthy`, () => untilEtcdHealthy(lab, master, signal));
-        forgetData(lab, name, master);
+        deleteDataBackup(lab, name, master);
       }
     },
   };

@@ -4,7 +4,7 @@ import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { isEtcdHealthy, parseMembers, peerUrlOf, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
-import { type ManifestFault, putManifestBack, takeManifest } from '../shared/manifest.ts';
+import { type ManifestFault, restoreManifest, removeManifest } from '../shared/manifest.ts';
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 
 const MANIFEST: ManifestFault = { fault: 'etcd-split', file: 'etcd-pod.yaml', container: 'etcd' };
@@ -25,9 +25,9 @@ export const etcdSplit: Fault = {
     if (await isAlone(lab, node)) return;
     await during(progress, `${node}: snapshot restored on this node only`, async () => {
       await lab.etcdctl(node, ['snapshot', 'save', SNAPSHOT]);
-      await takeManifest(lab, node, { ...MANIFEST, signal });
+      await removeManifest(lab, node, { ...MANIFEST, signal });
       await on(lab, node, 'sh', '-ec', restore(lab, node));
-      await putManifestBack(lab, node, MANIFEST);
+      await restoreManifest(lab, node, MANIFEST);
     });
     const probe = async () => (await isAlone(lab, node)) || 'etcd is down or has other members';
     const text = `${node}: etcd forms a separate cluster`;

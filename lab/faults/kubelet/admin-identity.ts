@@ -3,7 +3,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
-import { healCredential, pemPath, removeCertificates, saveCredential } from '../shared/kubelet-credential.ts';
+import { restoreCredential, pemPath, removeCertificates, saveCredential } from '../shared/kubelet-credential.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
 import { readText, writeSecret } from '../shared/node-files.ts';
 import { leaseOf, on } from '../shared/node-health.ts';
@@ -39,7 +39,7 @@ export const kubeletAdminIdentity: Fault = {
     await leaveKeyBehind(lab, node);
   },
 
-  healByForce: healCredential,
+  healByForce: restoreCredential,
 };
 
 async function adminKubeconfig(lab: Lab, node: string): Promise<string> {

@@ -1,5 +1,5 @@
 import type { Fault } from '../fault.ts';
-import { healCredential } from '../shared/kubelet-credential.ts';
+import { restoreCredential } from '../shared/kubelet-credential.ts';
 import { bootstrapRejected } from './bootstrap-credential.ts';
 import { kubeletCertificates } from './certificates.ts';
 
@@ -23,6 +23,6 @@ export const allMastersExpired: Fault = {
 
   async healByForce(lab, _node, options) {
     for (const master of lab.masters) await bootstrapRejected.healByForce(lab, master, options);
-    await Promise.all(lab.masters.map((master) => healCredential(lab, master, options)));
+    await Promise.all(lab.masters.map((master) => restoreCredential(lab, master, options)));
   },
 };

@@ -3,7 +3,7 @@ import { KUBELET_PKI } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { changeDelays, resetDelays } from '../../platform/delays.ts';
 import type { Fault } from '../fault.ts';
-import { healCredential } from '../shared/kubelet-credential.ts';
+import { restoreCredential } from '../shared/kubelet-credential.ts';
 import { writeSecret } from '../shared/node-files.ts';
 import { on } from '../shared/node-health.ts';
 import { kubeletCertificates } from './certificates.ts';
@@ -60,7 +60,7 @@ function offForWeeks({ nodesOf, ...texts }: OffForWeeks): Fault {
 
     async healByForce(lab, _node, options) {
       resetDelays(lab.settings, 'servingApprovedAfterSeconds');
-      await Promise.all(nodesOf(lab).map((node) => healCredential(lab, node, options)));
+      await Promise.all(nodesOf(lab).map((node) => restoreCredential(lab, node, options)));
     },
   };
 }

@@ -8,7 +8,7 @@ import type { Fault, FaultOptions } from '../fault.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
 import { kubeletJournal } from '../shared/node-files.ts';
 import { on, showNodeNotReady, untilKubeletHealthy } from '../shared/node-health.ts';
-import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
+import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 import { writeRejectedBootstrapFile } from './bootstrap-credential.ts';
 
 const NAME = 'kubelet-anonymous';
@@ -32,18 +32,18 @@ async function breakKubelet(lab: Lab, node: string, options: FaultOptions): Prom
   const { progress, signal } = options;
   const since = new Date();
   await during(progress, `${node}: certificate removed, bootstrap token invalidated`, () =>
-    takeCredentials(lab, node),
+    removeCredentials(lab, node),
   );
   // Otherwise the stale mirror pods would show Running and Ready indefinitely.
   await during(progress, `${node}: mirror pods force-deleted`, () => deleteMirrorPods(lab, node));
   await startKubelet(lab, node);
   const text = `${node}: kubelet is system:anonymous, CSRs rejected, mirror pods gone`;
-  const symptom = () => symptomIsThere(lab, node, since);
+  const symptom = () => hasSymptom(lab, node, since);
   await showWaiting(progress, text, symptom, { withinMs: 2 * 60_000, signal, usually: '10 s' });
   await showNodeNotReady(lab, node, options);
 }
 
-async function takeCredentials(lab: Lab, node: string): Promise<void> {
+async function removeCredentials(lab: Lab, node: string): Promise<void> {
   const { code } = await lab.sh(node, ['test', '-e', CLIENT_CERTIFICATE]);
   // Injecting the fault a second time must not overwrite the backup.
   if (code === 0) {
@@ -65,7 +65,7 @@ async function deleteMirrorPods(lab: Lab, node: string): Promise<void> {
   }
 }
 
-async function symptomIsThere(lab: Lab, node: string, since: Date): Promise<true | string> {
+async function hasSymptom(lab: Lab, node: string, since: Date): Promise<true | string> {
   const journal = await kubeletJournal(lab, node, since);
   // Observations match this exact wording. Lines with escaped quotes may appear slightly earlier.
   if (!journal.includes('User "system:anonymous" cannot')) return 'no line about system:anonymous yet';
@@ -78,13 +78,13 @@ async function symptomIsThere(lab: Lab, node: string, since: Date): Promise<true
 async function healByForce(lab: Lab, node: string, options: FaultOptions): Promise<void> {
   const since = new Date();
   if (isSaved(lab, NAME, node)) {
-    await during(options.progress, `${node}: credentials restored`, () => putBack(lab, node));
+    await during(options.progress, `${node}: credentials restored`, () => restoreCredentials(lab, node));
   }
   await untilKubeletHealthy(lab, node, since, options);
-  forget(lab, NAME, node);
+  deleteSavedFiles(lab, NAME, node);
 }
 
-async function putBack(lab: Lab, node: string): Promise<void> {
+async function restoreCredentials(lab: Lab, node: string): Promise<void> {
   await stopKubelet(lab, node);
   await on(lab, node, 'sh', '-c', `rm -f ${KUBELET_PKI}/kubelet-client*`);
   await restoreFiles(lab, NAME, node);

@@ -12,8 +12,8 @@ const MARK = 'lab-fault';
 const HOSTS = '/etc/hosts';
 
 /** Three ways for one kubelet to lose access to an API that other clients can still reach. */
-export const apiOutOfReach: readonly Fault[] = [
-  outOfReach({
+export const apiUnreachableFaults: readonly Fault[] = [
+  unreachableFault({
     name: 'kubelet-api-name-unknown',
     sentence:
       "The API endpoint's hostname does not resolve on the node, so its kubelet cannot reach the API.",
@@ -31,7 +31,7 @@ export const apiOutOfReach: readonly Fault[] = [
     shown: /dial tcp: lookup api-int\S* /,
     afterwards: removeRules,
   }),
-  outOfReach({
+  unreachableFault({
     name: 'kubelet-api-dropped',
     sentence: 'Packets from the node to the API endpoint are dropped, so its kubelet cannot reach the API.',
     symptom:
@@ -39,7 +39,7 @@ export const apiOutOfReach: readonly Fault[] = [
     cut: (lab, node) => addRule(lab, node, ['DROP']),
     shown: /i\/o timeout|context deadline exceeded|Client\.Timeout exceeded|client connection lost/,
   }),
-  outOfReach({
+  unreachableFault({
     name: 'kubelet-api-refused',
     sentence:
       'Connections from the node to the API endpoint are refused, so its kubelet cannot reach the API.',
@@ -51,7 +51,7 @@ export const apiOutOfReach: readonly Fault[] = [
 
 const REFUSE = ['REJECT', '--reject-with', 'tcp-reset'];
 
-interface OutOfReach extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
+interface UnreachableFault extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
   cut: (lab: Lab, node: string) => Promise<void>;
   /** The resulting message in the kubelet journal. */
   shown: RegExp;
@@ -59,7 +59,7 @@ interface OutOfReach extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
   afterwards?: (lab: Lab, node: string) => Promise<void>;
 }
 
-function outOfReach({ cut, shown, afterwards, ...texts }: OutOfReach): Fault {
+function unreachableFault({ cut, shown, afterwards, ...texts }: UnreachableFault): Fault {
   return {
     ...texts,
     onWorkers: true,

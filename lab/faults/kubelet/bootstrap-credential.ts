@@ -13,7 +13,7 @@ import { apiIntName } from '../../settings.ts';
 import type { Fault } from '../fault.ts';
 import { readText, writeSecret } from '../shared/node-files.ts';
 import { on } from '../shared/node-health.ts';
-import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
+import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 
 /** Both faults share one backup, so that removing either restores the correct file. */
 const SAVED = 'bootstrap-credential';
@@ -39,7 +39,7 @@ export const bootstrapRejected: Fault = {
         /Unauthorized|must be logged in/.test(await whoAmI(lab, node)) || 'accepted';
       await waitUntil(`${node}: bootstrap token rejected`, rejected, { withinMs: 30_000, signal });
     }),
-  healByForce: putBack,
+  healByForce: restoreBootstrapKubeconfig,
 };
 
 export const bootstrapAbsent: Fault = {
@@ -53,7 +53,7 @@ export const bootstrapAbsent: Fault = {
       await saveWorking(lab, node);
       await on(lab, node, 'rm', '-f', BOOTSTRAP_KUBECONFIG);
     }),
-  healByForce: putBack,
+  healByForce: restoreBootstrapKubeconfig,
 };
 
 /** A file that one of these faults already broke must not overwrite the backup. */
@@ -67,10 +67,10 @@ async function isBroken(lab: Lab, node: string): Promise<boolean> {
 }
 
 /** Keeps a file that was repaired in the meantime, unless its token expires, which means an interrupted recovery. */
-async function putBack(lab: Lab, node: string): Promise<void> {
-  const isWanted = (await isBroken(lab, node)) || (await expires(lab, node));
-  if (isSaved(lab, SAVED, node) && isWanted) await restoreFiles(lab, SAVED, node);
-  forget(lab, SAVED, node);
+async function restoreBootstrapKubeconfig(lab: Lab, node: string): Promise<void> {
+  const needsRestore = (await isBroken(lab, node)) || (await expires(lab, node));
+  if (isSaved(lab, SAVED, node) && needsRestore) await restoreFiles(lab, SAVED, node);
+  deleteSavedFiles(lab, SAVED, node);
 }
 
 async function expires(lab: Lab, node: string): Promise<boolean> {

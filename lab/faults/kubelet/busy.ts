@@ -5,7 +5,7 @@ import type { Fault } from '../fault.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 
 /** Number of processes that compete with the kubelet for CPU, each in its own unit. */
-const RIVALS = 4;
+const CPU_HOGS = 4;
 const UNIT = 'lab-kubelet-rival';
 /**
  * CPU quota shared by the kubelet and the CPU hogs: 50 ms per second, most of which is used before the kubelet is
@@ -19,7 +19,7 @@ const SLOW_SECONDS = 0.1;
 /** systemd must leave `$$` for the shell to expand. */
 const START = ['systemd-run', '--quiet', '--expand-environment=no'];
 /** Joins the kubelet's cgroup in whichever hierarchy (v1 or v2) limits CPU. */
-const RIVAL = `
+const CPU_HOG = `
 group=$(ls -d /sys/fs/cgroup{/*,}/system.slice/kubelet.service/{cpu.cfs_quota_us,cpu.max} 2>/dev/null | head -1)
 echo $$ > "$(dirname "$group")/cgroup.procs"
 while :; do :; done`;
@@ -34,13 +34,13 @@ export const kubeletBusy: Fault = {
 
   async break(lab, node, { progress, signal }) {
     await during(progress, `${node}: kubelet CPU throttled`, async () => {
-      await free(lab, node);
+      await unthrottle(lab, node);
       await on(lab, node, 'systemctl', 'set-property', '--runtime', 'kubelet', ...SHARE);
-      for (let rival = 0; rival < RIVALS; rival++)
-        await on(lab, node, ...START, `--unit=${UNIT}-${rival}`, 'bash', '-c', RIVAL);
+      for (let rival = 0; rival < CPU_HOGS; rival++)
+        await on(lab, node, ...START, `--unit=${UNIT}-${rival}`, 'bash', '-c', CPU_HOG);
     });
     const slow = async () => {
-      const seconds = await answersAfter(lab, node);
+      const seconds = await responseSeconds(lab, node);
       return seconds > SLOW_SECONDS || `the kubelet responded in ${seconds} s`;
     };
     const text = `${node}: the kubelet responds slowly`;
@@ -49,17 +49,17 @@ export const kubeletBusy: Fault = {
 
   async healByForce(lab, node, options) {
     const since = new Date();
-    await free(lab, node);
+    await unthrottle(lab, node);
     await untilHealthy(lab, node, since, options);
   },
 };
 
-async function free(lab: Lab, node: string): Promise<void> {
+async function unthrottle(lab: Lab, node: string): Promise<void> {
   await on(lab, node, 'systemctl', 'stop', `${UNIT}-*`);
   await on(lab, node, 'systemctl', 'set-property', '--runtime', 'kubelet', ...FREE);
 }
 
-async function answersAfter(lab: Lab, node: string): Promise<number> {
-  const ask = ['curl', '-sf', '-m', '20', '-o', '/dev/null', '-w', '%{time_total}'];
-  return Number(await on(lab, node, ...ask, 'http://127.0.0.1:10248/healthz'));
+async function responseSeconds(lab: Lab, node: string): Promise<number> {
+  const curl = ['curl', '-sf', '-m', '20', '-o', '/dev/null', '-w', '%{time_total}'];
+  return Number(await on(lab, node, ...curl, 'http://127.0.0.1:10248/healthz'));
 }

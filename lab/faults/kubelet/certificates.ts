@@ -11,7 +11,7 @@ import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import {
   CURRENT_PEM,
-  healCredential,
+  restoreCredential,
   pemPath,
   putCertificate,
   removeCertificates,
@@ -33,7 +33,7 @@ interface CertificateFault extends Pick<Fault, 'name' | 'sentence' | 'symptom'> 
 
 const HEAL = 'Restore the certificate and kubeconfig from the off-node backup; restart the kubelet.';
 /** Which message appears depends on the bootstrap credential. */
-const NOBODY = /User "system:anonymous" cannot|unable to load bootstrap kubeconfig/;
+const NO_IDENTITY = /User "system:anonymous" cannot|unable to load bootstrap kubeconfig/;
 const DAY_MS = 24 * 3600 * 1000;
 
 const variants: readonly CertificateFault[] = [
@@ -44,7 +44,7 @@ const variants: readonly CertificateFault[] = [
       'With a valid bootstrap credential: system:anonymous in the journal and a pending CSR. ' +
       'With none: the kubelet exits on startup with "unable to load bootstrap kubeconfig".',
     spoil: removeCertificates,
-    seen: NOBODY,
+    seen: NO_IDENTITY,
   },
   {
     name: 'kubelet-certificate-expired',
@@ -60,8 +60,8 @@ const variants: readonly CertificateFault[] = [
     symptom:
       'The kubelet logs Unauthorized, never system:anonymous; only the API server log shows the reason.',
     spoil: async (lab, node) => {
-      const stranger = await makeSigner('csr-signer');
-      await putCertificate(lab, node, pem(await issue(stranger, requestOf(node))));
+      const foreignCa = await makeSigner('csr-signer');
+      await putCertificate(lab, node, pem(await issue(foreignCa, requestOf(node))));
     },
     seen: /"Unable to register node with API server".*Unauthorized/,
   },
@@ -76,7 +76,7 @@ const variants: readonly CertificateFault[] = [
     name: 'kubelet-certificate-without-key',
     sentence: "The kubelet's client certificate file has no private key.",
     symptom: 'The kubelet exits on startup with "found a certificate rather than a key in the PEM".',
-    spoil: async (lab, node) => putCertificate(lab, node, (await ofNode(lab, node)).cert),
+    spoil: async (lab, node) => putCertificate(lab, node, (await issueForNode(lab, node)).cert),
     seen: /could not convert data from .* into cert\/key pair/,
   },
   {
@@ -97,7 +97,7 @@ const variants: readonly CertificateFault[] = [
     name: 'kubelet-certificate-other-node',
     sentence: "The kubelet's client certificate was issued for another node.",
     symptom: "Every request is forbidden under the other node's name, including the kubelet's own CSR.",
-    spoil: async (lab, node) => putCertificate(lab, node, pem(await ofNode(lab, otherThan(lab, node)))),
+    spoil: async (lab, node) => putCertificate(lab, node, pem(await issueForNode(lab, otherThan(lab, node)))),
     seen: /is not allowed to modify node|User "system:node:[^"]*" cannot/,
   },
   {
@@ -107,7 +107,7 @@ const variants: readonly CertificateFault[] = [
     symptom: 'The same as with no certificate, but an older kubelet-client-….pem is valid.',
     spoil: (lab, node) =>
       on(lab, node, 'ln', '-sfn', pemPath('2026-12-31-23-59-59'), CURRENT_PEM).then(nothing),
-    seen: NOBODY,
+    seen: NO_IDENTITY,
   },
   {
     name: 'kubelet-certificate-deleted',
@@ -127,7 +127,7 @@ export const kubeletCertificates: readonly Fault[] = variants.map((variant) => (
   symptom: variant.symptom,
   heal: HEAL,
   break: (lab, node, options) => breakCertificate(lab, node, variant, options),
-  healByForce: healCredential,
+  healByForce: restoreCredential,
 }));
 
 async function breakCertificate(
@@ -170,7 +170,7 @@ function requestOf(node: string): Request {
 }
 
 /** Issues a node certificate with the cluster's own signer. */
-async function ofNode(lab: Lab, node: string, dates: Partial<Request> = {}): Promise<KeyPair> {
+async function issueForNode(lab: Lab, node: string, dates: Partial<Request> = {}): Promise<KeyPair> {
   const pair = { cert: lab.pki.read('csr-signer.crt'), key: lab.pki.read('csr-signer.key') };
   return issue(await loadSigner(pair), { ...requestOf(node), ...dates });
 }
@@ -178,7 +178,7 @@ async function ofNode(lab: Lab, node: string, dates: Partial<Request> = {}): Pro
 /** Backdates the certificate, because the nodes share the host's clock. */
 function expired(lab: Lab, node: string): Promise<KeyPair> {
   const now = Date.now();
-  return ofNode(lab, node, { notBefore: new Date(now - 31 * DAY_MS), notAfter: new Date(now - DAY_MS) });
+  return issueForNode(lab, node, { notBefore: new Date(now - 31 * DAY_MS), notAfter: new Date(now - DAY_MS) });
 }
 
 function otherThan(lab: Lab, node: string): string {

@@ -3,7 +3,7 @@ import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
 import { on, showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
-import { forget, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
+import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from '../shared/saved-files.ts';
 
 const NAME = 'kubelet-masked';
 const UNIT = '/etc/systemd/system/kubelet.service';
@@ -43,6 +43,6 @@ export const kubeletMasked: Fault = {
     }
     await startKubelet(lab, node);
     await untilHealthy(lab, node, since, options);
-    forget(lab, NAME, node);
+    deleteSavedFiles(lab, NAME, node);
   },
 };

@@ -5,7 +5,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
-import { healCredential, removeCertificates, saveCredential } from '../shared/kubelet-credential.ts';
+import { restoreCredential, removeCertificates, saveCredential } from '../shared/kubelet-credential.ts';
 import { restartKubelet } from '../shared/kubelet-unit.ts';
 
 const REQUESTS = 2;
@@ -28,17 +28,17 @@ export const kubeletRequestsPending: Fault = {
     const before = new Set((await pending(lab, node)).map(({ uid }) => uid));
     for (let round = 1; round <= REQUESTS; round++) {
       const text = `${node}: ${round} of ${REQUESTS} CSRs pending`;
-      const asked = async () => {
+      const isSubmitted = async () => {
         const now = (await pending(lab, node)).filter(({ uid }) => !before.has(uid)).length;
         return now >= round || `${now} are pending`;
       };
       if (round > 1) await sleep(APART_MS, undefined, { signal });
       await restartKubelet(lab, node);
-      await showWaiting(progress, text, asked, { withinMs: 60_000, signal });
+      await showWaiting(progress, text, isSubmitted, { withinMs: 60_000, signal });
     }
   },
 
-  healByForce: healCredential,
+  healByForce: restoreCredential,
 };
 
 async function pending(lab: Lab, node: string) {

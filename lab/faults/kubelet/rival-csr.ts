@@ -7,30 +7,30 @@ import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { clientRequest } from '../shared/client-request.ts';
-import { forget, savedDir } from '../shared/saved-files.ts';
+import { deleteSavedFiles, savedDir } from '../shared/saved-files.ts';
 
-export const rivalCsr: Fault = requestFault({
+export const rivalCsr: Fault = csrFault({
   name: 'rival-csr',
   sentence:
     "Another holder of the bootstrap credential submits a CSR for the node's identity, with a different key.",
   symptom: "A pending CSR that looks like the kubelet's: same requester, subject and usages.",
-  file: fileRivalCsr,
+  file: submitRivalCsr,
 });
 
-export const foreignCsr: Fault = requestFault({
+export const foreignCsr: Fault = csrFault({
   name: 'foreign-csr',
   sentence: "A service account other than the bootstrap account submits a CSR for the node's identity.",
   symptom: 'A pending CSR for the node whose requester is not a kubelet.',
-  file: fileForeignCsr,
+  file: submitForeignCsr,
 });
 
 /** Only the CSR exists, not the worker node. */
-export const workerRequestPending: Fault = requestFault({
+export const workerRequestPending: Fault = csrFault({
   name: 'worker-request-pending',
   sentence: 'A worker node that was off for a long time submits a client CSR, which is not approved.',
   symptom: 'A pending CSR from node-bootstrapper for worker-9; the node does not join the cluster.',
   file: (lab, node) =>
-    fileCsr(lab, {
+    submitCsr(lab, {
       fault: 'worker-request-pending',
       brokenOn: node,
       subject: 'worker-9',
@@ -38,11 +38,11 @@ export const workerRequestPending: Fault = requestFault({
     }),
 });
 
-interface RequestFault extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
-  file: typeof fileRivalCsr;
+interface CsrFault extends Pick<Fault, 'name' | 'sentence' | 'symptom'> {
+  file: typeof submitRivalCsr;
 }
 
-function requestFault({ name, sentence, symptom, file }: RequestFault): Fault {
+function csrFault({ name, sentence, symptom, file }: CsrFault): Fault {
   return {
     name,
     sentence,
@@ -65,20 +65,20 @@ function requestFault({ name, sentence, symptom, file }: RequestFault): Fault {
         for (const csr of await listCsrs(lab.api)) {
           if (ours.has(csr.name)) await lab.api.send('DELETE', `${CSRS}/${csr.name}`);
         }
-        forget(lab, name, node);
+        deleteSavedFiles(lab, name, node);
       });
     },
   };
 }
 
-interface Filed {
+interface SubmittedCsr {
   name: string;
   uid: string;
 }
 
 /** Submits a CSR that differs from the kubelet's only in its key. Can be called repeatedly. */
-export function fileRivalCsr(lab: Lab, node: string): Promise<Filed> {
-  return fileCsr(lab, { fault: 'rival-csr', brokenOn: node, subject: node, as: bootstrapperOf(lab) });
+export function submitRivalCsr(lab: Lab, node: string): Promise<SubmittedCsr> {
+  return submitCsr(lab, { fault: 'rival-csr', brokenOn: node, subject: node, as: bootstrapperOf(lab) });
 }
 
 function bootstrapperOf({ pki }: Lab): ApiCredential {
@@ -86,14 +86,14 @@ function bootstrapperOf({ pki }: Lab): ApiCredential {
 }
 
 /** The account has the same permissions as the bootstrap account. Its CSR is not approved automatically. */
-async function fileForeignCsr(lab: Lab, node: string): Promise<Filed> {
-  await lab.kubectl(['apply', '-f', '-'], { input: FOREIGNER });
+async function submitForeignCsr(lab: Lab, node: string): Promise<SubmittedCsr> {
+  await lab.kubectl(['apply', '-f', '-'], { input: FOREIGN_ACCOUNT });
   const token = await lab.kubectl(['create', 'token', 'somebody', '-n', 'default', '--duration=10m']);
   const as = { token: token.trim() };
-  return fileCsr(lab, { fault: 'foreign-csr', brokenOn: node, subject: node, as });
+  return submitCsr(lab, { fault: 'foreign-csr', brokenOn: node, subject: node, as });
 }
 
-const FOREIGNER = JSON.stringify({
+const FOREIGN_ACCOUNT = JSON.stringify({
   apiVersion: 'v1',
   kind: 'List',
   items: [
@@ -112,7 +112,7 @@ const FOREIGNER = JSON.stringify({
   ],
 });
 
-interface RequestToFile {
+interface CsrSubmission {
   fault: string;
   /** The node that the fault targets. `lab heal` uses it to find the CSR. */
   brokenOn: string;
@@ -121,9 +121,9 @@ interface RequestToFile {
   as: ApiCredential;
 }
 
-async function fileCsr(lab: Lab, { fault, brokenOn, subject, as }: RequestToFile): Promise<Filed> {
+async function submitCsr(lab: Lab, { fault, brokenOn, subject, as }: CsrSubmission): Promise<SubmittedCsr> {
   const requester = openApi(lab.settings, lab.pki.read('kube-apiserver-server-ca.crt'), as);
-  const { metadata } = await requester.send<{ metadata: Filed }>('POST', CSRS, await clientRequest(subject));
+  const { metadata } = await requester.send<{ metadata: SubmittedCsr }>('POST', CSRS, await clientRequest(subject));
   const dir = savedDir(lab, fault, brokenOn);
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   writeFileSync(join(dir, metadata.name), '');

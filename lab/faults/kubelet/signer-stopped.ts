@@ -3,7 +3,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting, waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
-import { type ManifestFault, putManifestBack, takeManifest } from '../shared/manifest.ts';
+import { type ManifestFault, restoreManifest, removeManifest } from '../shared/manifest.ts';
 import { leaseOf } from '../shared/node-health.ts';
 
 const MANIFEST: ManifestFault = {
@@ -13,7 +13,7 @@ const MANIFEST: ManifestFault = {
 };
 
 /** Lease readers allow ten seconds of clock skew. After that, they all consider the lease expired. */
-const CLOCKS_MS = 11_000;
+const CLOCK_SKEW_MS = 11_000;
 
 export const signerStopped: Fault = {
   name: MANIFEST.fault,
@@ -23,23 +23,23 @@ export const signerStopped: Fault = {
 
   async break(lab, _node, { progress, signal }) {
     await during(progress, 'kube-controller-manager stopped on every master', async () => {
-      await Promise.all(lab.masters.map((master) => takeManifest(lab, master, { ...MANIFEST, signal })));
+      await Promise.all(lab.masters.map((master) => removeManifest(lab, master, { ...MANIFEST, signal })));
     });
     const text = 'the kube-controller-manager lease has expired';
-    const ranOut = () => leaseRanOut(lab, CLOCKS_MS);
-    await showWaiting(progress, text, ranOut, { withinMs: 120_000, signal, usually: '30 s' });
+    const expired = () => leaseExpired(lab, CLOCK_SKEW_MS);
+    await showWaiting(progress, text, expired, { withinMs: 120_000, signal, usually: '30 s' });
   },
 
   async healByForce(lab, _node, { progress, signal }) {
-    for (const master of lab.masters) await putManifestBack(lab, master, MANIFEST);
+    for (const master of lab.masters) await restoreManifest(lab, master, MANIFEST);
     const text = 'a kube-controller-manager holds its lease';
-    const held = async () => (await leaseRanOut(lab)) !== true || 'the lease has expired';
+    const held = async () => (await leaseExpired(lab)) !== true || 'the lease has expired';
     await showWaiting(progress, text, held, { withinMs: 3 * 60_000, signal, usually: '15 s' });
     await waitUntil(text, () => podsOfReadyNodes(lab), { withinMs: 3 * 60_000, signal });
   },
 };
 
-async function leaseRanOut(lab: Lab, longAgoMs = 0): Promise<true | string> {
+async function leaseExpired(lab: Lab, longAgoMs = 0): Promise<true | string> {
   const { renewTime, leaseDurationSeconds = 0 } = await leaseOf(
     lab,
     'kube-system',

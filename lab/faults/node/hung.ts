@@ -17,7 +17,7 @@ export const kubeletHung: Fault = hung({
     'systemctl reports active, port 10248 accepts connections but does not respond, and nothing is logged; the Node becomes ' +
     'Unknown after 45 s, and the static pods keep running.',
   heal: 'Restart the kubelet.',
-  asked: ['curl', '-s', 'http://127.0.0.1:10248/healthz'],
+  probeCommand: ['curl', '-s', 'http://127.0.0.1:10248/healthz'],
   restart: restartKubelet,
 });
 
@@ -29,7 +29,7 @@ export const runtimeHung: Fault = hung({
     'crictl times out; the kubelet renews its lease and logs "Skipping pod synchronization"; the Node becomes NotReady after ' +
     'two minutes, with "container runtime is down".',
   heal: 'Restart the container runtime.',
-  asked: ['crictl', '--timeout=60s', 'ps'],
+  probeCommand: ['crictl', '--timeout=60s', 'ps'],
   restart: async (lab, node) => {
     await on(lab, node, 'systemctl', 'restart', 'containerd');
   },
@@ -38,11 +38,11 @@ export const runtimeHung: Fault = hung({
 interface Hung extends Pick<Fault, 'name' | 'sentence' | 'symptom' | 'heal'> {
   unit: string;
   /** A command that returns immediately while the unit is healthy. */
-  asked: readonly string[];
+  probeCommand: readonly string[];
   restart: (lab: Lab, node: string) => Promise<void>;
 }
 
-function hung({ unit, asked, restart, ...texts }: Hung): Fault {
+function hung({ unit, probeCommand, restart, ...texts }: Hung): Fault {
   return {
     ...texts,
     onWorkers: true,
@@ -51,11 +51,11 @@ function hung({ unit, asked, restart, ...texts }: Hung): Fault {
       const { progress, signal } = options;
       await during(progress, `${node}: ${unit} is hung`, async () => {
         await on(lab, node, 'systemctl', 'kill', '--kill-whom=main', '--signal=SIGSTOP', unit);
-        const silent = async () => {
-          const { code } = await lab.sh(node, ['timeout', '3', ...asked]);
+        const isUnresponsive = async () => {
+          const { code } = await lab.sh(node, ['timeout', '3', ...probeCommand]);
           return code === TIMED_OUT || 'still responding';
         };
-        await waitUntil(`${node}: ${unit} is unresponsive`, silent, { withinMs: 30_000, signal });
+        await waitUntil(`${node}: ${unit} is unresponsive`, isUnresponsive, { withinMs: 30_000, signal });
       });
       await showNodeNotReady(lab, node, options);
     },

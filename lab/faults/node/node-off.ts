@@ -1,10 +1,10 @@
 import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
-import { plugCable } from '../../node/network.ts';
+import { setLinkState } from '../../node/network.ts';
 import { startNode } from '../../node/node.ts';
 import type { Fault } from '../fault.ts';
 import { showNodeNotReady, untilHealthy } from '../shared/node-health.ts';
-import { switchOff } from '../shared/power.ts';
+import { powerOff } from '../shared/power.ts';
 
 export const nodeOff: Fault = {
   name: 'node-off',
@@ -18,7 +18,7 @@ export const nodeOff: Fault = {
   async break(lab, node, options) {
     const { progress, signal } = options;
     await during(progress, `${node}: powered off`, async () => {
-      await switchOff(lab, [node]);
+      await powerOff(lab, [node]);
       const probe = async () =>
         (await lab.ssh(node, ['true'], { signal })).code === 255 || 'SSH still responds';
       await waitUntil(`${node}: powered off`, probe, { withinMs: 30_000, signal });
@@ -28,7 +28,7 @@ export const nodeOff: Fault = {
 
   async healByForce(lab, node, options) {
     const since = new Date();
-    await plugCable(lab.settings, node, 'up');
+    await setLinkState(lab.settings, node, 'up');
     await startNode(lab.settings, node);
     await untilHealthy(lab, node, since, options);
   },

@@ -2,13 +2,13 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { seconds, withCondition } from '../../operator/rules/conditions.ts';
-import type { Condition, Verdict } from '../../operator/rules/types.ts';
+import type { Condition, ReportedCondition } from '../../operator/rules/types.ts';
 import { untilOperatorSettled } from '../../operator/settled.ts';
 import { changeDelays, resetDelays } from '../../platform/delays.ts';
 import { CLUSTER_OPERATORS } from '../../platform/objects/cluster.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
-import { beginRollOut } from '../shared/roll-out.ts';
+import { startRollout } from '../shared/roll-out.ts';
 
 const AUTHENTICATION = `${CLUSTER_OPERATORS}/authentication`;
 const SLOW = 'disk metrics exceeded';
@@ -39,17 +39,17 @@ export const operatorReports: readonly Fault[] = [
     async to(lab, _node, { progress, signal }) {
       // Skip the delay before the operator reports Degraded.
       changeDelays(lab.settings, { fsyncSeconds: 3.53792, degradedAfterSeconds: 0 });
-      const said = async () =>
-        (await etcdSays(lab)).includes(SLOW) || 'the operator has not reported slow disks yet';
+      const isReported = async () =>
+        (await etcdDegradedMessage(lab)).includes(SLOW) || 'the operator has not reported slow disks yet';
       const text = 'the etcd operator reports slow disks';
-      await during(progress, text, () => waitUntil(text, said, { withinMs: 60_000, signal }));
+      await during(progress, text, () => waitUntil(text, isReported, { withinMs: 60_000, signal }));
     },
     async back(lab, _node, { progress, signal }) {
       resetDelays(lab.settings, 'fsyncSeconds', 'degradedAfterSeconds');
-      const silent = async () =>
-        !(await etcdSays(lab)).includes(SLOW) || 'the operator still reports slow disks';
+      const isCleared = async () =>
+        !(await etcdDegradedMessage(lab)).includes(SLOW) || 'the operator still reports slow disks';
       const text = 'the etcd operator no longer reports slow disks';
-      await during(progress, text, () => waitUntil(text, silent, { withinMs: 60_000, signal }));
+      await during(progress, text, () => waitUntil(text, isCleared, { withinMs: 60_000, signal }));
     },
   }),
   platformState({
@@ -59,7 +59,7 @@ export const operatorReports: readonly Fault[] = [
       'etcds/cluster reports NodeInstallerProgressing, and each etcd member restarts once; the rollout takes a few minutes.',
     heal: 'Wait until every master has the revision.',
     to: (lab, _node, { progress, signal }) =>
-      during(progress, 'rollout in progress', () => beginRollOut(lab, 'lab', signal), { usually: '10 s' }),
+      during(progress, 'rollout in progress', () => startRollout(lab, 'lab', signal), { usually: '10 s' }),
     back: (lab, _node, { progress, signal }) => untilOperatorSettled(lab, progress, signal),
   }),
 ];
@@ -69,14 +69,14 @@ interface ClusterOperator {
 }
 
 /** Backdates the condition by an hour. */
-async function report({ api }: Lab, verdict: Verdict): Promise<void> {
+async function report({ api }: Lab, verdict: ReportedCondition): Promise<void> {
   const { status } = await api.get<ClusterOperator>(AUTHENTICATION);
   const since = seconds(new Date(Date.now() - AN_HOUR_MS));
   const conditions = withCondition(status.conditions, verdict, since);
   await api.send('PATCH', `${AUTHENTICATION}/status`, { status: { conditions } });
 }
 
-async function etcdSays({ api }: Lab): Promise<string> {
+async function etcdDegradedMessage({ api }: Lab): Promise<string> {
   const { status } = await api.get<ClusterOperator>(`${CLUSTER_OPERATORS}/etcd`);
   return status.conditions.find(({ type }) => type === 'Degraded')?.message ?? '';
 }

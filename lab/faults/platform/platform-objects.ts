@@ -2,7 +2,7 @@ import type { Lab } from '../../handle.ts';
 import { ETCD, type EtcdResource } from '../../operator/own-status.ts';
 import { seconds, withCondition } from '../../operator/rules/conditions.ts';
 import { OVERRIDE } from '../../operator/rules/quorum-guard.ts';
-import type { Condition, Verdict } from '../../operator/rules/types.ts';
+import type { Condition, ReportedCondition } from '../../operator/rules/types.ts';
 import { CLUSTER_VERSIONS, clusterVersionStatus } from '../../platform/objects/cluster.ts';
 import { machineConfigPools } from '../../platform/objects/machines.ts';
 import { collection } from '../../platform/objects/object.ts';
@@ -29,7 +29,7 @@ export const platformStates: readonly Fault[] = [
     symptom: `etcds/cluster has ${OVERRIDE} in unsupportedConfigOverrides, with no record of its owner.`,
     heal: 'Remove the key, and the field if it is then empty.',
     to: ({ api }) => api.send('PATCH', ETCD, { spec: { unsupportedConfigOverrides: { [OVERRIDE]: true } } }),
-    back: takeOverrideOut,
+    back: removeOverride,
   }),
   platformState({
     name: 'upgrade-in-progress',
@@ -65,7 +65,7 @@ export const platformStates: readonly Fault[] = [
   }),
 ];
 
-async function takeOverrideOut({ api }: Lab): Promise<void> {
+async function removeOverride({ api }: Lab): Promise<void> {
   const overrides = (await api.get<EtcdResource>(ETCD)).spec?.unsupportedConfigOverrides;
   const others = Object.keys(overrides ?? {}).filter((key) => key !== OVERRIDE);
   const left = others.length === 0 ? null : { [OVERRIDE]: null };
@@ -83,8 +83,8 @@ async function upgrade(lab: Lab): Promise<void> {
   const now = new Date();
   const { desired } = clusterVersionStatus(next, now);
   const { history, conditions, ...rest } = clusterVersionStatus(release, now);
-  const begun = { ...(desired as object), state: 'Partial', startedTime: seconds(now), completionTime: null };
-  const progressing: Verdict = {
+  const partialUpdate = { ...(desired as object), state: 'Partial', startedTime: seconds(now), completionTime: null };
+  const progressing: ReportedCondition = {
     type: 'Progressing',
     status: 'True',
     message: `Working towards ${next}: 106 of 903 done (11% complete)`,
@@ -92,7 +92,7 @@ async function upgrade(lab: Lab): Promise<void> {
   const status = {
     ...rest,
     desired,
-    history: [{ ...begun, verified: true }, ...(history as object[])],
+    history: [{ ...partialUpdate, verified: true }, ...(history as object[])],
     conditions: withCondition(conditions as Condition[], progressing, seconds(now)),
   };
   await lab.api.send('PATCH', `${CLUSTER_VERSIONS}/version/status`, { status });
@@ -104,7 +104,7 @@ function poolStatus(updating: 'True' | 'False'): object {
   const [master] = machineConfigPools(now);
   const settled = master?.body.status as { conditions: Condition[] };
   if (updating === 'False') return settled;
-  const reports: Verdict[] = [
+  const reports: ReportedCondition[] = [
     { type: 'Updated', status: 'False', reason: '', message: '' },
     {
       type: 'Updating',

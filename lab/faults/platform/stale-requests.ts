@@ -7,8 +7,8 @@ import type { Fault } from '../fault.ts';
 import { clientRequest } from '../shared/client-request.ts';
 
 const NODES = 200;
-const REQUESTS_EACH = 10;
-const AT_ONCE = 16;
+const CSRS_PER_NODE = 10;
+const CONCURRENCY = 16;
 const MARK = 'lab.test/stale-requests';
 const LONG_AGO = '2026-01-02T03:04:05Z';
 /** Start of the unused range above the lab's own addresses. */
@@ -16,32 +16,32 @@ const FIRST_ADDRESS = 30;
 
 export const nodesWithStaleRequests: Fault = {
   name: 'nodes-with-stale-requests',
-  sentence: `${NODES} worker nodes are permanently gone and left ${NODES * REQUESTS_EACH} stale CSRs.`,
+  sentence: `${NODES} worker nodes are permanently gone and left ${NODES * CSRS_PER_NODE} stale CSRs.`,
   symptom:
     'kubectl get csr lists pages of Pending CSRs that look like those of real kubelets; the Nodes are Unknown, and ' +
     'their addresses are unreachable.',
   heal: 'Delete these Nodes and CSRs.',
 
   break: (lab, _node, { progress, signal }) =>
-    connected(lab, async ({ admin, bootstrapper }) => {
+    withClients(lab, async ({ admin, bootstrapper }) => {
       const { subnet } = lab.settings;
       const names = Array.from({ length: NODES }, (_, index) => `gone-${String(index).padStart(3, '0')}`);
       const nodes = names.map(
         (name, index) => () => makeNode(admin, name, `${subnet}.${FIRST_ADDRESS + index}`),
       );
-      await during(progress, `${NODES} Nodes without a machine`, () => allOf(nodes, signal));
-      const requests = names.map((name) => () => fileRequests(bootstrapper, name));
-      await during(progress, `${NODES * REQUESTS_EACH} CSRs`, () => allOf(requests, signal));
+      await during(progress, `${NODES} Nodes without a machine`, () => runConcurrently(nodes, signal));
+      const requests = names.map((name) => () => submitCsrs(bootstrapper, name));
+      await during(progress, `${NODES * CSRS_PER_NODE} CSRs`, () => runConcurrently(requests, signal));
     }),
 
   healByForce: (lab, _node, { progress, signal }) =>
-    connected(lab, async ({ admin }) => {
+    withClients(lab, async ({ admin }) => {
       for (const path of [CSRS, '/api/v1/nodes']) {
         const marked = await admin.get<List>(`${path}?labelSelector=${encodeURIComponent(MARK)}`);
         const names = marked.items.map(({ metadata }) => metadata.name);
         const deletions = names.map((name) => () => remove(admin, `${path}/${name}`));
         await during(progress, `${names.length} objects deleted from ${path}`, () =>
-          allOf(deletions, signal),
+          runConcurrently(deletions, signal),
         );
       }
     }),
@@ -51,14 +51,14 @@ interface List {
   items: { metadata: { name: string } }[];
 }
 
-interface Callers {
+interface Clients {
   admin: Api;
   bootstrapper: Api;
 }
 
 /** Reuses connections, because thousands of TLS handshakes would take longer than the requests. */
-async function connected({ pki, settings }: Lab, work: (callers: Callers) => Promise<void>): Promise<void> {
-  const agent = new Agent({ keepAlive: true, maxSockets: AT_ONCE });
+async function withClients({ pki, settings }: Lab, work: (callers: Clients) => Promise<void>): Promise<void> {
+  const agent = new Agent({ keepAlive: true, maxSockets: CONCURRENCY });
   const open = (user: string) => {
     const credential = { cert: pki.read(`${user}.crt`), key: pki.read(`${user}.key`) };
     return openApi(settings, pki.read('kube-apiserver-server-ca.crt'), credential, agent);
@@ -84,13 +84,13 @@ async function makeNode(api: Api, name: string, address: string): Promise<void> 
   await api.send('PATCH', `/api/v1/nodes/${name}/status`, { status: { conditions: [ready], addresses } });
 }
 
-async function fileRequests(api: Api, node: string): Promise<void> {
+async function submitCsrs(api: Api, node: string): Promise<void> {
   // A node's CSRs share one key: the difference is hard to detect, and generating 2,000 keys is slow.
   const request = await clientRequest(node, { labels: { [MARK]: '' } });
-  for (let made = 0; made < REQUESTS_EACH; made++) await api.send('POST', CSRS, request);
+  for (let made = 0; made < CSRS_PER_NODE; made++) await api.send('POST', CSRS, request);
 }
 
-async function allOf(work: readonly (() => Promise<void>)[], signal: AbortSignal | undefined): Promise<void> {
+async function runConcurrently(work: readonly (() => Promise<void>)[], signal: AbortSignal | undefined): Promise<void> {
   const left = [...work];
   const one = async () => {
     for (let next = left.shift(); next; next = left.shift()) {
@@ -98,5 +98,5 @@ async function allOf(work: readonly (() => Promise<void>)[], signal: AbortSignal
       await next();
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, one));
+  await Promise.all(Array.from({ length: CONCURRENCY }, one));
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../../handle.ts';
 import { membersWithout, peerUrlOf, survivorOf, untilEtcdHealthy } from './etcd-members.ts';
-import { type ManifestFault, putManifestBack, takeManifest } from './manifest.ts';
+import { type ManifestFault, restoreManifest, removeManifest } from './manifest.ts';
 import { on } from './node-health.ts';
 
 const DATA = '/var/lib/etcd';
@@ -12,25 +12,25 @@ const DATA = '/var/lib/etcd';
  */
 export async function rejoin(lab: Lab, node: string, fault: string, signal?: AbortSignal): Promise<void> {
   const manifest: ManifestFault = { fault, file: 'etcd-pod.yaml', container: 'etcd', signal };
-  await takeManifest(lab, node, manifest);
+  await removeManifest(lab, node, manifest);
   await on(lab, node, 'sh', '-c', `rm -rf ${DATA}/*`);
   await replaceMember(lab, node, signal);
-  await putManifestBack(lab, node, manifest);
+  await restoreManifest(lab, node, manifest);
   await untilEtcdHealthy(lab, node, signal);
 }
 
 async function replaceMember(lab: Lab, node: string, signal?: AbortSignal): Promise<void> {
   const peerUrl = peerUrlOf(lab.address(node));
-  const asker = survivorOf(lab, node);
+  const survivor = survivorOf(lab, node);
   const mine = (await membersWithout(lab, node)).filter(
     (member) => member.name === node || member.peerUrl === peerUrl,
   );
-  for (const { id } of mine) await lab.etcdctl(asker, ['member', 'remove', id]);
+  for (const { id } of mine) await lab.etcdctl(survivor, ['member', 'remove', id]);
   // etcd rejects a membership change until the previous change is committed.
   for (let attempt = 0; ; attempt++) {
-    const there = (await membersWithout(lab, node)).some((member) => member.peerUrl === peerUrl);
-    if (there) return;
-    const adding = lab.etcdctl(asker, ['member', 'add', node, `--peer-urls=${peerUrl}`]);
+    const isMember = (await membersWithout(lab, node)).some((member) => member.peerUrl === peerUrl);
+    if (isMember) return;
+    const adding = lab.etcdctl(survivor, ['member', 'add', node, `--peer-urls=${peerUrl}`]);
     const error = await adding.then(
       () => undefined,
       (reason: unknown) => reason,

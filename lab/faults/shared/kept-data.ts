@@ -5,11 +5,11 @@ import type { Lab } from '../../handle.ts';
 import { mustRun } from '../../host/run.ts';
 import { nodeDir } from '../../settings.ts';
 import { isEtcdHealthy } from './etcd-members.ts';
-import { forget, savedDir } from './saved-files.ts';
+import { deleteSavedFiles, savedDir } from './saved-files.ts';
 
 /** Backs up a stopped member's data off the node. Never overwrites a backup: the data may be damaged by now. */
-export async function keepData(lab: Lab, fault: string, node: string): Promise<void> {
-  const to = keptData(lab, fault, node);
+export async function backUpData(lab: Lab, fault: string, node: string): Promise<void> {
+  const to = dataBackupDir(lab, fault, node);
   if (existsSync(to)) return;
   const unfinished = `${to}.unfinished`;
   await rm(unfinished, { recursive: true, force: true });
@@ -18,14 +18,14 @@ export async function keepData(lab: Lab, fault: string, node: string): Promise<v
   renameSync(unfinished, to);
 }
 
-export function isDataKept(lab: Lab, fault: string, node: string): boolean {
-  return existsSync(keptData(lab, fault, node));
+export function hasDataBackup(lab: Lab, fault: string, node: string): boolean {
+  return existsSync(dataBackupDir(lab, fault, node));
 }
 
 /** Restores a stopped member's data. The backup stays until `deleteDataBackup`, so `lab heal` can be retried. */
-export async function putDataBack(lab: Lab, fault: string, node: string): Promise<void> {
+export async function restoreData(lab: Lab, fault: string, node: string): Promise<void> {
   await eraseData(lab, node);
-  await mustRun(['cp', '-a', '--reflink=auto', `${keptData(lab, fault, node)}/.`, etcdData(lab, node)]);
+  await mustRun(['cp', '-a', '--reflink=auto', `${dataBackupDir(lab, fault, node)}/.`, etcdData(lab, node)]);
 }
 
 /** Deletes only the contents, because the directory is a mount point on the node. */
@@ -33,15 +33,15 @@ export async function eraseData(lab: Lab, node: string): Promise<void> {
   await mustRun(['find', etcdData(lab, node), '-mindepth', '1', '-delete']);
 }
 
-export function forgetData(lab: Lab, fault: string, node: string): void {
-  forget(lab, dataOf(fault), node);
+export function deleteDataBackup(lab: Lab, fault: string, node: string): void {
+  deleteSavedFiles(lab, dataOf(fault), node);
 }
 
 /** Nodes that still need their data. A healthy node's backup is deleted: after a restore, it is another cluster's. */
 export async function stillDamaged(lab: Lab, fault: string, nodes: readonly string[]): Promise<string[]> {
   for (const node of nodes)
-    if (isDataKept(lab, fault, node) && (await isEtcdHealthy(lab, node))) forgetData(lab, fault, node);
-  return nodes.filter((node) => isDataKept(lab, fault, node));
+    if (hasDataBackup(lab, fault, node) && (await isEtcdHealthy(lab, node))) deleteDataBackup(lab, fault, node);
+  return nodes.filter((node) => hasDataBackup(lab, fault, node));
 }
 
 /** Separate from the same fault's manifest backup. */
@@ -49,7 +49,7 @@ function dataOf(fault: string): string {
   return `${fault}-data`;
 }
 
-function keptData(lab: Lab, fault: string, node: string): string {
+function dataBackupDir(lab: Lab, fault: string, node: string): string {
   return join(savedDir(lab, dataOf(fault), node), 'etcd');
 }
 

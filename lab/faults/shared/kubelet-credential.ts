@@ -7,7 +7,7 @@ import type { FaultOptions } from '../fault.ts';
 import { startKubelet, stopKubelet } from './kubelet-unit.ts';
 import { readText, writeSecret } from './node-files.ts';
 import { on, untilHealthy } from './node-health.ts';
-import { forget, isSaved, restoreFiles, saveFiles } from './saved-files.ts';
+import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from './saved-files.ts';
 
 export const CURRENT_PEM = `${KUBELET_PKI}/kubelet-client-current.pem`;
 
@@ -64,7 +64,7 @@ export async function removeCertificates(lab: Lab, node: string): Promise<void> 
 }
 
 /** Restores the node's own certificate and kubeconfig. Other faults handle the bootstrap kubeconfig. */
-export async function healCredential(lab: Lab, node: string, options: FaultOptions): Promise<void> {
+export async function restoreCredential(lab: Lab, node: string, options: FaultOptions): Promise<void> {
   const since = new Date();
   if (isSaved(lab, SAVED, node)) {
     await during(options.progress, `${node}: certificate and kubeconfig restored`, async () => {
@@ -76,7 +76,7 @@ export async function healCredential(lab: Lab, node: string, options: FaultOptio
   }
   await untilHealthy(lab, node, since, options);
   await deletePending(lab, node);
-  forget(lab, SAVED, node);
+  deleteSavedFiles(lab, SAVED, node);
 }
 
 /** A healthy node's pending CSRs remain for a day and would interfere with the next test. */

@@ -3,12 +3,12 @@ import { on } from './node-health.ts';
 
 /** Starts the kubelet, and does not wait for it. */
 export async function startKubelet(lab: Lab, node: string): Promise<void> {
-  await begin(lab, node, 'start');
+  await startUnit(lab, node, 'start');
 }
 
 /** Restarts the kubelet, and does not wait for it. */
 export async function restartKubelet(lab: Lab, node: string): Promise<void> {
-  await begin(lab, node, 'restart');
+  await startUnit(lab, node, 'restart');
 }
 
 export async function stopKubelet(lab: Lab, node: string): Promise<void> {
@@ -19,7 +19,7 @@ export async function stopKubelet(lab: Lab, node: string): Promise<void> {
  * Resets systemd's start limit first. systemd rejects the sixth start within ten seconds, which two faults can reach
  * on a fast machine, and `--no-block` hides that error.
  */
-async function begin(lab: Lab, node: string, verb: 'start' | 'restart'): Promise<void> {
+async function startUnit(lab: Lab, node: string, verb: 'start' | 'restart'): Promise<void> {
   await on(lab, node, 'systemctl', 'reset-failed', 'kubelet');
   await on(lab, node, 'systemctl', verb, '--no-block', 'kubelet');
 }

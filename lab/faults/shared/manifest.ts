@@ -3,13 +3,13 @@ import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { restartKubelet } from './kubelet-unit.ts';
 import { crictl, on } from './node-health.ts';
-import { forget, isSaved, restoreFiles, saveFiles } from './saved-files.ts';
+import { deleteSavedFiles, isSaved, restoreFiles, saveFiles } from './saved-files.ts';
 
 /** More than a healthy kubelet needs to stop a static pod whose manifest is gone. */
-const ORDERLY_MS = 40_000;
+const GRACEFUL_STOP_MS = 40_000;
 
 /** Moves a static pod's manifest off the node, and waits until its container has exited. */
-export async function takeManifest(
+export async function removeManifest(
   lab: Lab,
   node: string,
   { fault, file, container, signal }: ManifestFault,
@@ -20,22 +20,22 @@ export async function takeManifest(
     await saveFiles(lab, fault, node, [path]);
     await on(lab, node, 'rm', path);
   }
-  const ended = async () => !(await isRunning(lab, node, container)) || `${container} is still running`;
+  const hasExited = async () => !(await isRunning(lab, node, container)) || `${container} is still running`;
   const what = `${node}: ${container} stopped`;
   try {
-    await waitUntil(what, ended, { withinMs: ORDERLY_MS, signal });
+    await waitUntil(what, hasExited, { withinMs: GRACEFUL_STOP_MS, signal });
   } catch {
     signal?.throwIfAborted();
-    await stopByHand(lab, node, container);
-    await waitUntil(what, ended, { withinMs: ORDERLY_MS, signal });
+    await forceStop(lab, node, container);
+    await waitUntil(what, hasExited, { withinMs: GRACEFUL_STOP_MS, signal });
   }
 }
 
 /** Restores the manifest byte for byte, so that the pod keeps its hash. */
-export async function putManifestBack(lab: Lab, node: string, { fault }: ManifestFault): Promise<void> {
+export async function restoreManifest(lab: Lab, node: string, { fault }: ManifestFault): Promise<void> {
   if (!isSaved(lab, fault, node)) return;
   await restoreFiles(lab, fault, node);
-  forget(lab, fault, node);
+  deleteSavedFiles(lab, fault, node);
 }
 
 export interface ManifestFault {
@@ -53,7 +53,7 @@ async function isRunning(lab: Lab, node: string, container: string): Promise<boo
  * A kubelet that cannot reach the API never stops a static pod ("skipping delete because sources aren't ready yet").
  * After a restart it no longer tracks the pod, and does not restart the container.
  */
-async function stopByHand(lab: Lab, node: string, container: string): Promise<void> {
+async function forceStop(lab: Lab, node: string, container: string): Promise<void> {
   await restartKubelet(lab, node);
   const running = (await lab.containers(node)).filter(({ name }) => name === container);
   for (const { id } of running) await crictl(lab, node, 'stop', id);

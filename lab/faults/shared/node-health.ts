@@ -27,7 +27,7 @@ export function untilHealthy(
   since: Date,
   options?: Partial<FaultOptions>,
 ): Promise<void> {
-  return until(lab, node, { since, isWell: ({ ready }) => ready }, options);
+  return until(lab, node, { since, isPodHealthy: ({ ready }) => ready }, options);
 }
 
 /** Waits only until the kubelet has created every pod. A crash-looping pod is caused by another fault. */
@@ -37,36 +37,36 @@ export function untilKubeletHealthy(
   since: Date,
   options: FaultOptions,
 ): Promise<void> {
-  return until(lab, node, { since, isWell: ({ ready, loops }) => ready || loops }, options);
+  return until(lab, node, { since, isPodHealthy: ({ ready, loops }) => ready || loops }, options);
 }
 
-interface Awaited {
+interface HealthCriteria {
   since: Date;
-  isWell: (pod: MirrorPod) => boolean;
+  isPodHealthy: (pod: MirrorPod) => boolean;
 }
 
 async function until(
   lab: Lab,
   node: string,
-  awaited: Awaited,
+  criteria: HealthCriteria,
   { progress = silentProgress(), signal }: Partial<FaultOptions> = {},
 ): Promise<void> {
   const probe = async (): Promise<true | string> => {
     await approvePending(lab.api, { clientsOf: [node] });
-    return isHealthy(lab, node, awaited);
+    return isHealthy(lab, node, criteria);
   };
   const options = { withinMs: HEALTHY_MS, signal, usually: '10 s' };
   await showWaiting(progress, `${node}: healthy`, probe, options);
 }
 
-async function isHealthy(lab: Lab, node: string, { since, isWell }: Awaited): Promise<true | string> {
+async function isHealthy(lab: Lab, node: string, { since, isPodHealthy }: HealthCriteria): Promise<true | string> {
   const lease = await leaseOf(lab, 'kube-node-lease', node);
   if (!lease.renewTime || new Date(lease.renewTime) < since) return 'the lease has not been renewed';
   const ready = await notReady(lab.api, [node]);
   if (ready !== true) return ready;
   // Another fault may have removed a manifest: do not wait for its pod.
   const manifests = (await on(lab, node, 'ls', MANIFESTS)).split('\n').filter(Boolean);
-  const pods = await missingMirrorPods(lab.api, manifests.length, node, isWell);
+  const pods = await missingMirrorPods(lab.api, manifests.length, node, isPodHealthy);
   if (pods !== true) return pods;
   await lab.api.get(`/api/v1/nodes/${node}/proxy/healthz`);
   return true;

@@ -1,18 +1,18 @@
 import type { Lab } from '../../handle.ts';
 import { waitUntil } from '../../host/wait.ts';
-import { plugCable } from '../../node/network.ts';
-import { pullPlug, startNode } from '../../node/node.ts';
+import { setLinkState } from '../../node/network.ts';
+import { cutPower, startNode } from '../../node/node.ts';
 
 /** Powers off all the nodes at the same time. */
-export async function switchOff({ settings }: Lab, nodes: readonly string[]): Promise<void> {
-  await Promise.all(nodes.map((node) => pullPlug(settings, node)));
+export async function powerOff({ settings }: Lab, nodes: readonly string[]): Promise<void> {
+  await Promise.all(nodes.map((node) => cutPower(settings, node)));
   // The network namespace survives, so the kernel would still respond at the node's address.
-  for (const node of nodes) await plugCable(settings, node, 'down');
+  for (const node of nodes) await setLinkState(settings, node, 'down');
 }
 
 /** Returns once the kubelets are running, whether or not the API is up. */
-export async function switchOn(lab: Lab, nodes: readonly string[], signal?: AbortSignal): Promise<void> {
-  for (const node of nodes) await plugCable(lab.settings, node, 'up');
+export async function powerOn(lab: Lab, nodes: readonly string[], signal?: AbortSignal): Promise<void> {
+  for (const node of nodes) await setLinkState(lab.settings, node, 'up');
   await Promise.all(nodes.map((node) => startNode(lab.settings, node)));
   for (const node of nodes) {
     const runs = async () =>

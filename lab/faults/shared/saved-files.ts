@@ -34,6 +34,6 @@ export async function restoreFiles(lab: Lab, fault: string, node: string): Promi
   if (code !== 0) throw new Error(`${node}: cannot restore the files saved by ${fault}: ${stderr.trim()}`);
 }
 
-export function forget(lab: Lab, fault: string, node: string): void {
+export function deleteSavedFiles(lab: Lab, fault: string, node: string): void {
   rmSync(savedDir(lab, fault, node), { recursive: true, force: true });
 }

@@ -24,9 +24,9 @@ export interface DownloadOptions {
 }
 
 /** A connection that is idle for this long counts as broken. */
-const SILENCE_MS = 30_000;
+const IDLE_TIMEOUT_MS = 30_000;
 /** Limit on consecutive attempts that receive no data. */
-const FRUITLESS_TRIES = 3;
+const MAX_STALLED_ATTEMPTS = 3;
 const REDIRECTS = 5;
 
 /** A failure that is not retryable. */
@@ -54,7 +54,7 @@ export async function download(file: PinnedFile, path: string, options: Download
 }
 
 async function fetchAll(url: string, part: string, options: DownloadOptions): Promise<void> {
-  for (let fruitless = 0; ;) {
+  for (let stalledAttempts = 0; ;) {
     const before = await sizeOf(part);
     try {
       return await fetchRest(url, part, before, options);
@@ -62,8 +62,8 @@ async function fetchAll(url: string, part: string, options: DownloadOptions): Pr
       options.signal?.throwIfAborted();
       if (isDiskFull(error)) await rm(part, { force: true });
       if (error instanceof PermanentFailure || isDiskFull(error)) throw error;
-      fruitless = (await sizeOf(part)) > before ? 0 : fruitless + 1;
-      if (fruitless === FRUITLESS_TRIES) throw new Error(unreachable(url, error), { cause: error });
+      stalledAttempts = (await sizeOf(part)) > before ? 0 : stalledAttempts + 1;
+      if (stalledAttempts === MAX_STALLED_ATTEMPTS) throw new Error(networkErrorMessage(url, error), { cause: error });
     }
   }
 }
@@ -97,13 +97,13 @@ async function request(
   from: number,
   { signal, env = process.env }: DownloadOptions,
 ): Promise<http.IncomingMessage> {
-  let place = new URL(url);
+  let target = new URL(url);
   for (let hop = 0; hop <= REDIRECTS; hop += 1) {
-    const response = await get(place, from, env, signal);
+    const response = await get(target, from, env, signal);
     const { location } = response.headers;
     if (location === undefined || (response.statusCode ?? 0) >= 400) return response;
     response.destroy();
-    place = new URL(location, place);
+    target = new URL(location, target);
   }
   throw new PermanentFailure(`Cannot download ${url}: more than ${REDIRECTS} redirects.`);
 }
@@ -117,17 +117,17 @@ function get(
 ): Promise<http.IncomingMessage> {
   const isHttps = url.protocol === 'https:';
   const send = isHttps ? https.get : http.get;
-  const agent = isHttps ? new https.Agent({ proxyEnv, ca: authorities() }) : new http.Agent({ proxyEnv });
+  const agent = isHttps ? new https.Agent({ proxyEnv, ca: trustedCas() }) : new http.Agent({ proxyEnv });
   const headers = from > 0 ? { range: `bytes=${from}-` } : {};
   return new Promise((resolve, reject) => {
-    const asked = send(url, { agent, headers, signal, timeout: SILENCE_MS }, resolve);
-    asked.on('timeout', () => asked.destroy(new Error(`no data received for ${SILENCE_MS / 1000} s`)));
-    asked.on('error', reject);
+    const outgoing = send(url, { agent, headers, signal, timeout: IDLE_TIMEOUT_MS }, resolve);
+    outgoing.on('timeout', () => outgoing.destroy(new Error(`no data received for ${IDLE_TIMEOUT_MS / 1000} s`)));
+    outgoing.on('error', reject);
   });
 }
 
 /** Node's bundled CAs do not include corporate CAs, which are only in the system trust store. */
-function authorities(): string[] {
+function trustedCas(): string[] {
   return [...getCACertificates('default'), ...getCACertificates('system')];
 }
 
@@ -144,7 +144,7 @@ function progressText(received: number, total: number): string {
   return Number.isNaN(total) ? `${megabytes} MB` : `${megabytes} of ${Math.floor(total / 1e6)} MB`;
 }
 
-function unreachable(url: string, error: unknown): string {
+function networkErrorMessage(url: string, error: unknown): string {
   const why = error instanceof Error ? error.message || error.name : String(error);
   return (
     `Cannot download ${url}: ${why}. Check the network, and HTTPS_PROXY if you use a proxy, ` +

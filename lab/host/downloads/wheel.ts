@@ -52,9 +52,9 @@ export async function unpackWheel(
 
 async function findPip(options: RunOptions): Promise<string[] | undefined> {
   for (const pip of PIPS) {
-    const answer = await run([...pip, '--version'], { ...options, timeoutMs: 30_000 }).catch(() => undefined);
+    const result = await run([...pip, '--version'], { ...options, timeoutMs: 30_000 }).catch(() => undefined);
     options.signal?.throwIfAborted();
-    if (answer?.code === 0) return pip;
+    if (result?.code === 0) return pip;
   }
   return undefined;
 }

@@ -6,7 +6,7 @@ import {
   type Request,
   type Signer,
 } from '../../cluster/certificates/issue.ts';
-import { askQuorumGuard, type Operator, type Sync } from '../context.ts';
+import { checkQuorumGuard, type Operator, type Sync } from '../context.ts';
 import { apply, type DataObject } from '../objects.ts';
 import {
   allCertsKeysOf,
@@ -15,7 +15,7 @@ import {
   mayRenew,
   NODE_CERTIFICATES,
   NOT_AFTER,
-  staleBecause,
+  renewalReason,
 } from '../rules/certificates.ts';
 import { seconds } from '../rules/conditions.ts';
 import { type Content, sharedRevision } from '../rules/revisions.ts';
@@ -39,7 +39,7 @@ const SUBJECTS: Record<Kind, [string, string]> = {
  */
 export const syncCertificates: Sync = async (view, operator) => {
   const { ownStatus, profile } = operator;
-  const guard = askQuorumGuard('certificates', view, operator);
+  const guard = checkQuorumGuard('certificates', view, operator);
   if (guard === undefined) return;
   if (guard !== 'open') {
     const message = `EtcdCertSignerController can't evaluate whether quorum is safe: ${guard.why}`;
@@ -52,20 +52,20 @@ export const syncCertificates: Sync = async (view, operator) => {
     masters: view.masters.map(({ name }) => name),
     hasBundles: view.object('configmap', 'etcd-all-bundles') !== undefined,
   });
-  if (allowed !== true) return sayOnce(operator, allowed);
-  sayOnce(operator, '');
+  if (allowed !== true) return logOnce(operator, allowed);
+  logOnce(operator, '');
   ownStatus.report({ type: TYPE, status: 'False', reason: 'AsExpected' });
   const signers = await ensureSigners(view, operator);
   // Never copy old certificates: once `etcd-all-certs` has all keys again, nothing would be renewed.
   if (await ensureNodeCertificates(view, operator, signers)) await ensureAllCertificates(view, operator);
 };
 
-const said = new WeakMap<Operator, string>();
+const lastLogged = new WeakMap<Operator, string>();
 
 /** Otherwise the same line would be logged every second. */
-function sayOnce(operator: Operator, line: string): void {
-  if (said.get(operator) !== line && line) operator.log(line);
-  said.set(operator, line);
+function logOnce(operator: Operator, line: string): void {
+  if (lastLogged.get(operator) !== line && line) operator.log(line);
+  lastLogged.set(operator, line);
 }
 
 interface Signers {
@@ -100,7 +100,7 @@ async function ensureNodeCertificates(view: View, operator: Operator, signers: S
   const stale = view.masters.flatMap((master) =>
     NODE_CERTIFICATES.flatMap((kind) => {
       const before = view.object('secret', `${kind}-${master.name}`);
-      const reason = staleBecause(before?.metadata.annotations, hostnamesOf(master.address), new Date());
+      const reason = renewalReason(before?.metadata.annotations, hostnamesOf(master.address), new Date());
       return reason === undefined ? [] : [{ kind, master, before, reason }];
     }),
   );

@@ -1,4 +1,4 @@
-import { askQuorumGuard, type Sync } from '../context.ts';
+import { checkQuorumGuard, type Sync } from '../context.ts';
 import { apply } from '../objects.ts';
 import { endpointsOf } from '../rules/members.ts';
 import type { Profile } from '../rules/profiles.ts';
@@ -10,7 +10,7 @@ const TYPE = 'EtcdEndpointsDegraded';
 export const syncEndpoints: Sync = async (view, operator) => {
   const { ownStatus, profile, due, api } = operator;
   const members = operator.liveMembers();
-  const guard = askQuorumGuard('endpoints', view, operator);
+  const guard = checkQuorumGuard('endpoints', view, operator);
   if (members === undefined || guard === undefined) return;
   const degraded = (message: string) =>
     ownStatus.report({ type: TYPE, status: 'True', reason: 'ErrorUpdatingEtcdEndpoints', message });

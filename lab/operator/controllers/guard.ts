@@ -15,10 +15,10 @@ export const syncGuards: Sync = async (view, { api, ownStatus, images }) => {
     const guard = view.pods.find(({ metadata }) => metadata.name === name);
     if (operand.podIp === '' || guard?.metadata.deletionTimestamp) continue;
     if (!guard) await create(api, PODS, guardPod(operand, images.etcdImage));
-    else if (probedBy(guard) !== operand.podIp) await remove(api, `${PODS}/${name}`);
+    else if (probedHostOf(guard) !== operand.podIp) await remove(api, `${PODS}/${name}`);
   }
 };
 
-function probedBy({ spec }: PodObject): string | undefined {
+function probedHostOf({ spec }: PodObject): string | undefined {
   return spec.containers?.[0]?.readinessProbe?.httpGet?.host;
 }

@@ -29,9 +29,9 @@ export const syncInstaller: Sync = async (view, operator) => {
   const before = view.masters.map(
     ({ name }) => ownStatus.nodes().find(({ nodeName }) => nodeName === name) ?? newNodeStatus(name),
   );
-  const turn = nodeToInstall(before, latest, view.operands);
-  const after = turn && (await moveOn(view, operator, turn));
-  const nodes = before.map((node) => (node === turn && after ? after : node));
+  const nextNode = nodeToInstall(before, latest, view.operands);
+  const after = nextNode && (await advance(view, operator, nextNode));
+  const nodes = before.map((node) => (node === nextNode && after ? after : node));
   ownStatus.setNodes(nodes);
   ownStatus.report(
     ...installerConditions(nodes, latest, view.operands),
@@ -40,7 +40,7 @@ export const syncInstaller: Sync = async (view, operator) => {
   );
 };
 
-async function moveOn(view: View, operator: Operator, status: NodeStatus): Promise<NodeStatus> {
+async function advance(view: View, operator: Operator, status: NodeStatus): Promise<NodeStatus> {
   const { ownStatus, record, api } = operator;
   const { nodeName } = status;
   const pod = view.pods.find(({ metadata }) => metadata.name === installerName(status));

@@ -16,7 +16,7 @@ const DEGRADED_MS = 30_000;
 /** ClusterMemberController: adds missing members as learners and promotes them, unless a member is unhealthy. */
 export function memberController(operator: Operator): (view: View) => Promise<void> {
   const { etcd, record, log, ownStatus } = operator;
-  let said = '';
+  let lastLogged = '';
   let refused = { at: 0, why: '' };
   return async (view) => {
     const members = await etcd.members();
@@ -33,7 +33,7 @@ export function memberController(operator: Operator): (view: View) => Promise<vo
       );
       return;
     }
-    if (addition.skip !== said) log((said = addition.skip));
+    if (addition.skip !== lastLogged) log((lastLogged = addition.skip));
     for (const member of anyUnhealthy ? [] : promotableOf(members, machines)) {
       const why = await promote(operator, member);
       if (why !== undefined) refused = { at: Date.now(), why };
@@ -70,8 +70,8 @@ export function removalController(operator: Operator): (view: View) => Promise<v
   let notBefore = 0;
   return async (view) => {
     const now = Date.now();
-    const isAwake = failures > 0 ? now >= notBefore : view.events !== seen || now >= notBefore;
-    if (!isAwake) return;
+    const shouldSync = failures > 0 ? now >= notBefore : view.events !== seen || now >= notBefore;
+    if (!shouldSync) return;
     seen = view.events;
     try {
       await removeOrphans(view, operator);
@@ -101,8 +101,8 @@ async function removeOrphans(view: View, operator: Operator): Promise<void> {
   });
   if (typeof removable === 'string') return log(`removal: ${removable}`);
   for (const member of removable) {
-    const [answer] = await etcd.health([member]);
-    if (answer?.healthy) {
+    const [health] = await etcd.health([member]);
+    if (health?.healthy) {
       throw new Error(
         `cannot remove member: ${member.peerUrls[0]} because it is reported as healthy but its machine and node are gone`,
       );

@@ -1,4 +1,4 @@
-import { askQuorumGuard, type Operator, type Sync } from '../context.ts';
+import { checkQuorumGuard, type Operator, type Sync } from '../context.ts';
 import { apply, type DataObject, pathOf } from '../objects.ts';
 import { syncCondition } from '../rules/conditions.ts';
 import { nextRevision, REVISIONED } from '../rules/revisions.ts';
@@ -15,7 +15,7 @@ const GUARD = 'revision-guard';
  */
 export const syncRevision: Sync = async (view, operator) => {
   const { ownStatus, log, record } = operator;
-  const guard = askQuorumGuard('revision', view, operator);
+  const guard = checkQuorumGuard('revision', view, operator);
   if (guard === undefined) return;
   if (guard !== 'open') {
     operator.due(GUARD, undefined, 0);
@@ -48,6 +48,6 @@ async function createRevision(
     const content = view.object(kind, each)?.data ?? {};
     await apply(api, view.object(kind, copy), { kind, name: copy, data: content });
   }
-  const made = await api.get<DataObject>(pathOf('configmap', name));
-  await apply(api, made, { ...status, annotations: { [READY]: 'true' } });
+  const created = await api.get<DataObject>(pathOf('configmap', name));
+  await apply(api, created, { ...status, annotations: { [READY]: 'true' } });
 }

@@ -12,7 +12,7 @@ import {
   withCondition,
 } from '../rules/conditions.ts';
 import { memberConditions } from '../rules/members.ts';
-import type { Condition, Verdict } from '../rules/types.ts';
+import type { Condition, ReportedCondition } from '../rules/types.ts';
 
 const CLUSTER_OPERATORS = '/apis/config.openshift.io/v1/clusteroperators';
 
@@ -26,16 +26,16 @@ export const syncStatus: Sync = (view, { ownStatus, cache, delays, due }) => {
   );
   const members = cache.now();
   if (members === undefined) return;
-  const said = memberConditions(members);
-  const recovers = isDegraded(ownStatus.conditions()) && !isDegraded(said);
+  const conditions = memberConditions(members);
+  const recovers = isDegraded(ownStatus.conditions()) && !isDegraded(conditions);
   const isDue = due('members-recovered', recovers ? 'yes' : undefined, RECOVERED_MS);
-  if (isDue || !recovers) ownStatus.report(...said);
+  if (isDue || !recovers) ownStatus.report(...conditions);
 };
 
 /** Together with the member cache, this clears EtcdMembersDegraded about 109 s after a removal, as measured. */
 const RECOVERED_MS = 45_000;
 
-function isDegraded(conditions: readonly Verdict[]): boolean {
+function isDegraded(conditions: readonly ReportedCondition[]): boolean {
   return conditions.some(({ type, status }) => type === 'EtcdMembersDegraded' && status === 'True');
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { askQuorumGuard, type Operator, type Sync } from '../context.ts';
+import { checkQuorumGuard, type Operator, type Sync } from '../context.ts';
 import { apply } from '../objects.ts';
 import { etcdPodTemplate } from '../pods/etcd-pod.ts';
 import type { Content } from '../rules/revisions.ts';
@@ -16,7 +16,7 @@ const PODS = join(import.meta.dirname, '../pods');
  */
 export const syncTargetConfig: Sync = async (view, operator) => {
   const { api, ownStatus, profile, images, due } = operator;
-  const guard = askQuorumGuard('pod', view, operator);
+  const guard = checkQuorumGuard('pod', view, operator);
   const endpoints = view.object('configmap', 'etcd-endpoints')?.data;
   if (!endpoints || guard === undefined) return;
   if (guard !== 'open') {

@@ -104,15 +104,15 @@ function etcd(): object {
       { containerPort: 2380, name: 'etcd-peer' },
     ],
     // Local reads, as in the real pod: a ready pod does not imply quorum.
-    startupProbe: { ...serves('readyz'), periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 180 },
-    livenessProbe: { ...serves('healthz'), periodSeconds: 5, timeoutSeconds: 30, failureThreshold: 20 },
-    readinessProbe: { ...serves('readyz'), periodSeconds: 1, timeoutSeconds: 30, failureThreshold: 3 },
+    startupProbe: { ...readyzProbe('readyz'), periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 180 },
+    livenessProbe: { ...readyzProbe('healthz'), periodSeconds: 5, timeoutSeconds: 30, failureThreshold: 20 },
+    readinessProbe: { ...readyzProbe('readyz'), periodSeconds: 1, timeoutSeconds: 30, failureThreshold: 3 },
     resources: { requests: { cpu: '50m', memory: '100Mi' } },
     volumeMounts: Object.values(MOUNTS),
   };
 }
 
-function serves(path: string): object {
+function readyzProbe(path: string): object {
   return { httpGet: { host: '127.0.0.1', port: READYZ_PORT, path, scheme: 'HTTPS' } };
 }
 
@@ -186,10 +186,10 @@ function environment(
 
 /** Fails if the node's address differs from the pod's. No operator condition reports this. */
 function ensureEnvironment(env: object[], { ensureEnv }: Profile): object {
-  const check = (what: string, words: string) => {
+  const check = (what: string, label: string) => {
     const refusal =
       ensureEnv === 'shell'
-        ? `echo "Expected ${words} to be $NODE_IP got $${own(what)}" >&2`
+        ? `echo "Expected ${label} to be $NODE_IP got $${own(what)}" >&2`
         : `text="expected ${own(what)} to be $NODE_IP, got $${own(what)}"; printf 'Error: %s\\n%s\\n' "$text" "$text" >&2`;
     return `[ "$${own(what)}" = "$NODE_IP" ] || { ${refusal}; exit 1; }`;
   };

@@ -21,7 +21,7 @@ export function hostnamesOf(address: string): string[] {
  * Why a node's certificate must be renewed, worded as in the TargetUpdateRequired event; undefined if it is current.
  * The operator reads only its own annotations, so it does not detect a replaced or corrupted certificate.
  */
-export function staleBecause(
+export function renewalReason(
   annotations: Readonly<Record<string, string>> | undefined,
   required: readonly string[],
   now: Date,

@@ -1,4 +1,4 @@
-import type { Condition, Verdict } from './types.ts';
+import type { Condition, ReportedCondition } from './types.ts';
 
 /**
  * Derives the conditions of `ClusterOperator/etcd` from `etcds/cluster`. Degraded becomes True after a delay and False
@@ -9,7 +9,7 @@ export function clusterOperatorConditions(
   conditions: readonly Condition[],
   now: Date,
   inertiaMs: number,
-): Verdict[] {
+): ReportedCondition[] {
   const lasting = (each: Condition) => now.getTime() - Date.parse(each.lastTransitionTime) >= inertiaMs;
   return [
     union('Degraded', conditions, 'True', (each) => lasting(each)),
@@ -25,23 +25,23 @@ function union(
   all: readonly Condition[],
   bad: 'True' | 'False',
   counts: (each: Condition) => boolean = () => true,
-): Verdict {
+): ReportedCondition {
   const parts = all.filter(({ type }) => type.endsWith(suffix));
-  const wrong = parts.filter((each) => each.status === bad && counts(each));
+  const failing = parts.filter((each) => each.status === bad && counts(each));
   const good = bad === 'True' ? 'False' : 'True';
-  const said = (wrong.length > 0 ? wrong : parts).filter(({ message }) => message);
+  const withMessages = (failing.length > 0 ? failing : parts).filter(({ message }) => message);
   return {
     type: suffix,
-    status: wrong.length > 0 ? bad : good,
+    status: failing.length > 0 ? bad : good,
     reason:
-      wrong.length > 0
-        ? wrong.map(({ type, reason }) => reasonOf(type, suffix, reason)).join('::')
+      failing.length > 0
+        ? failing.map(({ type, reason }) => reasonOf(type, suffix, reason)).join('::')
         : 'AsExpected',
-    message: said.map(({ type, message }) => `${type}: ${message}`).join('\n'),
+    message: withMessages.map(({ type, message }) => `${type}: ${message}`).join('\n'),
   };
 }
 
-function upgradeable(all: readonly Condition[]): Verdict {
+function upgradeable(all: readonly Condition[]): ReportedCondition {
   const verdict = union('Upgradeable', all, 'False');
   return verdict.status === 'True' ? { ...verdict, message: 'All is well' } : verdict;
 }

@@ -1,8 +1,8 @@
 import { OVERRIDE } from './quorum-guard.ts';
-import type { Condition, Master, Operand, Verdict } from './types.ts';
+import type { Condition, Master, Operand, ReportedCondition } from './types.ts';
 
 /** Conditions of a healthy cluster that never change in the lab. */
-export const QUIET: readonly Verdict[] = [
+export const CONSTANT_CONDITIONS: readonly ReportedCondition[] = [
   ...[
     'ScriptControllerDegraded',
     'MachineDeletionHooksControllerDegraded',
@@ -12,14 +12,14 @@ export const QUIET: readonly Verdict[] = [
     'DefragControllerDisabled',
     'DefragControllerDegraded',
     'EnvVarControllerDegraded',
-  ].map((type): Verdict => ({ type, status: 'False', reason: 'AsExpected' })),
+  ].map((type): ReportedCondition => ({ type, status: 'False', reason: 'AsExpected' })),
   ...[
     'InstallerControllerDegraded',
     'InstallerPodContainerWaitingDegraded',
     'InstallerPodNetworkingDegraded',
     'ResourceSyncControllerDegraded',
     'ConfigObservationDegraded',
-  ].map((type): Verdict => ({ type, status: 'False' })),
+  ].map((type): ReportedCondition => ({ type, status: 'False' })),
   {
     type: 'EtcdBootstrapMemberRemoved',
     status: 'True',
@@ -43,7 +43,7 @@ export function seconds(time: Date): string {
  * Returns the list with the reported condition merged in. Only a status change updates the transition time, so a
  * condition that has been False for hours may have a new message.
  */
-export function withCondition(list: readonly Condition[], reported: Verdict, now: string): Condition[] {
+export function withCondition(list: readonly Condition[], reported: ReportedCondition, now: string): Condition[] {
   const before = list.find(({ type }) => type === reported.type);
   const lastTransitionTime = before?.status === reported.status ? before.lastTransitionTime : now;
   const after = { ...reported, lastTransitionTime };
@@ -51,14 +51,14 @@ export function withCondition(list: readonly Condition[], reported: Verdict, now
 }
 
 /** What a controller's `WithSyncDegradedOnError` reports. */
-export function syncCondition(controller: string, error: string | undefined): Verdict {
+export function syncCondition(controller: string, error: string | undefined): ReportedCondition {
   const type = `${controller}Degraded`;
   if (error === undefined) return { type, status: 'False', reason: 'AsExpected' };
   return { type, status: 'True', reason: 'SyncError', message: error };
 }
 
 /** An empty object also counts as set: removing only the key leaves upgrades blocked with "setting: []". */
-export function overridesCondition(overrides: unknown): Verdict {
+export function overridesCondition(overrides: unknown): ReportedCondition {
   const type = 'UnsupportedConfigOverridesUpgradeable';
   if (overrides === undefined || overrides === null) {
     return { type, status: 'True', reason: 'NoUnsupportedConfigOverrides' };
@@ -77,7 +77,7 @@ function ownKeyLast(left: string, right: string): number {
 }
 
 /** The real operator uses the reason MasterNodesReady for both statuses. */
-export function nodesCondition(masters: readonly Master[]): Verdict {
+export function nodesCondition(masters: readonly Master[]): ReportedCondition {
   const type = 'NodeControllerDegraded';
   const reason = 'MasterNodesReady';
   const bad = masters.filter(({ ready }) => !ready);
@@ -100,19 +100,19 @@ export function goTime(iso: string): string {
  * Reports failing containers. Init containers are excluded, so no condition shows a failed address check. While
  * containers start, the status is False but the reason is still Error.
  */
-export function staticPodsCondition(operands: readonly Operand[]): Verdict {
+export function staticPodsCondition(operands: readonly Operand[]): ReportedCondition {
   const type = 'StaticPodsDegraded';
-  const isFailing = operands.some(({ troubles }) => troubles.length > 0);
-  const said = operands.flatMap(({ troubles, starting }) => [...troubles, ...starting]);
-  if (said.length === 0) return { type, status: 'False' };
-  return { type, status: isFailing ? 'True' : 'False', reason: 'Error', message: said.join('\n') };
+  const isFailing = operands.some(({ failures }) => failures.length > 0);
+  const messages = operands.flatMap(({ failures, starting }) => [...failures, ...starting]);
+  if (messages.length === 0) return { type, status: 'False' };
+  return { type, status: isFailing ? 'True' : 'False', reason: 'Error', message: messages.join('\n') };
 }
 
 /** In seconds. The real operator checks it only after several leader changes. */
 const SLOWEST_FSYNC = 3;
 
 /** FSyncController: reports slow disks with the real operator's message. */
-export function diskCondition(fsyncSeconds: number): Verdict {
+export function diskCondition(fsyncSeconds: number): ReportedCondition {
   const type = 'FSyncControllerDegraded';
   if (fsyncSeconds <= SLOWEST_FSYNC) return { type, status: 'False', reason: 'AsExpected' };
   const message = `etcd disk metrics exceeded known thresholds:  fsync duration value: ${fsyncSeconds.toFixed(6)}, `;
@@ -123,7 +123,7 @@ export function diskCondition(fsyncSeconds: number): Verdict {
 export function guardCondition(
   masters: readonly Master[],
   operands: readonly Pick<Operand, 'node'>[],
-): Verdict {
+): ReportedCondition {
   const missing = masters.filter(({ name }) => !operands.some(({ node }) => node === name));
   const text = missing.map(({ name }) => `Missing operand on node ${name}`);
   return syncCondition('GuardController', missing.length === 0 ? undefined : text.join('\n'));
@@ -139,7 +139,7 @@ export interface PendingInstaller {
 const PENDING_MS = 5 * 60_000;
 
 /** Depends on `status.startTime`, which only a kubelet writes, so it never becomes True while the kubelet is down. */
-export function pendingInstallerCondition(pending: readonly PendingInstaller[], now: Date): Verdict {
+export function pendingInstallerCondition(pending: readonly PendingInstaller[], now: Date): ReportedCondition {
   const type = 'InstallerPodPendingDegraded';
   const late = pending.filter(
     ({ startedAt }) => startedAt !== undefined && now.getTime() - Date.parse(startedAt) > PENDING_MS,
@@ -168,10 +168,10 @@ export function missingPodCondition(
   installed: readonly Installed[],
   operands: readonly Operand[],
   now: Date,
-): Verdict {
+): ReportedCondition {
   const missing = installed.filter(({ node, revision, finishedAt }) => {
-    const isThere = operands.some((operand) => operand.node === node && operand.revision >= revision);
-    return !isThere && now.getTime() - Date.parse(finishedAt) > SHOW_UP_MS;
+    const hasPod = operands.some((operand) => operand.node === node && operand.revision >= revision);
+    return !hasPod && now.getTime() - Date.parse(finishedAt) > SHOW_UP_MS;
   });
   const text = missing.map(
     ({ node, revision }) =>

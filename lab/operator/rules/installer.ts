@@ -1,4 +1,4 @@
-import type { NodeStatus, Operand, Verdict } from './types.ts';
+import type { NodeStatus, Operand, ReportedCondition } from './types.ts';
 
 /** State of the installer pod for a node's target revision. */
 export type InstallerState = 'absent' | 'running' | 'succeeded' | 'failed';
@@ -74,7 +74,7 @@ export function installerConditions(
   statuses: readonly NodeStatus[],
   latest: number,
   operands: readonly Operand[],
-): Verdict[] {
+): ReportedCondition[] {
   const where = revisionsText(statuses, latest);
   const behind = statuses.filter(({ currentRevision }) => currentRevision !== latest);
   const active = statuses.filter(({ currentRevision }) => currentRevision > 0).length;

@@ -5,11 +5,11 @@ import {
   type Master,
   type Member,
   type MemberHealth,
-  type Verdict,
+  type ReportedCondition,
 } from './types.ts';
 
 /** EtcdMembersAvailable, EtcdMembersDegraded, EtcdMembersProgressing and the controller's own condition. */
-export function memberConditions(members: readonly MemberHealth[] | string): Verdict[] {
+export function memberConditions(members: readonly MemberHealth[] | string): ReportedCondition[] {
   // Without quorum, listing members times out, so the other conditions keep their values and NoQuorum rarely appears.
   if (typeof members === 'string') {
     return [verdict('EtcdMembersControllerDegraded', 'True', 'ErrorUpdatingReportEtcdMembers', members)];
@@ -83,6 +83,6 @@ export function endpointsOf(
   return Object.fromEntries(masters.map(({ name, address }) => [name, address]));
 }
 
-function verdict(type: string, status: Verdict['status'], reason: string, message: string): Verdict {
+function verdict(type: string, status: ReportedCondition['status'], reason: string, message: string): ReportedCondition {
   return { type, status, reason, message };
 }

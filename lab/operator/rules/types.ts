@@ -58,7 +58,7 @@ export interface Condition {
 }
 
 /** A condition without its transition time. */
-export type Verdict = Omit<Condition, 'lastTransitionTime'>;
+export type ReportedCondition = Omit<Condition, 'lastTransitionTime'>;
 
 /** An etcd static pod, as described by its mirror pod. */
 export interface Operand {
@@ -70,7 +70,7 @@ export interface Operand {
   /** The `etcd` container is running but not ready: it is waiting to be added, or is catching up. */
   etcdRunsNotReady: boolean;
   /** Messages for failing containers, excluding init containers, worded as in the operator's condition. */
-  troubles: readonly string[];
+  failures: readonly string[];
   /** Messages for containers that are running but not ready yet. */
   starting: readonly string[];
 }

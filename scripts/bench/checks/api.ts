@@ -22,10 +22,10 @@ const server = createServer({ cert: pem, key }, async (request, response) => {
   const { method = '', url = '' } = request;
   const body = await textOf(request);
   calls.push({ method, url, body });
-  const answer = method === 'GET' ? objectAt(url) : reviewed;
-  response.writeHead(answer ? 200 : 404, { 'content-type': 'application/json' });
+  const result = method === 'GET' ? objectAt(url) : reviewed;
+  response.writeHead(result ? 200 : 404, { 'content-type': 'application/json' });
   response.end(
-    JSON.stringify(answer ?? { kind: 'Status', status: 'Failure', code: 404, reason: 'NotFound' }),
+    JSON.stringify(result ?? { kind: 'Status', status: 'Failure', code: 404, reason: 'NotFound' }),
   );
 });
 server.listen(0, '127.0.0.1');

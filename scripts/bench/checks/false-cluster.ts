@@ -86,7 +86,7 @@ const objects: Record<string, (name: string) => object | undefined> = {
 };
 
 /** The output of `observe-kubelet.sh` on a master whose kubelet has its own certificate. */
-export async function wordsOf(node: string): Promise<Record<string, string>> {
+export async function kubeletScriptOutput(node: string): Promise<Record<string, string>> {
   const username = `system:node:${node}`;
   const notAfter = new Date(Date.now() + 30 * 86_400_000);
   const { pem } = await certificate(`O=system:nodes, CN=${username}`, { notAfter });

@@ -8,17 +8,17 @@ import { stringify } from 'yaml';
 import { startTemporalServer } from '../../../lab/temporal/server.ts';
 import { type HealthCheckResult, healthCheckScheduleId, runbookQueue } from '../../../workflows/messages.ts';
 import type { Call } from './api.ts';
-import { masters, wordsOf } from './false-cluster.ts';
+import { masters, kubeletScriptOutput } from './false-cluster.ts';
 
 export const CLUSTERS = 20;
 
 /** Starts a Temporal server, one worker and the fake API server, each in its own process on loopback. */
-export async function openStage(binary: string) {
+export async function openEnvironment(binary: string) {
   const directory = await mkdtemp(join(tmpdir(), 'cpr-checks-'));
   await using opened = new AsyncDisposableStack();
   opened.defer(() => rm(directory, { recursive: true, force: true }));
   const api = await startApi();
-  opened.defer(() => end(api.process));
+  opened.defer(() => killChild(api.process));
   const temporal = await startTemporalServer({ binary, dbFile: join(directory, 'runs.db'), durable: false });
   opened.defer(() => temporal.stop());
   const connection = await Connection.connect({ address: temporal.address });
@@ -29,8 +29,8 @@ export async function openStage(binary: string) {
     inventory,
     join(directory, 'ssh.sh'),
   ]);
-  opened.defer(() => end(worker));
-  await answer(worker);
+  opened.defer(() => killChild(worker));
+  await nextMessage(worker);
   const client = new Client({ connection });
   const look = (number: number): Promise<HealthCheckResult> => {
     const cluster = clusterNamed(number % CLUSTERS);
@@ -57,19 +57,19 @@ export interface Api {
 
 async function startApi(): Promise<Api> {
   const child = fork(join(import.meta.dirname, 'api.ts'));
-  const place = (await answer(child)) as Pick<Api, 'url' | 'ca'>;
+  const place = (await nextMessage(child)) as Pick<Api, 'url' | 'ca'>;
   return {
     process: child,
     ...place,
     calls: async () => {
-      const said = answer(child);
+      const reply = nextMessage(child);
       child.send('calls');
-      return (await said) as Call[];
+      return (await reply) as Call[];
     },
   };
 }
 
-async function answer(child: ChildProcess): Promise<unknown> {
+async function nextMessage(child: ChildProcess): Promise<unknown> {
   const ended = new AbortController();
   const failed = once(child, 'exit', { signal: ended.signal }).then(([code]) => {
     throw new Error(`${child.spawnargs.at(2)} exited with code ${code}`);
@@ -84,7 +84,7 @@ async function answer(child: ChildProcess): Promise<unknown> {
   }
 }
 
-async function end(child: ChildProcess): Promise<void> {
+async function killChild(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = once(child, 'exit');
   child.kill('SIGKILL');
@@ -97,8 +97,8 @@ async function writeClusters(directory: string, { url, ca }: Api): Promise<strin
   await cp(join(import.meta.dirname, 'ssh.sh'), ssh);
   await chmod(ssh, 0o700);
   for (const node of Object.keys(masters)) {
-    const { nodeTime: _, ...words } = await wordsOf(node);
-    const pairs = Object.entries(words).map(([key, value]) => `${key}=${value}\0`);
+    const { nodeTime: _, ...output } = await kubeletScriptOutput(node);
+    const pairs = Object.entries(output).map(([key, value]) => `${key}=${value}\0`);
     await writeFile(join(directory, `observe-kubelet.${node}`), pairs.join(''));
   }
   const clusters: Record<string, object> = {};

@@ -1,4 +1,4 @@
-import { createNodeLane } from '../../../activities/connections/node/node-lane.ts';
+import { createSshTransport } from '../../../activities/connections/node/node-lane.ts';
 import { createClusterActivities } from '../../../activities/index.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
@@ -18,7 +18,7 @@ await runWorker({
     ...createActivities(inventory),
     ...createClusterActivities(
       (name) => clusters[name],
-      (cluster) => createNodeLane(cluster, { ssh }),
+      (cluster) => createSshTransport(cluster, { ssh }),
     ),
   },
   logger: createLogger({ level: 'error', destination: 2 }),

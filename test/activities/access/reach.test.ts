@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { checkReach } from '../../../activities/access/reach.ts';
+import { checkClusterAccess } from '../../../activities/access/reach.ts';
 import type { ClusterConnection } from '../../../activities/connections/cluster.ts';
 import type { Check } from '../../../domain/check.ts';
 import { type FakeAnswer, fakeApi, type FakeCall, refused } from '../support/fakes/api.ts';
@@ -40,7 +40,7 @@ async function check(t: TestContext, change: (site: Site) => void = () => {}): P
   const asRoot = `export CPR_BIN='${node.root}/bin'\nexec bash -s`;
   writeFileSync(ssh, `#!/bin/bash\n${site.ssh ?? asRoot}\n`, { mode: 0o755 });
   const signal = AbortSignal.timeout(60_000);
-  return checkReach({ cluster: site.cluster, lane: node.lane, signal }, { ssh });
+  return checkClusterAccess({ cluster: site.cluster, transport: node.transport, signal }, { ssh });
 }
 
 function answerTo({ allows }: Site, { path, body }: FakeCall): FakeAnswer {
@@ -135,7 +135,7 @@ Host key verification failed.' >&2; exit 255`,
     assert.equal(checks[0]?.state, 'good');
     const broken = await check(t, ({ cluster, node }) => {
       cluster.nodeAccess = 'pod';
-      node.lane.run = () => Promise.reject(new Error('no image'));
+      node.transport.run = () => Promise.reject(new Error('no image'));
     });
     assert.deepEqual(
       [broken[0]?.sentence, broken[0]?.remedy],

@@ -34,14 +34,14 @@ async function look(
   token = apiToken,
 ) {
   const api = await fakeApi(t, openshift(change), { tokens: [token] });
-  const { lane, looks } = wellMasters(words);
+  const { transport, looks } = wellMasters(words);
   const address = { address: '192.0.2.1' };
   const cluster = {
     ...clusterWith('master-0', api.kubeconfig),
     masters: Object.fromEntries(masters.map((name) => [name, address])),
   };
   const { signal } = new AbortController();
-  const seen = await observeControlPlane(cluster, lane, signal, { briefIfWell });
+  const seen = await observeControlPlane(cluster, transport, signal, { briefIfWell });
   const reads = api.calls.filter(({ method }) => method === 'GET');
   const asked = reads.map(({ path, query, asTable }) => `${path}?${query.toString()} ${asTable}`);
   return { seen, calls: api.calls, asked, looks, findings: diagnose(seen, nothingOpen) };
@@ -130,9 +130,9 @@ describe('a look at a healthy cluster', { concurrency: 4 }, () => {
 
 it('two looks in a row share their connections, and a new kubeconfig counts at once', async (t) => {
   const [api, other] = await Promise.all([fakeApi(t, openshift()), fakeApi(t, openshift())]);
-  const { lane } = wellMasters();
+  const { transport } = wellMasters();
   const { signal } = new AbortController();
-  const lookOnce = () => observeControlPlane(clusterWith('master-0', api.kubeconfig), lane, signal);
+  const lookOnce = () => observeControlPlane(clusterWith('master-0', api.kubeconfig), transport, signal);
   await lookOnce();
   const first = api.connections();
   await lookOnce();

@@ -3,7 +3,7 @@ import { utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { newestSnapshot } from '../../../activities/cluster/newest-snapshot.ts';
-import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { fakeNode } from '../support/fakes/node.ts';
 
@@ -17,7 +17,7 @@ async function valueOf(...looks: object[]) {
 describe('the newest snapshot of etcd', { concurrency: 4 }, () => {
   it('is found where the platform and where we keep them, and an empty file is none', async (t) => {
     const node = fakeNode(t);
-    const look = () => lookAtNode(node.lane, 'master-1', {});
+    const look = () => observeNode(node.transport, 'master-1', {});
     assert.equal((await look()).snapshot, 'none');
     const snapshots = {
       'home/core/assets/backup/snapshot_2026-11-20_081502.db': '2026-11-20T08:15:02Z',

@@ -8,7 +8,7 @@ import { clusterWith } from '../support/fakes/node.ts';
 import { healthyWords, stubLane } from '../support/stub-lane.ts';
 
 const { signal } = new AbortController();
-const lane = stubLane(async ({ node }) => healthyWords({ nodeName: node }));
+const transport = stubLane(async ({ node }) => healthyWords({ nodeName: node }));
 const now = () => ago(0);
 
 function ago(seconds: number): string {
@@ -60,14 +60,14 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
       t,
       healthy(({ path }) => (path.endsWith('/certificatesigningrequests') ? { body: { items } } : undefined)),
     );
-    const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), lane, signal);
+    const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal);
     assert.deepEqual(seen.csrs.known && seen.csrs.value.map(({ name }) => name), ['own']);
     assert.equal(seen.otherCsrs, 60);
   });
 
   it('finds everything within its budget, and contains no secret', async (t) => {
     const api = await fakeApi(t, healthy());
-    const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), lane, signal);
+    const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal);
     assert.ok(seen.api.known);
     const { clockAheadMs, ...endpoint } = seen.api.value;
     assert.deepEqual(endpoint, { server: api.server, version: 'v1.34.4' });
@@ -104,7 +104,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
 
   it('gives a reason for everything when the cluster does not answer', async (t) => {
     const api = await fakeApi(t, () => refused(503, 'starting'));
-    const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), lane, signal);
+    const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal);
     for (const reading of [seen.api, seen.csrs, seen.signer, seen.bootstrapSecret, seen.masters[0]?.node]) {
       assert.equal(reading?.known, false);
       assert.match(reading && !reading.known ? reading.why : '', /503 starting/);
@@ -115,7 +115,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
   });
 
   it('without a usable kubeconfig still sees the nodes', async () => {
-    const seen = await observeControlPlane(clusterWith('master-1', '/nonexistent'), lane, signal);
+    const seen = await observeControlPlane(clusterWith('master-1', '/nonexistent'), transport, signal);
     assert.match(!seen.api.known ? seen.api.why : '', /kubeconfig \/nonexistent/);
     assert.equal(seen.masters[0]?.kubelet.known, true);
   });
@@ -154,7 +154,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
       t,
       healthy(({ path }) => (path.includes('/secrets/') ? refused(403, 'secrets is forbidden') : undefined)),
     );
-    const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), lane, signal);
+    const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal);
     assert.match(!seen.bootstrapSecret.known ? seen.bootstrapSecret.why : '', /secrets is forbidden/);
     assert.equal(seen.csrs.known, true);
   });
@@ -174,7 +174,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
           path.endsWith('/kube-controller-manager') ? { body: { spec: spec() } } : undefined,
         ),
       );
-      const { signer } = await observeControlPlane(clusterWith('master-1', api.kubeconfig), lane, signal);
+      const { signer } = await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal);
       assert.equal(signer.known && signer.value.alive, alive);
     });
   }
@@ -182,7 +182,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
   it('ends when it is told to', async (t) => {
     const api = await fakeApi(t, () => 'hang');
     const abort = new AbortController();
-    const looking = observeControlPlane(clusterWith('master-1', api.kubeconfig), lane, abort.signal);
+    const looking = observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, abort.signal);
     setImmediate(() => abort.abort(new Error('cancelled')));
     await assert.rejects(looking, /cancelled/);
   });

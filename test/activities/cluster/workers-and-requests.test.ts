@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseWaiting, parseWorkers } from '../../../activities/cluster/parse-objects.ts';
+import { parsePendingCsrs, parseWorkers } from '../../../activities/cluster/parse-objects.ts';
 import type { CsrObject } from '../../../activities/connections/objects/objects.ts';
 import { bootstrapRequester, clientSigner, servingSigner } from '../../../domain/cluster/kubelet/names.ts';
 import { certificateRequest } from '../support/certificates.ts';
@@ -13,7 +13,7 @@ const serving: CsrObject = {
 
 describe('requests that wait for approval', () => {
   it('of a master’s serving certificate are seen: without it `oc logs` and `oc exec` fail there', () => {
-    assert.deepEqual(parseWaiting([serving]), [
+    assert.deepEqual(parsePendingCsrs([serving]), [
       {
         name: 'csr-mk586',
         kind: 'serving',
@@ -27,16 +27,16 @@ describe('requests that wait for approval', () => {
   it('for a client certificate name their node in the subject alone', async () => {
     const request = await certificateRequest('O=system:nodes, CN=system:node:worker-7');
     const spec = { signerName: clientSigner, username: bootstrapRequester, request };
-    const [seen] = parseWaiting([{ metadata: { name: 'csr-1' }, spec }]);
+    const [seen] = parsePendingCsrs([{ metadata: { name: 'csr-1' }, spec }]);
     assert.deepEqual([seen?.kind, seen?.node], ['client', 'worker-7']);
-    const [unread] = parseWaiting([{ metadata: { name: 'csr-1' }, spec: { ...spec, request: '' } }]);
+    const [unread] = parsePendingCsrs([{ metadata: { name: 'csr-1' }, spec: { ...spec, request: '' } }]);
     assert.equal(unread && 'node' in unread, false, 'no node is guessed');
   });
 
   it('are neither decided ones, nor those of other signers, nor empty objects', () => {
     const approved = { ...serving, status: { conditions: [{ type: 'Approved' }] } };
     const other = { ...serving, spec: { signerName: 'example.com/own' } };
-    assert.deepEqual(parseWaiting([approved, other, {}]), []);
+    assert.deepEqual(parsePendingCsrs([approved, other, {}]), []);
   });
 });
 

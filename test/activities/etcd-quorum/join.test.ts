@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { NodeLane } from '../../../activities/connections/node/lane.ts';
+import type { NodeTransport } from '../../../activities/connections/node/lane.ts';
 import { admitNext } from '../../../activities/etcd-quorum/admit.ts';
 import { noteLoss } from '../../../activities/etcd-quorum/note-loss.ts';
 import { parseHost } from '../../../activities/etcd/parse/host.ts';
@@ -12,9 +12,9 @@ import { stubLane } from '../support/stub-lane.ts';
 import { manifest, preparedMaster } from './master.ts';
 
 const { pins } = quorumPlan(surveyed('runs', 'lost', 'lost'));
-const handsWith = (lane: NodeLane) => ({
+const handsWith = (transport: NodeTransport) => ({
   cluster: clusterWith('master-1'),
-  lane,
+  transport,
   pins,
   signal: new AbortController().signal,
 });
@@ -58,12 +58,12 @@ describe('a master that joins a restored cluster', { concurrency: 3 }, () => {
       [raisedTo + 5, undefined],
     ] as const) {
       const calls = new Set<string>();
-      const lane = stubLane(async (call) => {
+      const transport = stubLane(async (call) => {
         calls.add([call.script, ...call.args!].join(' '));
-        if (call.script === 'survey-etcd.sh') return master.lane.run(call);
+        if (call.script === 'survey-etcd.sh') return master.transport.run(call);
         return { members, operatorLease: String(renewedAt), podRevisions: 'master-0 4 0\nmaster-1 3 4' };
       });
-      assert.equal((await admitNext(handsWith(lane), ['master-1'])).operatorInactive, inactive);
+      assert.equal((await admitNext(handsWith(transport), ['master-1'])).operatorInactive, inactive);
       assert.equal(calls.has('wake-control-plane.sh master-2'), inactive === true);
       assert.ok(calls.has('release-etcd.sh master-1 3 4'));
     }
@@ -74,9 +74,9 @@ it('the list of lost changes says so if the audit logs do not reach back to the 
   const master = preparedMaster(t);
   master.write('var/log/kube-apiserver/audit.log', '{"stageTimestamp":"2026-11-22T08:30:00.000000Z"}\n');
   assert.match(
-    (await noteLoss(handsWith(master.lane))).sentence,
+    (await noteLoss(handsWith(master.transport))).sentence,
     /incomplete: the audit logs begin on master-1 at 2026-11-22 08:30:00/,
   );
   master.write('var/log/kube-apiserver/audit-1.log', '{"stageTimestamp":"2026-11-22T07:00:00.000000Z"}\n');
-  assert.doesNotMatch((await noteLoss(handsWith(master.lane))).sentence, /incomplete/);
+  assert.doesNotMatch((await noteLoss(handsWith(master.transport))).sentence, /incomplete/);
 });

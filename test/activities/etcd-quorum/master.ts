@@ -1,5 +1,5 @@
 import type { TestContext } from 'node:test';
-import { surveyMaster } from '../../../activities/etcd-quorum/survey.ts';
+import { inspectMaster } from '../../../activities/etcd-quorum/survey.ts';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import { entry, logOf } from '../support/etcd-files.ts';
 import { clusterWith, fakeNode } from '../support/fakes/node.ts';
@@ -11,20 +11,20 @@ export const aside = 'var/lib/etcd-quarantine-run';
 /** A master with old data of cluster `a1`, and with restored data that the run has prepared. */
 export function preparedMaster(t: TestContext) {
   const node = fakeNode(t);
-  const { lane } = node;
+  const { transport } = node;
   const shell = (text = '') =>
     node.write('fake/die', `[ "$0" = bash ] || return 0\nss() { :; }\ncurl() { return 7; }\n${text}\n`);
   shell();
   node.write(`${member}/snap/db`, 'old');
   node.write(`${member}/wal/0.wal`, logOf('a1', entry(2, 5)));
   node.write(`${aside}/restored/member/snap/db`, 'restored');
-  const reach = { cluster: clusterWith('master-1'), lane, signal: t.signal };
+  const reach = { cluster: clusterWith('master-1'), transport, signal: t.signal };
   return {
     ...node,
     /** Runs before each script. */
     shell,
     run: ([script, ...args]: readonly [NodeScriptName, ...string[]]) =>
-      lane.run({ node: 'master-1', script, runId: 'run', args: ['master-1', ...args] }),
-    survey: () => surveyMaster(reach, 'master-1', { scope: 'all', runId: 'observe' }),
+      transport.run({ node: 'master-1', script, runId: 'run', args: ['master-1', ...args] }),
+    survey: () => inspectMaster(reach, 'master-1', { scope: 'all', runId: 'observe' }),
   };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { compactEtcd, proveObjectsFit } from '../../../activities/etcd-space/history.ts';
+import { compactEtcd, verifyObjectsFit } from '../../../activities/etcd-space/history.ts';
 import { defragmentNext, disarmNoSpace } from '../../../activities/etcd-space/space.ts';
 import { failure } from '../../../activities/failure.ts';
 import { fails } from '../support/failures.ts';
@@ -52,7 +52,7 @@ describe('what is left without history', { concurrency }, () => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 900);
     assert.match(
-      (await proveObjectsFit(reach, pins)).sentence,
+      (await verifyObjectsFit(reach, pins)).sentence,
       /900 MiB are in use, and the quota is 2.0 GiB/,
     );
   });
@@ -76,7 +76,7 @@ describe('what is left without history', { concurrency }, () => {
       for (const [key, page] of Object.entries(pages))
         masters.of(name).write(`fake/space/pages/${key}`, JSON.stringify(page));
     await assert.rejects(
-      proveObjectsFit(reach, pins),
+      verifyObjectsFit(reach, pins),
       fails('LiveObjectsFill', /configmaps \(2 objects, 0 MiB\) and apps.example.org\/widgets \(1 object/),
     );
   });
@@ -85,11 +85,11 @@ describe('what is left without history', { concurrency }, () => {
 describe('objects that fill it and cannot be weighed', { concurrency }, () => {
   it('are for people to delete all the same', async (t) => {
     const { reach } = fullEtcd(t);
-    const run: typeof reach.lane.run = (call) =>
+    const run: typeof reach.transport.run = (call) =>
       call.args?.includes('objects')
         ? Promise.reject(failure('OutcomeUnknown', 'its member does not list its objects'))
-        : reach.lane.run(call);
-    const proof = proveObjectsFit({ ...reach, lane: { ...reach.lane, run } }, pins);
+        : reach.transport.run(call);
+    const proof = verifyObjectsFit({ ...reach, transport: { ...reach.transport, run } }, pins);
     await assert.rejects(proof, fails('LiveObjectsFill', /could not be learnt: its member does not list/));
   });
 });
@@ -132,7 +132,7 @@ describe('defragmenting', { concurrency }, () => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 300);
     masters.of('master-2').write('fake/full', '');
-    await assert.rejects(proveObjectsFit(reach, pins), fails('PreconditionFailed', /master-2 has .* free/));
+    await assert.rejects(verifyObjectsFit(reach, pins), fails('PreconditionFailed', /master-2 has .* free/));
   });
 
   it('begins with none while another member does not answer', async (t) => {

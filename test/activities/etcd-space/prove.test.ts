@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { NodeScriptCall } from '../../../activities/connections/node/lane.ts';
-import { proveSpace } from '../../../activities/etcd-space/prove.ts';
+import { verifySpace } from '../../../activities/etcd-space/prove.ts';
 import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
 import { fails } from '../support/failures.ts';
 import { fakeApi, refused } from '../support/fakes/api.ts';
@@ -31,18 +31,18 @@ async function roomyEtcd(
   });
   const run = async (call: NodeScriptCall) => {
     if (writes && ++asked === 4) masters.tell('revision', '4712');
-    if (call.script !== 'hash-etcd.sh') return await masters.lane.run(call);
+    if (call.script !== 'hash-etcd.sh') return await masters.transport.run(call);
     const id = decimalId(memberIds[call.node] ?? '');
     return { hash: hashWords(id, call.args?.[1] ?? '', hashOf(call.node)) };
   };
   const cluster = { ...reach.cluster, api: { kubeconfig: api.kubeconfig } };
-  return { masters, reach: { ...reach, cluster, lane: { ...masters.lane, run } } };
+  return { masters, reach: { ...reach, cluster, transport: { ...masters.transport, run } } };
 }
 
 describe('the proof that etcd has space', { concurrency: 2 }, () => {
   it('is a committed write, files below their quota, no alarm, and the same data everywhere', async (t) => {
     const { reach } = await roomyEtcd(t);
-    const { proofs, outlook } = await proveSpace(reach, pins, times);
+    const { proofs, outlook } = await verifySpace(reach, pins, times);
     assert.equal(proofs.length, 4);
     assert.match(proofs.join('\n'), /from 4711 to 4712/);
     assert.match(proofs.join('\n'), /hash 77 at revision 4712/);
@@ -52,7 +52,7 @@ describe('the proof that etcd has space', { concurrency: 2 }, () => {
   it('fails while nobody writes', async (t) => {
     const { reach } = await roomyEtcd(t, { writes: false });
     await assert.rejects(
-      proveSpace(reach, pins, times),
+      verifySpace(reach, pins, times),
       fails('NotYetHealthy', /no write since revision 4711/),
     );
   });
@@ -62,7 +62,7 @@ describe('the proof that etcd has space', { concurrency: 2 }, () => {
     masters.tell('alarm', decimalId(memberIds['master-2'] ?? ''));
     masters.of('master-2').write('fake/space/file', String(3000 * mebibyte));
     await assert.rejects(
-      proveSpace(reach, pins, times),
+      verifySpace(reach, pins, times),
       fails('NotYetHealthy', /lists the alarm NOSPACE.*master-2 is over its quota/),
     );
   });
@@ -70,7 +70,7 @@ describe('the proof that etcd has space', { concurrency: 2 }, () => {
   it('fails when a member has other data', async (t) => {
     const { reach } = await roomyEtcd(t, { hashOf: (node) => (node === 'master-2' ? '78' : '77') });
     await assert.rejects(
-      proveSpace(reach, pins, times),
+      verifySpace(reach, pins, times),
       fails('NotYetHealthy', /data differs at revision 4712/),
     );
   });

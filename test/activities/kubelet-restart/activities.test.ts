@@ -37,12 +37,12 @@ async function clusterOf(
   });
   const cluster: ClusterConnection = { ...clusterWith('master-0', api.kubeconfig), masters };
   const called: NodeScriptCall[] = [];
-  const lane = stubLane((call) => {
+  const transport = stubLane((call) => {
     called.push(call);
     return answer(call);
   });
-  const access = { inventory: () => cluster, laneOf: () => lane };
-  return { access, reach: { cluster, lane, signal }, called };
+  const access = { inventory: () => cluster, transportOf: () => transport };
+  return { access, reach: { cluster, transport, signal }, called };
 }
 
 describe('a look at kubelets', () => {

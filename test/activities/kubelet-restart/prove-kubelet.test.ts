@@ -22,7 +22,7 @@ async function proved(
     return { body: { metadata: { name: node }, status: { conditions: [{ type: 'Ready', status: ready }] } } };
   });
   const { signal } = new AbortController();
-  const reach = { cluster: clusterWith(master, api.kubeconfig), lane: on.lane, signal };
+  const reach = { cluster: clusterWith(master, api.kubeconfig), transport: on.transport, signal };
   const input = { cluster: 'fake', node, runId: 'kr-1', soakMs: 0, timeoutMs: 1 };
   return { on, result: proveKubeletServes(reach, input) };
 }

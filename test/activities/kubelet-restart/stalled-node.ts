@@ -70,7 +70,7 @@ export async function stalledNode(
   const on: StalledNode = {
     ...fake,
     run: (script, ...args) =>
-      fake.lane.run({ node, script, runId: 'kr-1', args: [node, ...args], timeoutMs: 30_000 }),
+      fake.transport.run({ node, script, runId: 'kr-1', args: [node, ...args], timeoutMs: 30_000 }),
     set: (unit, properties) => {
       units[unit] = { ...units[unit], ...properties };
       const lines = Object.entries(units[unit]).map(([key, value]) => `${key}=${value}\n`);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, it, type TestContext } from 'node:test';
-import type { NodeLane } from '../../../activities/connections/node/lane.ts';
+import type { NodeTransport } from '../../../activities/connections/node/lane.ts';
 import { isFailure } from '../../../activities/failure.ts';
 import { backUpKubelet } from '../../../activities/kubelet/back-up.ts';
 import { claimsOf } from '../../../activities/kubelet/bootstrap-file.ts';
@@ -9,7 +9,7 @@ import {
   installBootstrapCredential,
   installDurableBootstrap,
 } from '../../../activities/kubelet/install-bootstrap.ts';
-import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import { bootstrapRequester } from '../../../domain/cluster/kubelet/names.ts';
 import { token } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
@@ -37,7 +37,7 @@ async function world(t: TestContext, accepts = true): Promise<World> {
   const cluster = await fakeCluster(t);
   const node = fakeNode(t);
   const expected = hashOf(node.read(file));
-  await backUpKubelet({ cluster: cluster.connection, lane: node.lane, signal }, ref);
+  await backUpKubelet({ cluster: cluster.connection, transport: node.transport, signal }, ref);
   cluster.interfere = ({ path }) => {
     // The next token is known to the node's API as soon as it is given out.
     if (accepts && path.endsWith('/token'))
@@ -50,11 +50,11 @@ async function world(t: TestContext, accepts = true): Promise<World> {
 
 function install({ cluster, node, expected }: World, change = {}) {
   const input = { ...pins, expectedBootstrapSha256: expected, ...change };
-  return installBootstrapCredential({ cluster: cluster.connection, lane: node.lane, signal }, input);
+  return installBootstrapCredential({ cluster: cluster.connection, transport: node.transport, signal }, input);
 }
 
 function graduate({ cluster, node }: World) {
-  return installDurableBootstrap({ cluster: cluster.connection, lane: node.lane, signal }, pins);
+  return installDurableBootstrap({ cluster: cluster.connection, transport: node.transport, signal }, pins);
 }
 
 describe('installBootstrapCredential', { concurrency: 4 }, () => {
@@ -103,14 +103,14 @@ const goodUntilThen = {
   bootstrapCaSha256: hashOf(nodeCa),
 };
 
-function nodeSaying(said: Record<string, string>): { lane: NodeLane; written: string[] } {
+function nodeSaying(said: Record<string, string>): { transport: NodeTransport; written: string[] } {
   const written: string[] = [];
-  const lane = stubLane(async ({ script, input = '' }) => {
+  const transport = stubLane(async ({ script, input = '' }) => {
     if (script === 'read-bootstrap.sh') return { ...incident, ...said };
     written.push(input);
     return { sha256: hashOf(input), changed: 'yes' };
   });
-  return { lane, written };
+  return { transport, written };
 }
 
 describe('what is found on the node decides', { concurrency: 4 }, () => {
@@ -157,9 +157,9 @@ describe('what is found on the node decides', { concurrency: 4 }, () => {
   for (const { name, said, type, minted } of cases) {
     it(name, async (t) => {
       const cluster = await fakeCluster(t);
-      const { lane, written } = nodeSaying(said);
+      const { transport, written } = nodeSaying(said);
       const input = { ...pins, expectedBootstrapSha256: incident.sha256 };
-      const installing = installBootstrapCredential({ cluster: cluster.connection, lane, signal }, input);
+      const installing = installBootstrapCredential({ cluster: cluster.connection, transport, signal }, input);
       if (type === undefined) assert.equal((await installing).changed, true);
       else await assert.rejects(installing, fails(type));
       assert.equal(cluster.minted.length, minted);
@@ -171,9 +171,9 @@ describe('what is found on the node decides', { concurrency: 4 }, () => {
 describe('what is given out by the API decides', { concurrency: 4 }, () => {
   it('a token whose answer was lost is made again', async (t) => {
     const cluster = await fakeCluster(t);
-    const { lane, written } = nodeSaying({});
+    const { transport, written } = nodeSaying({});
     const input = { ...pins, expectedBootstrapSha256: incident.sha256 };
-    const attempt = () => installBootstrapCredential({ cluster: cluster.connection, lane, signal }, input);
+    const attempt = () => installBootstrapCredential({ cluster: cluster.connection, transport, signal }, input);
     cluster.interfere = ({ path }) => (path.endsWith('/token') ? 'after' : undefined);
     await assert.rejects(attempt(), fails('ApiUnreachable'));
     cluster.interfere = () => undefined;
@@ -184,12 +184,12 @@ describe('what is given out by the API decides', { concurrency: 4 }, () => {
 
   it('a secret is not used when its token expires or is somebody else’s', async (t) => {
     const cluster = await fakeCluster(t);
-    const { lane, written } = nodeSaying(goodUntilThen);
+    const { transport, written } = nodeSaying(goodUntilThen);
     const stranger = 'system:serviceaccount:kube-system:clusterrole-aggregation-controller';
     const expiring = token({ sub: bootstrapRequester, exp: 4e9 });
     for (const wrong of [expiring, token({ sub: stranger }), 'abcdef.0123456789abcdef', '']) {
       cluster.durableToken = wrong;
-      const graduating = installDurableBootstrap({ cluster: cluster.connection, lane, signal }, pins);
+      const graduating = installDurableBootstrap({ cluster: cluster.connection, transport, signal }, pins);
       await assert.rejects(graduating, fails('PreconditionFailed'));
     }
     assert.deepEqual(written, []);
@@ -217,7 +217,7 @@ describe('what leaves the activities', () => {
     const seen: string[] = [];
     seen.push(JSON.stringify(await install(here)));
     seen.push(JSON.stringify(await graduate(here)));
-    seen.push(JSON.stringify(await lookAtNode(here.node.lane, 'master-1', { signal })));
+    seen.push(JSON.stringify(await observeNode(here.node.transport, 'master-1', { signal })));
     seen.push(here.node.calls().join('\n'));
     here.cluster.interfere = ({ path }) =>
       path.endsWith('/token')

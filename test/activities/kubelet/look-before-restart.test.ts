@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { NodeScriptCall } from '../../../activities/connections/node/lane.ts';
 import { failure } from '../../../activities/failure.ts';
-import { lookBeforeRestart } from '../../../activities/kubelet/look-before-restart.ts';
-import { lookAtHealth } from '../../../activities/kubelet/observe-kubelet.ts';
-import { objectionToRestart } from '../../../domain/kubelet-auth-recovery/before-restart.ts';
+import { observeBeforeRestart } from '../../../activities/kubelet/look-before-restart.ts';
+import { observeNodeHealth } from '../../../activities/kubelet/observe-kubelet.ts';
+import { checkBeforeRestart } from '../../../domain/kubelet-auth-recovery/before-restart.ts';
 import { fakeApi } from '../support/fakes/api.ts';
 import { clusterWith, fakeNode } from '../support/fakes/node.ts';
 import { healthyWords, stubLane } from '../support/stub-lane.ts';
@@ -31,13 +31,13 @@ async function look(t: TestContext, { says, away, renewed = 0 }: Change = {}) {
     const status = path.endsWith(`/${away}`) ? 'False' : 'True';
     return { body: { metadata: { uid: 'u' }, status: { conditions: [{ type: 'Ready', status }] } } };
   });
-  const lane = stubLane(async (call) => {
+  const transport = stubLane(async (call) => {
     asked.push(`${call.node} ${call.args?.[1]}`);
     return healthyWords({ nodeName: call.node, ...says?.(call) });
   });
   const { masters, ...cluster } = clusterWith('master-1', api.kubeconfig);
   const three = { ...masters, 'master-0': { address: '10.0.0.11' }, 'master-2': { address: '10.0.0.13' } };
-  const seen = await lookBeforeRestart({ ...cluster, masters: three }, lane, 'master-1', signal);
+  const seen = await observeBeforeRestart({ ...cluster, masters: three }, transport, 'master-1', signal);
   return { seen, asked: asked.toSorted() };
 }
 
@@ -46,7 +46,7 @@ describe('the short look directly before a restart', { concurrency: 4 }, () => {
     const { seen, asked } = await look(t, { away: 'master-1' });
     assert.deepEqual(asked, ['master-0 health', 'master-1 15', 'master-2 health']);
     assert.ok(seen);
-    assert.equal(objectionToRestart(seen, 'master-1'), undefined);
+    assert.equal(checkBeforeRestart(seen, 'master-1'), undefined);
   });
 
   const doubts: Record<string, Change> = {
@@ -76,7 +76,7 @@ describe('the short look directly before a restart', { concurrency: 4 }, () => {
     node.write('fake/http-6443', 'ok');
     node.write('fake/http-9980', 'ok');
     node.write('fake/runtime', 'no-crictl');
-    const { etcd, apiServer } = await lookAtHealth(node.lane, 'master-1', {});
+    const { etcd, apiServer } = await observeNodeHealth(node.transport, 'master-1', {});
     assert.deepEqual([etcd.healthy, apiServer.healthy], [true, true]);
   });
 });

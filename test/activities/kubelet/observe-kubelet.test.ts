@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { symlinkSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import { bootstrapRequester } from '../../../domain/cluster/kubelet/names.ts';
 import { certificate, token } from '../support/certificates.ts';
 import { bootstrapFile, fakeNode, type FakeNode, kubeconfigText, nodeServer } from '../support/fakes/node.ts';
@@ -13,7 +13,7 @@ const pem = 'var/lib/kubelet/pki/kubelet-client-current.pem';
 const bootstrap = 'etc/kubernetes/kubeconfig';
 
 async function look(node: FakeNode) {
-  return lookAtNode(node.lane, 'master-1', { signal });
+  return observeNode(node.transport, 'master-1', { signal });
 }
 
 async function withCertificate(
@@ -237,7 +237,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     const file = '/var/lib/kubelet-recovery/run-1/bootstrap-kubeconfig';
     node.write(file, bootstrapFile(token({ sub: bootstrapRequester, exp })));
     const leftBehind = async (runId: string) => {
-      const { kubelet } = await lookAtNode(node.lane, 'master-1', { runId });
+      const { kubelet } = await observeNode(node.transport, 'master-1', { runId });
       return kubelet.temporaryCredentials.map((path) => path.slice(node.root.length));
     };
     assert.deepEqual(await leftBehind('run-1'), []);

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import { certificate } from '../support/certificates.ts';
 import { fakeNode, type FakeNode } from '../support/fakes/node.ts';
 
 async function look(node: FakeNode) {
-  return lookAtNode(node.lane, 'master-1', {});
+  return observeNode(node.transport, 'master-1', {});
 }
 
 describe('a look at a kubelet', { concurrency: 4 }, () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { approvedOnly } from '../../../activities/connections/node/lane.ts';
-import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import { bootstrapRequester } from '../../../domain/cluster/kubelet/names.ts';
 import { certificate, token } from '../support/certificates.ts';
 import {
@@ -105,7 +105,7 @@ const states: Record<string, (node: FakeNode) => Promise<void> | void> = {
 };
 
 async function seenBy(node: FakeNode, approved?: Record<string, string>) {
-  const look = await lookAtNode(approvedOnly(node.lane, approved), 'master-1', {});
+  const look = await observeNode(approvedOnly(node.transport, approved), 'master-1', {});
   const { disk, ...kubelet } = look.kubelet;
   for (const field of ['nodeTime', 'healthz', 'apiFaults', 'servingCertificate'] as const)
     delete kubelet[field];

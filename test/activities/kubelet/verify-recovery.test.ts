@@ -54,7 +54,7 @@ async function node(t: TestContext, change: (look: number) => Record<string, str
   });
   const looks = { count: 0 };
   const now = new Date().toISOString();
-  const lane = stubLane(async () => {
+  const transport = stubLane(async () => {
     looks.count += 1;
     return healthyWords({
       nodeTime: now,
@@ -77,7 +77,7 @@ async function node(t: TestContext, change: (look: number) => Record<string, str
   const renewed = { body: { spec: { renewTime: now } } };
   const fake = await fakeApi(t, (call) => (call.path.includes('/leases/') ? renewed : api(call)));
   const verify = (more: Partial<VerifyInput> = {}) =>
-    verifyKubeletRecovery(clusterWith('master-1', fake.kubeconfig), lane, { ...input, ...more }, signal);
+    verifyKubeletRecovery(clusterWith('master-1', fake.kubeconfig), transport, { ...input, ...more }, signal);
   return { verify, looks };
 }
 

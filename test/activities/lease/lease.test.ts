@@ -3,14 +3,14 @@ import { describe, it } from 'node:test';
 import { failure, isFailure } from '../../../activities/failure.ts';
 import { restoreLease, setLease } from '../../../activities/lease/change-lease.ts';
 import { readLease } from '../../../activities/lease/read-lease.ts';
-import { type Lease, leaseTargets } from '../../../domain/lease/lease.ts';
+import { type Override, overrideTargets } from '../../../domain/lease/lease.ts';
 import type { ActivityErrorType } from '../../../domain/run/error-types.ts';
 import { leaseObject, type LeaseObject } from '../support/lease-object.ts';
 import { stubLane } from '../support/stub-lane.ts';
 
 const target = 'etcd-unsafe-override';
-const { key } = leaseTargets[target];
-const lease: Lease = {
+const { key } = overrideTargets[target];
+const lease: Override = {
   target,
   id: 'lease-1',
   owner: { workflow: 'recovery/lab', run: 'run-1' },
@@ -20,16 +20,16 @@ const found = { spec: { managementState: 'Managed', unsupportedConfigOverrides: 
 
 const never = new AbortController().signal;
 /** The API is all that a lease needs. */
-const lane = stubLane(() => Promise.reject(failure('NodeUnreachable', 'nothing is asked of a node')));
+const transport = stubLane(() => Promise.reject(failure('NodeUnreachable', 'nothing is asked of a node')));
 const watched = () => Promise.resolve();
 const unwatched = () => Promise.reject(failure('LeaseOver', 'nobody watches'));
 
-function set({ connection }: LeaseObject, requireWatched: (one: Lease) => Promise<void> = watched) {
-  return setLease({ cluster: connection, lane, signal: never }, lease, requireWatched);
+function set({ connection }: LeaseObject, requireWatched: (one: Override) => Promise<void> = watched) {
+  return setLease({ cluster: connection, transport, signal: never }, lease, requireWatched);
 }
 
 function restore({ connection }: LeaseObject) {
-  return restoreLease({ cluster: connection, lane, signal: never }, lease);
+  return restoreLease({ cluster: connection, transport, signal: never }, lease);
 }
 
 type Read = ReturnType<LeaseObject['read']>;
@@ -55,7 +55,7 @@ describe('setting a lease', { concurrency: 4 }, () => {
     assert.equal(object.patches().length, 1);
     assert.deepEqual(overrides(object), { theirs: [1, null], [key]: true });
     const back = `${key} is removed; theirs stay as they are`;
-    assert.deepEqual(await readLease({ cluster: object.connection, lane, signal: never }, target), {
+    assert.deepEqual(await readLease({ cluster: object.connection, transport, signal: never }, target), {
       state: 'held',
       lease,
       back,

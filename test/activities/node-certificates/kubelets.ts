@@ -128,7 +128,7 @@ export async function waitingCluster(
 
   const activities = createNodeCertificateActivities({
     inventory: () => cluster.connection,
-    laneOf: () => stubLane(answer),
+    transportOf: () => stubLane(answer),
   });
   const inActivity = new MockActivityEnvironment({}, { logger: new DefaultLogger('ERROR') });
   const run: WaitingCluster['run'] = (work) => inActivity.run(() => work(activities));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readAlternativeNames } from '../../../activities/cluster/parse-certificates.ts';
 import { failure } from '../../../activities/failure.ts';
-import { patiently } from '../../../activities/node-certificates/patiently.ts';
+import { retryWithBackoff } from '../../../activities/node-certificates/patiently.ts';
 import { certificateRequest } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
 import { refused } from '../support/fakes/api.ts';
@@ -63,7 +63,7 @@ describe('patience with a busy API server', () => {
       asked += 1;
       throw failure('ApiUnreachable', 'connection refused');
     };
-    await assert.rejects(patiently(signal, ask, Date.now()), fails('ApiUnreachable', /refused/));
+    await assert.rejects(retryWithBackoff(signal, ask, Date.now()), fails('ApiUnreachable', /refused/));
     assert.equal(asked, 1);
   });
 });

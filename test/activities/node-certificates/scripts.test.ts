@@ -31,7 +31,7 @@ function link(node: FakeNode, file: string): void {
 }
 
 function run(node: FakeNode, script: NodeScriptName, ...args: string[]) {
-  return node.lane.run({ node: 'master-1', script, runId: 'run-1', args: ['master-1', ...args] });
+  return node.transport.run({ node: 'master-1', script, runId: 'run-1', args: ['master-1', ...args] });
 }
 
 const restart = (node: FakeNode, attempt = '1', seen = 'invocation-0') =>

@@ -10,7 +10,7 @@ async function hostAfter(t: TestContext, change: (on: FakeNode) => void): Promis
   const on = await etcdNode(t);
   change(on);
   const call = { node: 'master-1', script: 'observe-etcd.sh' as const, runId: 'observe', timeoutMs: 60_000 };
-  return parseHost(await on.lane.run({ ...call, args: ['master-1'] }));
+  return parseHost(await on.transport.run({ ...call, args: ['master-1'] }));
 }
 
 /** As etcd 3.5 and 3.6 say it, and bbolt 1.3 and 1.4 within them. */

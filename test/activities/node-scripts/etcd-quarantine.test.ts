@@ -17,7 +17,7 @@ type Script = 'quarantine-etcd.sh' | 'restore-etcd.sh';
 
 function run(on: FakeNode, script: Script, what = 'all') {
   const args = script === 'restore-etcd.sh' ? [node, what] : [node];
-  return on.lane.run({ node, script, runId, args, timeoutMs: 60_000 });
+  return on.transport.run({ node, script, runId, args, timeoutMs: 60_000 });
 }
 
 function master(t: TestContext): FakeNode {

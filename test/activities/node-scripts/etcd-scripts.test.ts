@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { parseHash } from '../../../activities/etcd/parse/etcdctl.ts';
-import { parseHost, parseRoom } from '../../../activities/etcd/parse/host.ts';
+import { parseHost, parseFreeSpace } from '../../../activities/etcd/parse/host.ts';
 import { parseView } from '../../../activities/etcd/parse/member-view.ts';
 import type { EtcdHost } from '../../../domain/cluster/etcd/observation.ts';
 import { certificate } from '../support/certificates.ts';
@@ -20,7 +20,7 @@ const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 
 function run(on: FakeNode, script: 'observe-etcd.sh' | 'hash-etcd.sh', args: string[] = []) {
   const call = { node: 'master-1', script, runId: 'observe', timeoutMs: 60_000 };
-  return on.lane.run({ ...call, args: ['master-1', ...args] });
+  return on.transport.run({ ...call, args: ['master-1', ...args] });
 }
 
 /** What the look makes of a healthy master, minus what `change` does to it. */
@@ -60,7 +60,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.equal(host.manifest.state, 'present');
     assert.equal(host.certificates.state, 'usable');
     assert.ok(Object.values(host.log).every((count) => count === 0));
-    assert.ok(parseRoom(said).freeBytes > 0);
+    assert.ok(parseFreeSpace(said).freeBytes > 0);
     const view = parseView(said, 'etcdctl');
     assert.equal(view.read.known && view.read.value.healthy, true);
     assert.match(on.calls()[0] ?? '', /^shell https:\/\/localhost:2379/);
@@ -88,8 +88,8 @@ describe('observe-etcd.sh', { concurrency }, () => {
   });
 
   it('reports the room under /var/lib for a snapshot, however small etcd’s own disk is', () => {
-    assert.equal(parseRoom({ room: '7000', 'data.free': '5000' }).freeBytes, 7_000);
-    assert.throws(() => parseRoom({ 'data.free': '3000' }), /room/);
+    assert.equal(parseFreeSpace({ room: '7000', 'data.free': '5000' }).freeBytes, 7_000);
+    assert.throws(() => parseFreeSpace({ 'data.free': '3000' }), /room/);
   });
 
   it('changes nothing, and prints no private key', async (t) => {

@@ -81,7 +81,7 @@ ${command}() { case "$*" in *"$CPR_ROOT/run/"*) command ${command} "$@" ;; *) ec
 }
 
 function run(on: FakeNode, { script, args, input = '' }: Act) {
-  return on.lane.run({ node, script, runId, args, input, timeoutMs: 30_000 });
+  return on.transport.run({ node, script, runId, args, input, timeoutMs: 30_000 });
 }
 
 function seen(on: FakeNode): string[] {

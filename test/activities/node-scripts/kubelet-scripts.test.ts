@@ -19,7 +19,7 @@ const newToken = token({
 });
 
 function run(on: FakeNode, script: NodeScriptName, args: string[] = [node], input = '') {
-  return on.lane.run({ node, script, runId, args, input, timeoutMs: 30_000 });
+  return on.transport.run({ node, script, runId, args, input, timeoutMs: 30_000 });
 }
 
 function hashOf(text: string): string {

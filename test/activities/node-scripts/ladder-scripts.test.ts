@@ -15,7 +15,7 @@ const pki = 'var/lib/kubelet/pki';
 const runDirectory = 'var/lib/kubelet-recovery/kar-1';
 
 function run(on: FakeNode, script: NodeScriptName, args: string[], input = '') {
-  return on.lane.run({ node, script, runId: 'kar-1', args, input, timeoutMs: 30_000 });
+  return on.transport.run({ node, script, runId: 'kar-1', args, input, timeoutMs: 30_000 });
 }
 
 async function backedUp(t: TestContext): Promise<FakeNode> {

@@ -40,7 +40,7 @@ function hashOf(text: string): string {
 }
 
 function run(on: FakeNode, script: NodeScriptName, args: string[] = [], input = '') {
-  return on.lane.run({ node, script, runId, args: [node, ...args], input, timeoutMs: 30_000 });
+  return on.transport.run({ node, script, runId, args: [node, ...args], input, timeoutMs: 30_000 });
 }
 
 /** Backed up with the old authority; `expected` is what people have approved to be replaced. */
@@ -102,7 +102,7 @@ describe(
       const cluster = await fakeCluster(t);
       const reach = {
         cluster: cluster.connection,
-        lane: on.lane,
+        transport: on.transport,
         signal: new AbortController().signal,
       };
       const pins = { cluster: 'fake', node, runId, server: nodeServer, caSha256: hashOf(oldCa) };

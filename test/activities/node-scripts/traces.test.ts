@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, readdirSync, statSync, unlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import type { KubeletEvidence } from '../../../domain/cluster/observation.ts';
 import { token } from '../support/certificates.ts';
@@ -21,11 +21,11 @@ const temporary = token({ sub, exp: 4e9 });
 const durable = token({ sub });
 
 function run(on: FakeNode, script: NodeScriptName, args: string[] = [node], input = '') {
-  return on.lane.run({ node, script, runId, args, input, timeoutMs: 30_000 });
+  return on.transport.run({ node, script, runId, args, input, timeoutMs: 30_000 });
 }
 
 async function seen(on: FakeNode): Promise<KubeletEvidence> {
-  return (await lookAtNode(on.lane, node, {})).kubelet;
+  return (await observeNode(on.transport, node, {})).kubelet;
 }
 
 /** As a run leaves it that is ended after its bootstrap step. */

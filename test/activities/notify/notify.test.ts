@@ -8,12 +8,12 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import type { Notifier } from '../../../activities/notify/notifier.ts';
 import { createNotifyActivities } from '../../../activities/notify/notify.ts';
-import { testNotice } from '../../../domain/notices/words.ts';
+import { testNotification } from '../../../domain/notices/words.ts';
 import { type Answer, says, secretPart, secretQuery, startReceiver } from '../../support/receiver.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cpr-notify-'));
 after(() => rmSync(directory, { recursive: true }));
-const notice = testNotice('lab', 'anna', '2026-11-22T12:00:00.000Z', 'x');
+const notice = testNotification('lab', 'anna', '2026-11-22T12:00:00.000Z', 'x');
 
 async function receiver(t: TestContext, answer?: Answer) {
   const started = await startReceiver(answer);

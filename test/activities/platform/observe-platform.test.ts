@@ -13,7 +13,7 @@ import { clusterWith } from '../support/fakes/node.ts';
 import { healthyWords, stubLane } from '../support/stub-lane.ts';
 
 const { signal } = new AbortController();
-const lane = stubLane(async ({ node }) => healthyWords({ nodeName: node }));
+const transport = stubLane(async ({ node }) => healthyWords({ nodeName: node }));
 
 const openshift: Record<string, unknown> = {
   '/version': { gitVersion: 'v1.29.6' },
@@ -59,7 +59,7 @@ async function look(t: TestContext, change: (call: FakeCall) => FakeAnswer | und
     const body = openshift[call.path];
     return body === undefined ? refused(404, 'the server could not find the requested resource') : { body };
   });
-  return { ...(await observeControlPlane(clusterWith('master-1', api.kubeconfig), lane, signal)), api };
+  return { ...(await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal)), api };
 }
 
 describe("the operators' view", { concurrency: 4 }, () => {

@@ -34,7 +34,7 @@ async function stage(t: TestContext, theirs: { annotations?: object; requests?: 
   const api = await fakeObjects(t);
   api.put(machines, { metadata: { annotations: theirs.annotations }, spec: { maxUnhealthy: 1 } });
   api.put(nodes, { spec: theirs.requests ? { pauseRequests: theirs.requests } : {} });
-  const reach = { cluster: api.connection, lane: noLane(), signal: new AbortController().signal };
+  const reach = { cluster: api.connection, transport: noLane(), signal: new AbortController().signal };
   return { api, reach };
 }
 

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { keepIn } from '../../../activities/reports/keep-report.ts';
+import { saveReport } from '../../../activities/reports/keep-report.ts';
 import { healedRun } from '../../support/run-state.ts';
 
 const { signal } = new AbortController();
@@ -56,7 +56,7 @@ describe('a report that is kept', () => {
     const directory = join(place(t), 'reports');
     const kept = reportOf('prod-eu-1');
     for (const _ of [1, 2]) {
-      const [md = '', json = ''] = await keepIn({ directory, git: false }, kept, signal);
+      const [md = '', json = ''] = await saveReport({ directory, git: false }, kept, signal);
       assert.match(md, /^prod-eu-1\/\d{4}-\d\d-\d\dT\d{6}Z-KubeletAuthRecovery-01a29444-5f3c\.md$/);
       assert.equal(readFileSync(join(directory, md), 'utf8'), kept.report);
       assert.deepEqual(
@@ -72,7 +72,7 @@ describe('a report that is kept', () => {
     const directory = join(place(t), 'reports');
     const kept = reportOf('../../evil', '../../../up');
     Object.assign(kept.state, { runbook: '../../x\n', startedAt: '/etc/passwd' });
-    await keepIn({ directory, git: true }, kept, signal);
+    await saveReport({ directory, git: true }, kept, signal);
     const [cluster = '', ...others] = readdirSync(directory).filter((name) => name !== '.git');
     assert.deepEqual(others, []);
     assert.equal(readdirSync(join(directory, cluster)).length, 2);
@@ -84,13 +84,13 @@ describe('reports under git', () => {
   it('are committed in a new repository, and nothing else with them', async (t) => {
     const directory = place(t);
     writeFileSync(join(directory, 'notes.txt'), 'of a person');
-    const kept = await keepIn({ directory, git: true }, reportOf('prod-eu-1'), signal);
+    const kept = await saveReport({ directory, git: true }, reportOf('prod-eu-1'), signal);
     assert.deepEqual(files(directory), kept.toSorted());
     assert.match(
       git(directory, 'log', '--format=%s'),
       /^prod-eu-1: KubeletAuthRecovery of \d{4}-\d\d-\d\d \d\d:\d\d healed$/,
     );
-    await keepIn({ directory, git: true }, reportOf('prod-eu-1'), signal);
+    await saveReport({ directory, git: true }, reportOf('prod-eu-1'), signal);
     assert.equal(git(directory, 'rev-list', '--count', 'HEAD'), '1');
     assert.equal(git(directory, 'status', '--porcelain'), '?? notes.txt');
   });
@@ -105,7 +105,7 @@ describe('reports under git', () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     await Promise.all(
       names.map((name, index) =>
-        keepIn({ directory: join(clones[index % 2] ?? '', 'reports'), git: true }, reportOf(name), signal),
+        saveReport({ directory: join(clones[index % 2] ?? '', 'reports'), git: true }, reportOf(name), signal),
       ),
     );
     const there = files(bare, 'main').filter((name) => name.endsWith('.md'));
@@ -129,11 +129,11 @@ describe('reports under git', () => {
     git(directory, 'config', 'core.editor', 'sleep 600');
     git(directory, 'remote', 'set-url', 'origin', join(root, 'away.git'));
     await assert.rejects(
-      keepIn({ directory, git: true }, reportOf('a'), signal),
+      saveReport({ directory, git: true }, reportOf('a'), signal),
       /^ApplicationFailure: git push in .*away\.git/,
     );
     git(directory, 'remote', 'set-url', 'origin', bare);
-    await keepIn({ directory, git: true }, reportOf('a'), signal);
+    await saveReport({ directory, git: true }, reportOf('a'), signal);
     assert.equal(files(bare, 'main').length, 2);
     assert.equal(git(bare, 'rev-list', '--count', 'main'), '1');
   });
@@ -151,14 +151,14 @@ describe('reports under git', () => {
     commit(two, 'two');
     git(two, 'fetch', '--quiet');
     assert.throws(() => git(two, '-c', 'user.name=a', '-c', 'user.email=a@b', 'rebase', 'origin/main'));
-    await assert.rejects(keepIn({ directory: two, git: true }, reportOf('a'), signal));
+    await assert.rejects(saveReport({ directory: two, git: true }, reportOf('a'), signal));
     assert.ok(readdirSync(join(two, '.git')).includes('rebase-merge'), 'it is still the person’s');
     // As if it had been ours.
     writeFileSync(join(two, '.git/cpr-reports.rebasing'), '');
-    await assert.rejects(keepIn({ directory: two, git: true }, reportOf('a'), signal), /rebase/);
+    await assert.rejects(saveReport({ directory: two, git: true }, reportOf('a'), signal), /rebase/);
     assert.ok(!readdirSync(join(two, '.git')).includes('rebase-merge'));
     git(two, 'reset', '--quiet', '--hard', 'origin/main');
-    await keepIn({ directory: two, git: true }, reportOf('a'), signal);
+    await saveReport({ directory: two, git: true }, reportOf('a'), signal);
     assert.equal(files(bare, 'main').length, 3);
   });
 
@@ -167,7 +167,7 @@ describe('reports under git', () => {
     t.after(() => (process.env.PATH = PATH));
     process.env.PATH = '/nowhere';
     await assert.rejects(
-      keepIn({ directory: place(t), git: true }, reportOf('a'), signal),
+      saveReport({ directory: place(t), git: true }, reportOf('a'), signal),
       /git is not installed/,
     );
   });
@@ -179,6 +179,6 @@ describe('reports under git', () => {
     mkdirSync(join(directory, '.git/objects'));
     mkdirSync(join(directory, '.git/refs'));
     writeFileSync(join(directory, '.git/config'), '[core]\n\trepositoryformatversion = 99\n');
-    await assert.rejects(keepIn({ directory, git: true }, reportOf('a'), signal), /git rev-parse/);
+    await assert.rejects(saveReport({ directory, git: true }, reportOf('a'), signal), /git rev-parse/);
   });
 });

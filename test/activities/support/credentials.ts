@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import { certificate, type KeyedCertificate } from './certificates.ts';
 import { type FakeNode, kubeconfigText, nodeServer } from './fakes/node.ts';
 
@@ -13,7 +13,7 @@ export const own = 'O=system:nodes, CN=system:node:master-1';
 export const adminSubject = 'O=system:masters, CN=system:admin';
 
 export async function look(node: FakeNode) {
-  return (await lookAtNode(node.lane, 'master-1', {})).kubelet;
+  return (await observeNode(node.transport, 'master-1', {})).kubelet;
 }
 
 /** A file of the kubelet's, as old as that many minutes. */

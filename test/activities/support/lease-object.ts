@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
 import type { ClusterConnection } from '../../../activities/connections/cluster.ts';
-import { type LeaseTargetName, leaseTargets } from '../../../domain/lease/lease.ts';
+import { type OverrideTargetName, overrideTargets } from '../../../domain/lease/lease.ts';
 import type { JsonPatch } from '../../../domain/lease/rules.ts';
 import { patched } from '../../../simulator/json-patch.ts';
 import {
@@ -35,7 +35,7 @@ export interface LeaseObject {
 
 export async function leaseObject(
   t: TestContext,
-  target: LeaseTargetName,
+  target: OverrideTargetName,
   content: Record<string, unknown> = {},
 ): Promise<LeaseObject> {
   let object: Fields = { metadata: { resourceVersion: '1' }, ...structuredClone(content) };
@@ -44,7 +44,7 @@ export async function leaseObject(
     object = { ...next, metadata: { ...next.metadata, resourceVersion } };
   };
   const route = ({ method, path, body }: FakeCall): FakeAnswer => {
-    if (path !== leaseTargets[target].object) return refused(404, 'not found');
+    if (path !== overrideTargets[target].object) return refused(404, 'not found');
     // Only of an object does the API server say its name: a kind that it does not know is a 404 without one.
     if (it.gone)
       return { status: 404, body: { kind: 'Status', reason: 'NotFound', details: { name: 'it' } } };

@@ -1,4 +1,4 @@
-import type { NodeLane, NodeScriptCall } from '../../../activities/connections/node/lane.ts';
+import type { NodeTransport, NodeScriptCall } from '../../../activities/connections/node/lane.ts';
 import { failure } from '../../../activities/failure.ts';
 
 /** What `observe-kubelet.sh` says of a healthy master-1 of the lab. */
@@ -36,12 +36,12 @@ export function healthyWords(change: Record<string, string> = {}): Record<string
   };
 }
 
-/** A lane without ssh: what each call is answered with. */
-export function stubLane(answer: (call: NodeScriptCall) => Promise<Record<string, string>>): NodeLane {
+/** A transport without ssh: what each call is answered with. */
+export function stubLane(answer: (call: NodeScriptCall) => Promise<Record<string, string>>): NodeTransport {
   return { run: answer, stream: answer };
 }
 
 /** For what is done through the API alone. */
-export function noLane(): NodeLane {
+export function noLane(): NodeTransport {
   return stubLane(() => Promise.reject(failure('NodeUnreachable', 'nothing is asked of a node')));
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { describe, it } from 'node:test';
-import { narratorFor } from '../../../client/commands/demo/narrator.ts';
+import { createNarrator } from '../../../client/commands/demo/narrator.ts';
 import { saveReport } from '../../../client/commands/demo/save-report.ts';
-import type { Stage } from '../../../client/commands/demo/stage.ts';
+import type { DemoEnvironment } from '../../../client/commands/demo/stage.ts';
 import { demoContext } from '../../../client/commands/demo/type-command.ts';
 import { waitForDecision } from '../../../client/commands/demo/wait-for-decision.ts';
 import type { Context } from '../../../client/context.ts';
@@ -41,7 +41,7 @@ describe("the demo's story", () => {
   it('goes to stdout for a person, and leaves stdout alone for a program', () => {
     for (const output of ['text', 'json'] as const) {
       const { context, terminal } = at({ keys: [] }, output);
-      const narrator = narratorFor(context);
+      const narrator = createNarrator(context);
       narrator.chapter('The beginning');
       narrator.say('Once upon a time.');
       demoContext(context, stage).io.out('printed by a command\n');
@@ -60,7 +60,7 @@ describe("the demo's story", () => {
   });
 });
 
-const stage = { inventory: '', temporal: { address: '', uiUrl: '' } } as Stage;
+const stage = { inventory: '', temporal: { address: '', uiUrl: '' } } as DemoEnvironment;
 
 function temporal(...states: Parameters<typeof runThrough>): Gateway {
   return runThrough(...states) as Gateway;

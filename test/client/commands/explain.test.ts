@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { findTopics, linkFrom, readManual } from '../../../client/manual.ts';
 import { findingCodes } from '../../../domain/diagnosis/finding.ts';
-import { commandRefusals, signatureRefusals, voteRefusals } from '../../../domain/people/refusals.ts';
+import { commandRefusals, signatureRefusals, approvalRefusals } from '../../../domain/people/refusals.ts';
 import { activityErrorTypes } from '../../../domain/run/error-types.ts';
 import { refusalReasons } from '../../support/refusals.ts';
 import { cpr } from '../support/console.ts';
@@ -19,7 +19,7 @@ describe('cpr explain', () => {
       ...findingCodes,
       ...refusalReasons,
       ...Object.keys(activityErrorTypes),
-      ...voteRefusals,
+      ...approvalRefusals,
       ...signatureRefusals,
       ...commandRefusals,
       ...allCommands().flatMap(({ path }) => (path === '' ? [] : [path])),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, test } from 'node:test';
-import { chooseNode, requireFit } from '../../../client/commands/lab/faults.ts';
+import { chooseNode, requireApplicableFault } from '../../../client/commands/lab/faults.ts';
 import { chooseSource } from '../../../client/commands/lab/kubernetes-source.ts';
 import { renderLabStatus } from '../../../client/commands/lab/render.ts';
 import { requireNode } from '../../../client/commands/lab/running-lab.ts';
@@ -59,9 +59,9 @@ test('a node to break is named as an argument or as an option; two different nam
 
 test('a worker can have the faults of kubelets, and none of the control plane', () => {
   const lab = { masters: ['master-0', 'master-1', 'master-2'], workers: ['worker-0'] };
-  requireFit(lab, 'worker-0', faultNamed('kubelet-hung'));
-  requireFit(lab, 'master-1', faultNamed('etcd-data-lost'));
-  assert.throws(() => requireFit(lab, 'worker-0', faultNamed('etcd-data-lost')), {
+  requireApplicableFault(lab, 'worker-0', faultNamed('kubelet-hung'));
+  requireApplicableFault(lab, 'master-1', faultNamed('etcd-data-lost'));
+  assert.throws(() => requireApplicableFault(lab, 'worker-0', faultNamed('etcd-data-lost')), {
     code: 'BadUsage',
     message: /etcd-data-lost is a fault of masters, and worker-0 is a worker/,
   });

@@ -38,7 +38,7 @@ function fleet(clusters: Record<string, Known>): Partial<Gateway> {
     openRuns: async () => runs.filter(({ status }) => status === 'RUNNING'),
     newestRun: async (cluster) => runOf(cluster),
     checks: async () => checks,
-    newestLook: async ({ scheduled }) => of(scheduled[0]!.workflowId).look,
+    latestCheckResult: async ({ scheduled }) => of(scheduled[0]!.workflowId).look,
     state: async ({ cluster }) => {
       const { state } = of(cluster);
       if (!state) throw failure('NoWorker', { what: 'No worker answers.' });
@@ -51,8 +51,8 @@ function fleet(clusters: Record<string, Known>): Partial<Gateway> {
     brake: {
       read: async (cluster) => of(cluster).brake ?? { state: 'off' },
       state: down,
-      putOn: down,
-      release: down,
+      pause: down,
+      resume: down,
     },
   };
 }
@@ -168,7 +168,7 @@ describe('cpr status of all clusters', () => {
     const gateway = { openRuns: down, checks: down, newestRun: down, newestLook: down };
     const { code, err } = await cpr('status', {
       ...gateway,
-      brake: { read: down, state: down, putOn: down, release: down },
+      brake: { read: down, state: down, pause: down, resume: down },
     });
     assert.equal(code, 4);
     assert.match(err, /Temporal does not allow this/);

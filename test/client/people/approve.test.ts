@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Vote } from '../../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../../domain/people/gate.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { cpr } from '../support/console.ts';
 import { acceptingRun } from '../support/runs.ts';
@@ -96,7 +96,7 @@ describe('cpr approve', () => {
   it('prints vote and answer as JSON', async () => {
     const { gateway } = acceptingRun(waiting());
     const { out } = await cpr('approve lab --digest 3f9a0b12c4d5 -o json', gateway);
-    const printed = JSON.parse(out) as { vote: Vote; answer: { have: number } };
+    const printed = JSON.parse(out) as { vote: ApprovalResponse; answer: { have: number } };
     assert.equal(printed.vote.decision, 'approve');
     assert.equal(printed.answer.have, 1);
   });

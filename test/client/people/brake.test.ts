@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { failure } from '../../../client/failure.ts';
-import type { BrakeGateway, Gateway } from '../../../client/gateway.ts';
-import type { BrakeReading, BrakeRelease, BrakeRequest, BrakeState } from '../../../domain/people/brake.ts';
+import type { PauseGateway, Gateway } from '../../../client/gateway.ts';
+import type { PauseReading, ResumeRequest, PauseRequest, PauseState } from '../../../domain/people/brake.ts';
 import { cpr } from '../support/console.ts';
 import { runThrough } from '../support/runs.ts';
 import { acting, brake, waiting } from '../support/states.ts';
 
-const on: BrakeReading = { state: 'on', brake };
-const off: BrakeReading = { state: 'off' };
+const on: PauseReading = { state: 'on', brake };
+const off: PauseReading = { state: 'off' };
 
 describe('cpr pause', () => {
   it('puts the brake on without asking anything, in the name of whoever types it', async () => {
-    const { gateway, requests } = braked({ putOn: async () => 'on' });
+    const { gateway, requests } = braked({ pause: async () => 'on' });
     const { code, out } = await cpr("pause lab --reason 'switch is being replaced'", gateway);
     assert.equal(code, 0);
     assert.match(out, /^lab: on; .*cpr resume lab/);
@@ -20,7 +20,7 @@ describe('cpr pause', () => {
   });
 
   it('without a cluster does nothing: all of them takes --all', async () => {
-    const { gateway, requests } = braked({ putOn: async () => 'on' });
+    const { gateway, requests } = braked({ pause: async () => 'on' });
     const { code, err } = await cpr("pause --reason 'x'", gateway);
     assert.equal(code, 2);
     assert.match(err, /--all/);
@@ -30,7 +30,7 @@ describe('cpr pause', () => {
 
   it('with --all stops every cluster of the inventory, and shows the result of each', async () => {
     const { gateway, requests } = braked({
-      putOn: async ({ cluster }) => {
+      pause: async ({ cluster }) => {
         if (cluster === 'lab') throw failure('RefusedByRun', { what: 'It is not signed.' });
         return 'on';
       },
@@ -46,21 +46,21 @@ describe('cpr pause', () => {
   });
 
   it('says who had already put it on', async () => {
-    const { gateway } = braked({ putOn: async () => 'on already', read: async () => on });
+    const { gateway } = braked({ pause: async () => 'on already', read: async () => on });
     const { code, out } = await cpr("pause lab --reason 'x'", gateway);
     assert.equal(code, 0);
     assert.match(out, /on already; .*by olga: the switch/);
   });
 
   it('does not report a brake as on that was released in the same moment', async () => {
-    const { gateway } = braked({ putOn: async () => 'on already', read: async () => off });
+    const { gateway } = braked({ pause: async () => 'on already', read: async () => off });
     const { code, out } = await cpr("pause lab --reason 'x'", gateway);
     assert.equal(code, 1);
     assert.match(out, /released it since; pause\s+again/);
   });
 
   it('does not report a brake as on that no worker has confirmed', async () => {
-    const { gateway } = braked({ putOn: async () => 'unconfirmed' });
+    const { gateway } = braked({ pause: async () => 'unconfirmed' });
     const { code, out } = await cpr("pause lab --reason 'x'", gateway);
     assert.equal(code, 1);
     assert.match(out, /no worker has confirmed it yet/);
@@ -113,30 +113,30 @@ describe('cpr status', () => {
   });
 });
 
-function braked(given: Partial<BrakeGateway>) {
-  const requests: BrakeRequest[] = [];
-  const releases: BrakeRelease[] = [];
-  const { putOn } = given;
+function braked(given: Partial<PauseGateway>) {
+  const requests: PauseRequest[] = [];
+  const releases: ResumeRequest[] = [];
+  const { pause } = given;
   const gateway: Partial<Gateway> = {
     newestRun: async () => undefined,
     brake: {
       read: async () => off,
       state: async () => state,
-      release: async (_cluster, release) => {
+      resume: async (_cluster, release) => {
         releases.push(release);
         return 'Released.';
       },
       ...given,
-      putOn: async (request) => {
+      pause: async (request) => {
         requests.push(request);
-        return putOn ? await putOn(request) : 'on';
+        return pause ? await pause(request) : 'on';
       },
     },
   };
   return { gateway, requests, releases };
 }
 
-const state: BrakeState = {
+const state: PauseState = {
   cluster: 'lab',
   workflow: 'brake/lab',
   firstRun: 'f-1',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { verifySignature } from '../../../activities/approve/verify.ts';
-import type { Vote } from '../../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../../domain/people/gate.ts';
 import { pasteable } from '../../../domain/people/input.ts';
 import type { Statement } from '../../../domain/people/signed-fields.ts';
 import { statementOf } from '../../../domain/people/statement.ts';
@@ -206,7 +206,7 @@ describe('cpr approve --print', () => {
 
   it('--from signs a rejection too', async () => {
     const { out } = await fromPage(copied(), {}, 'reject lab --reason no --print');
-    const vote = JSON.parse(out) as Vote;
+    const vote = JSON.parse(out) as ApprovalResponse;
     assert.equal(vote.decision, 'reject');
     await assertProves(vote);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { renderGrave, renderPlanOf } from '../../../client/render/plan.ts';
+import { renderDangerousSteps, renderPlanOf } from '../../../client/render/plan.ts';
 import { renderEnd } from '../../../client/render/run-end.ts';
 import { PAGE_WIDTH, plain } from '../../../client/render/text.ts';
 import type { View } from '../../../client/render/view.ts';
@@ -74,7 +74,7 @@ for (const [name, planned] of Object.entries(plans)) {
     });
 
     it('is approved after whatever cannot be undone was shown in full', () => {
-      const shown = renderGrave(state, view).replaceAll(/\s+/g, ' ');
+      const shown = renderDangerousSteps(state, view).replaceAll(/\s+/g, ' ');
       for (const step of plan.steps.filter(isDangerous)) {
         const hashed = step.changes.flatMap(({ what, from, to }) => [what, `${from} → ${to}`]);
         for (const text of [step.sentence, ...hashed, step.proof])

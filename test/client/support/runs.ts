@@ -1,5 +1,5 @@
 import type { Gateway, RunSummary } from '../../../client/gateway.ts';
-import type { Vote } from '../../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../../domain/people/gate.ts';
 import type { AbortRequest, ResolveStep, RunState } from '../../../domain/run/run.ts';
 import { healthCheck, incident, startedAt } from './states.ts';
 
@@ -31,11 +31,11 @@ export function runThrough(...states: [RunState, ...RunState[]]): Partial<Gatewa
   };
 }
 
-type Sent = Vote | AbortRequest | ResolveStep;
+type Sent = ApprovalResponse | AbortRequest | ResolveStep;
 
 /** A run in this state that accepts everything, and what was sent to it. */
 export function acceptingRun(state: RunState) {
-  const votes: Vote[] = [];
+  const votes: ApprovalResponse[] = [];
   const sent: Sent[] = [];
   const accept = async (_run: unknown, message: Sent) => {
     sent.push(message);

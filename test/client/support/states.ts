@@ -1,6 +1,6 @@
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
 import type { KubeletPlan } from '../../../domain/kubelet-auth-recovery/plan/pins.ts';
-import type { Gate } from '../../../domain/people/gate.ts';
+import type { ApprovalRequest } from '../../../domain/people/gate.ts';
 import type { Outcome, RunState, StepState } from '../../../domain/run/run.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 
@@ -77,7 +77,7 @@ function plan(): KubeletPlan {
   };
 }
 
-export function gate(): Gate {
+export function gate(): ApprovalRequest {
   return {
     id: 'plan-1',
     nonce: '5b0c7d1e-0000-4000-8000-000000000001',

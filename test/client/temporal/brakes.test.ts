@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { brakeGateway } from '../../../client/temporal/brakes.ts';
+import { pauseGateway } from '../../../client/temporal/brakes.ts';
 import { named, sessionWith } from '../support/temporal.ts';
 
 const request = { cluster: 'lab', by: 'anna', reason: 'stop' };
@@ -21,7 +21,7 @@ function olgaFirst(...becomes: object[]) {
       }),
     },
   });
-  return { gateway: brakeGateway(session), starts: () => starts };
+  return { gateway: pauseGateway(session), starts: () => starts };
 }
 
 const pending = { status: { name: 'RUNNING' } };
@@ -31,18 +31,18 @@ const failed = { status: { name: 'FAILED' } };
 describe('putting on a brake that somebody else is putting on', () => {
   it('is done if the other brake is valid', async () => {
     const { gateway, starts } = olgaFirst(pending, on);
-    assert.equal(await gateway.putOn(request), 'on already');
+    assert.equal(await gateway.pause(request), 'on already');
     assert.equal(starts(), 1);
   });
 
   it('puts ours on if the other one is not valid', async () => {
     const { gateway, starts } = olgaFirst(pending, failed, pending, on);
-    assert.equal(await gateway.putOn(request), 'on');
+    assert.equal(await gateway.pause(request), 'on');
     assert.equal(starts(), 2);
   });
 
   it('says why ours is not valid either', async () => {
     const { gateway } = olgaFirst(failed, failed);
-    await assert.rejects(gateway.putOn(request), { name: 'CommandFailure', message: /not on: not signed/ });
+    await assert.rejects(gateway.pause(request), { name: 'CommandFailure', message: /not on: not signed/ });
   });
 });

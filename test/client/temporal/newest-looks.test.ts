@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { defaultPayloadConverter } from '@temporalio/common';
-import { newestLook } from '../../../client/temporal/newest-looks.ts';
+import { latestCheckResult } from '../../../client/temporal/newest-looks.ts';
 import { healthCheck, incident } from '../support/states.ts';
 import { sessionWith } from '../support/temporal.ts';
 
@@ -31,7 +31,7 @@ const found = (at: string) => ({ ...healthCheck([incident()]), at });
 describe('the newest look at a cluster', () => {
   it('is that of the newest check that has ended, and no older one is read', async () => {
     const { session, asked } = temporalWith({ second: found('2026-11-22T03:00:00Z'), third: healthCheck() });
-    const look = await newestLook(session, { scheduled: checks('running', 'second', 'third') });
+    const look = await latestCheckResult(session, { scheduled: checks('running', 'second', 'third') });
     assert.equal(look?.at, '2026-11-22T03:00:00Z');
     assert.deepEqual(asked, ['running', 'second']);
   });
@@ -42,13 +42,13 @@ describe('the newest look at a cluster', () => {
       diagnosed: found('2026-11-22T03:02:00Z'),
     });
     const [diagnosed] = checks('diagnosed');
-    const look = await newestLook(session, { scheduled: checks('scheduled'), diagnosed: diagnosed! });
+    const look = await latestCheckResult(session, { scheduled: checks('scheduled'), diagnosed: diagnosed! });
     assert.deepEqual([look?.at, look?.since], ['2026-11-22T03:02:00Z', '2026-11-22T01:00:00Z']);
   });
 
   it('is missing if Temporal no longer keeps it, or if it is no result of a health check', async () => {
     const { session } = temporalWith({ nothing: null, text: 'fine', odd: { at: 'now', findings: [7] } });
-    const look = await newestLook(session, { scheduled: checks('deleted', 'nothing', 'text', 'odd') });
+    const look = await latestCheckResult(session, { scheduled: checks('deleted', 'nothing', 'text', 'odd') });
     assert.equal(look, undefined);
   });
 });

@@ -23,9 +23,9 @@ async function listen(t: TestContext, more: Partial<Gateway> = {}) {
   const checks: [cluster: string, calledBy: string][] = [];
   const resolved: [cluster: string, alerts: string[]][] = [];
   const gateway: Partial<Gateway> = {
-    callForCheck: async (...called) => ({ started: checks.push(called) === 1 }),
+    requestHealthCheck: async (...called) => ({ started: checks.push(called) === 1 }),
     newestRun: async (cluster) => ({ ...run, cluster }),
-    tellResolved: async ({ cluster }, alerts) => void resolved.push([cluster, alerts]),
+    notifyAlertsResolved: async ({ cluster }, alerts) => void resolved.push([cluster, alerts]),
     ...more,
   };
   const served = await serve(t, { apis: [alertsApi, recoveriesApi], gateway, clusters });
@@ -81,7 +81,7 @@ describe("Alertmanager's webhook", () => {
 
   it('has Alertmanager repeat what could not be passed on', async (t) => {
     const away = failure('TemporalUnreachable', { what: 'Temporal does not answer.' });
-    const { send } = await listen(t, { callForCheck: () => Promise.reject(away) });
+    const { send } = await listen(t, { requestHealthCheck: () => Promise.reject(away) });
     assert.equal((await send(recorded('firing'))).status, 503);
     assert.equal(alertsApi.refuse('TooMany', 'Too many.').status, 503);
     assert.equal(alertsApi.refuse('TooSlow', 'Too slow.').status, 503);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { failure, type FailureCode } from '../../../client/failure.ts';
 import type { Gateway } from '../../../client/gateway.ts';
-import { recoveriesTold, recoveryTold, refusalTold } from '../../../client/triggers/recoveries/forms.ts';
+import { recoveryListSchema, recoveryResponseSchema, errorResponseSchema } from '../../../client/triggers/recoveries/forms.ts';
 import { recoveriesApi } from '../../../client/triggers/recoveries/recoveries-api.ts';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
 import { unusedGateway } from '../support/console.ts';
@@ -44,7 +44,7 @@ describe('the API for everybody', () => {
       reason: 'ticket 4711',
     };
     assert.deepEqual(requests, [[request, 'KubeletAuthRecovery']]);
-    const told = recoveryTold.parse(body);
+    const told = recoveryResponseSchema.parse(body);
     assert.equal(told.address, `https://127.0.0.1:${port}${path}/${run.runId}`);
     assert.equal(headers.location, told.address);
     assert.match(
@@ -67,7 +67,7 @@ describe('the API for everybody', () => {
     });
     const { status, body } = await ask('POST', path);
     assert.equal(status, 200);
-    const told = recoveryTold.parse(body);
+    const told = recoveryResponseSchema.parse(body);
     assert.match(
       told.sentence,
       /^Joined the recovery that was open: KubeletAuthRecovery for master-1 of lab has a plan/,
@@ -80,7 +80,7 @@ describe('the API for everybody', () => {
     const { ask } = await open(t, { startRecovery: () => Promise.reject(other) });
     const { status, body } = await ask('POST', path, { body: { runbook: 'KubeletAuthRecovery' } });
     assert.equal(status, 409);
-    assert.deepEqual(refusalTold.parse(body).error, {
+    assert.deepEqual(errorResponseSchema.parse(body).error, {
       code: 'Conflict',
       message: 'EtcdRecovery is open on lab.',
     });
@@ -89,9 +89,9 @@ describe('the API for everybody', () => {
   it('tells how a recovery goes on, how it ended, and which ones there were', async (t) => {
     const waits = await open(t, { runWithId: async () => run, recentRuns: async () => [run] });
     const one = await waits.ask('GET', `${path}/${run.runId}`);
-    assert.equal(recoveryTold.parse(one.body).status, 'open');
+    assert.equal(recoveryResponseSchema.parse(one.body).status, 'open');
     const all = await waits.ask('GET', path);
-    assert.equal(recoveriesTold.parse(all.body).recoveries[0]?.id, run.runId);
+    assert.equal(recoveryListSchema.parse(all.body).recoveries[0]?.id, run.runId);
 
     const healed = await open(t, {
       ...runThrough(ended('healed')),
@@ -135,7 +135,7 @@ describe('the API for everybody', () => {
     for (const [method, at, body, status, says] of cases) {
       const answer = await ask(method, at, { body });
       assert.equal(answer.status, status, `${method} ${at}`);
-      assert.match(refusalTold.parse(answer.body).error.message, says);
+      assert.match(errorResponseSchema.parse(answer.body).error.message, says);
     }
     assert.equal((await ask('POST', path)).status, 503);
   });

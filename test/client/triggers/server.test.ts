@@ -7,19 +7,19 @@ import { describe, it, type TestContext } from 'node:test';
 import { connect } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import { failure } from '../../../client/failure.ts';
-import type { Api, Call } from '../../../client/triggers/api.ts';
+import type { Api, ApiRequest } from '../../../client/triggers/api.ts';
 import { statusOf } from '../../../client/triggers/refuse.ts';
 import { certificate, serverCertificate } from '../../activities/support/certificates.ts';
 import { until } from '../../temporal/support/processes.ts';
 import { portalToken, serve, type Served } from './support/serve.ts';
 
 /** Answers with what it was asked. */
-function echo(more: Partial<Api> = {}): Api & { calls: Call[] } {
-  const calls: Call[] = [];
+function echo(more: Partial<Api> = {}): Api & { calls: ApiRequest[] } {
+  const calls: ApiRequest[] = [];
   return {
     calls,
     owns: (path) => path.startsWith('/echo'),
-    answer: async (call) => {
+    handle: async (call) => {
       calls.push(call);
       const { method, path, body, base, caller } = call;
       return { status: 200, body: { method, path, body, base, caller } };
@@ -29,7 +29,7 @@ function echo(more: Partial<Api> = {}): Api & { calls: Call[] } {
   };
 }
 
-const askTemporal: Api['answer'] = async (_, { connect: connectTo }) => {
+const askTemporal: Api['handle'] = async (_, { connect: connectTo }) => {
   await connectTo();
   return { status: 200 };
 };
@@ -91,7 +91,7 @@ describe('the server of cpr serve', () => {
   });
 
   it('cuts off who sends slowly, in the headers and in the body', async (t) => {
-    const { port } = await serve(t, { apis: [echo()], limits: { withinMs: 300 } });
+    const { port } = await serve(t, { apis: [echo()], limits: { readTimeoutMs: 300 } });
     const { pem: ca } = await serverCertificate();
     const sends = async (start: string) => {
       const socket = connect({ port, host: '127.0.0.1', ca });
@@ -108,7 +108,7 @@ describe('the server of cpr serve', () => {
     const away = failure('TemporalUnreachable', { what: 'Temporal does not answer at secret-host:7233.' });
     let isAway = true;
     const connectTo = async () => (isAway ? Promise.reject(away) : ({} as never));
-    const { ask, log } = await serve(t, { apis: [echo({ answer: askTemporal })], connect: connectTo });
+    const { ask, log } = await serve(t, { apis: [echo({ handle: askTemporal })], connect: connectTo });
     const refused = await ask('GET', '/echo');
     assert.equal(refused.body.mine, 'Unavailable');
     assert.doesNotMatch(refused.body.sentence, /secret-host/);
@@ -119,7 +119,7 @@ describe('the server of cpr serve', () => {
 
   it('does not tell a caller about a defect, but the log', async (t) => {
     const defect = new Error('a defect in line 7');
-    const { ask, log } = await serve(t, { apis: [echo({ answer: () => Promise.reject(defect) })] });
+    const { ask, log } = await serve(t, { apis: [echo({ handle: () => Promise.reject(defect) })] });
     const { body } = await ask('GET', '/echo');
     assert.equal(body.mine, 'Unavailable');
     assert.doesNotMatch(body.sentence, /defect/);
@@ -128,7 +128,7 @@ describe('the server of cpr serve', () => {
 
   it('refuses more requests than a caller may make, and logs that once', async (t) => {
     const api = echo();
-    const limits = { caller: { atOnce: 3, eachSecond: 0 } };
+    const limits = { caller: { burst: 3, perSecond: 0 } };
     const { ask, log } = await serve(t, { apis: [api], limits });
     const statuses = [];
     for (let count = 0; count < 9; count++) statuses.push((await ask('GET', '/echo')).body.mine);
@@ -145,7 +145,7 @@ describe('the server of cpr serve', () => {
       await go.promise;
       return { status: 200, body: 'done' };
     };
-    const { ask, stop } = await serve(t, { apis: [echo({ answer })] });
+    const { ask, stop } = await serve(t, { apis: [echo({ handle: answer })] });
     const asked = ask('GET', '/echo');
     await begun.promise;
     const stopped = stop();
@@ -156,7 +156,7 @@ describe('the server of cpr serve', () => {
   });
 
   it('does not wait for somebody who never finishes a request', async (t) => {
-    const { port, stop } = await serve(t, { apis: [], limits: { withinMs: 600_000 } });
+    const { port, stop } = await serve(t, { apis: [], limits: { readTimeoutMs: 600_000 } });
     const { pem: ca } = await serverCertificate();
     const socket = connect({ port, host: '127.0.0.1', ca });
     socket.on('error', () => {});

@@ -13,7 +13,7 @@ import {
   memberDown,
   memberRemoved,
 } from '../../support/etcd/faults.ts';
-import { etcdMaster, healthyCluster, inside } from '../../support/etcd/observations.ts';
+import { etcdMaster, healthyCluster, knownValue } from '../../support/etcd/observations.ts';
 import { apiUnreachable, healthyObservation, masterOf, masters } from '../../support/observations.ts';
 
 const nobody = known({ runs: [], leaseWatched: false }, 'Temporal');
@@ -28,7 +28,7 @@ function findings(etcd?: EtcdObservation) {
 function manifestDiffers(): EtcdObservation {
   const etcd = memberDown(healthyCluster(), 'master-2');
   crashLooping(etcd, 'master-2');
-  inside(etcdMaster(etcd, 'master-2').host).manifest.state = 'differs';
+  knownValue(etcdMaster(etcd, 'master-2').host).manifest.state = 'differs';
   return etcd;
 }
 
@@ -87,7 +87,7 @@ test('all masters have new addresses: that is the cause, and not a lost quorum',
     delete master.member;
   }
   const etcd = healthyCluster();
-  for (const { host } of etcd.masters) inside(host).log.addressRefused = 9;
+  for (const { host } of etcd.masters) knownValue(host).log.addressRefused = 9;
   assert.deepEqual(
     diagnose(observation, nobody, etcd).map(({ code, cause }) => [code, cause?.code]),
     [
@@ -139,14 +139,14 @@ test('the old address, which the operator finds no route to, is no second findin
 
 test('a Machine that keeps the old address is a finding of its own: the operator reports it nowhere', () => {
   const etcd = addressChanged();
-  const machine = inside(etcdMaster(etcd, 'master-2').machine);
+  const machine = knownValue(etcdMaster(etcd, 'master-2').machine);
   if (machine.state === 'present') machine.addresses = ['10.78.0.13'];
   assert.deepEqual(
     findings(etcd).map(({ code }) => code),
     ['EtcdMemberAddressChanged', 'MachineAddressStale'],
   );
   // Left by an installation that set up its machines by hand: the operator does not count them.
-  for (const one of etcd.masters) Object.assign(inside(one.machine), { phase: 'Provisioning' });
+  for (const one of etcd.masters) Object.assign(knownValue(one.machine), { phase: 'Provisioning' });
   assert.deepEqual(
     findings(etcd).map(({ code }) => code),
     ['EtcdMemberAddressChanged'],
@@ -156,9 +156,9 @@ test('a Machine that keeps the old address is a finding of its own: the operator
 test('a member with a cluster of its own is missing in that of the others, and no runbook is named to add it again', () => {
   const etcd = memberRemoved(healthyCluster(), 'master-2');
   const { view } = etcdMaster(etcd, 'master-2');
-  const { memberId } = Object.assign(inside(view.self), { clusterId: 'f00d' });
+  const { memberId } = Object.assign(knownValue(view.self), { clusterId: 'f00d' });
   view.members = known(
-    inside(view.members).filter(({ id }) => id === memberId),
+    knownValue(view.members).filter(({ id }) => id === memberId),
     '',
   );
   const found = diagnose(healthyObservation(), nobody, etcd);

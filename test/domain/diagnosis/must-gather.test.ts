@@ -8,7 +8,7 @@ import {
   kubeletOf,
   masterOf,
   masters,
-  silentNode,
+  unresponsiveNode,
   unreachableBySsh,
 } from '../../support/observations.ts';
 
@@ -46,7 +46,7 @@ test('a Node that is not Ready is explained by what its kubelet said', () => {
   const observation = gathered();
   const readyMessage = 'container runtime network not ready: no CNI configuration file';
   masterOf(observation, 'master-1').node = known(
-    { ...silentNode(), ready: 'False', readyMessage },
+    { ...unresponsiveNode(), ready: 'False', readyMessage },
     'node.yaml',
   );
   const [first, ...others] = found(observation);
@@ -79,7 +79,7 @@ test('the kubelet’s log explains a Node that is silent, and nothing about one 
       { journal: { ...journal, anonymousForbidden: 80 }, apiFaults: apiFaults!, failingPods: [] },
       'kubelet.log',
     );
-  masterOf(observation, 'master-1').node = known(silentNode(), 'node.yaml');
+  masterOf(observation, 'master-1').node = known(unresponsiveNode(), 'node.yaml');
   assert.deepEqual(
     found(observation).map(({ code, node, remedy }) => [code, node, remedy]),
     [['KubeletAuthenticationFault', 'master-1', { runbook: 'KubeletAuthRecovery', target: 'master-1' }]],

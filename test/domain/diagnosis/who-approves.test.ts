@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { known } from '../../../domain/cluster/reading.ts';
-import { isMendedBy } from '../../../domain/diagnosis/causes.ts';
+import { isFixedBy } from '../../../domain/diagnosis/causes.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { observationOf } from '../../../simulator/observe.ts';
 import { nodeIn } from '../../simulator/state.ts';
@@ -20,7 +20,7 @@ function remedies(waiting: string[], change: (cluster: ReturnType<typeof started
   change(cluster);
   const findings = diagnose(observationOf(cluster, new Date()), known({ runs: [], leaseWatched: false }, ''));
   return ['KubeletAuthRecovery', 'NodeCertificates'].filter((runbook) =>
-    findings.some((finding) => isMendedBy(runbook, finding)),
+    findings.some((finding) => isFixedBy(runbook, finding)),
   );
 }
 

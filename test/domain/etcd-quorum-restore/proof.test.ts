@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
-import { proveServing } from '../../../domain/etcd-quorum-restore/proof.ts';
+import { verifyServingState } from '../../../domain/etcd-quorum-restore/proof.ts';
 
 const nodes = ['master-0', 'master-1'] as const;
 const listed = { compared: 344, differing: 0, examples: [], listedAt: 1500, revision: 1519, lease: 1510 };
@@ -25,7 +25,7 @@ function serving(last = {}, member = {}) {
   };
 }
 
-test('a cluster that serves is proved', () => assert.deepEqual(proveServing(serving(), 1000).missing, []));
+test('a cluster that serves is proved', () => assert.deepEqual(verifyServingState(serving(), 1000).missing, []));
 
 const unproved = [
   ['an API server is ahead of etcd', serving({ listedAt: 5918 }), /master-1 .* not raised/],
@@ -43,4 +43,4 @@ const unproved = [
   ['a member does not answer', { ...serving(), members: unknown('timed out', '') }, /timed out/],
 ] as const;
 for (const [what, seen, why] of unproved)
-  test(`it is not if ${what}`, () => assert.match(proveServing(seen, 1000).missing.join(), why));
+  test(`it is not if ${what}`, () => assert.match(verifyServingState(seen, 1000).missing.join(), why));

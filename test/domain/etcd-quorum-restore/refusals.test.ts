@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { choicesFault, type RestoreChoices } from '../../../domain/etcd-quorum-restore/choices.ts';
+import { validateRestoreChoices, type RestoreChoices } from '../../../domain/etcd-quorum-restore/choices.ts';
 import type { QuorumDecision } from '../../../domain/etcd-quorum-restore/decide.ts';
-import { objectionToFence, objectionToStart } from '../../../domain/etcd-quorum-restore/guards/before-act.ts';
+import { checkBeforeFence, checkBeforeStart } from '../../../domain/etcd-quorum-restore/guards/before-act.ts';
 import { quorumRefusals } from '../../../domain/etcd-quorum-restore/refusals.ts';
-import type { Survey } from '../../../domain/etcd-quorum-restore/survey.ts';
+import type { Inspection } from '../../../domain/etcd-quorum-restore/survey.ts';
 import { defaultPolicy } from '../../../domain/run/policy.ts';
 import {
   decideQuorum,
@@ -22,7 +22,7 @@ const lately = '2026-11-22T08:55:00.000Z';
 interface Case {
   /** Absent: one member runs, and the data of the others is lost. */
   fates?: string;
-  change?: (seen: Survey) => unknown;
+  change?: (seen: Inspection) => unknown;
   choices?: RestoreChoices;
   more?: Partial<QuorumDecision>;
 }
@@ -171,19 +171,19 @@ test('every refusal has a case', () => {
 test('directly before an act, all must be as it was approved', () => {
   const { pins } = quorumPlan(surveyed('runs', 'lost', 'off'));
   const written = surveyed('runs', 'lost', 'off');
-  assert.equal(objectionToFence(written, pins), undefined);
+  assert.equal(checkBeforeFence(written, pins), undefined);
   on(written, 0).answer!.revision += 1;
-  assert.match(objectionToFence(written, pins)!, /revision 80045, and the plan knew of 80044/);
-  assert.match(objectionToFence(surveyed('runs', 'runs', 'off'), pins)!, /has a leader/);
-  assert.equal(objectionToStart(surveyed('lost', 'lost', 'off'), pins), undefined);
-  assert.match(objectionToStart(surveyed('lost', 'lost', 'stopped'), pins)!, /master-2 answers again/);
-  assert.match(objectionToStart(surveyed('lost', 'off', 'off'), pins)!, /master-1 cannot be reached/);
-  assert.match(objectionToStart(surveyed('lost', 'stopped', 'off'), pins)!, /has data again on master-1/);
+  assert.match(checkBeforeFence(written, pins)!, /revision 80045, and the plan knew of 80044/);
+  assert.match(checkBeforeFence(surveyed('runs', 'runs', 'off'), pins)!, /has a leader/);
+  assert.equal(checkBeforeStart(surveyed('lost', 'lost', 'off'), pins), undefined);
+  assert.match(checkBeforeStart(surveyed('lost', 'lost', 'stopped'), pins)!, /master-2 answers again/);
+  assert.match(checkBeforeStart(surveyed('lost', 'off', 'off'), pins)!, /master-1 cannot be reached/);
+  assert.match(checkBeforeStart(surveyed('lost', 'stopped', 'off'), pins)!, /has data again on master-1/);
 });
 
 test('a choice that is misspelt, empty or against another one is not passed over', () => {
   const bad = [null, { of: ['a'] }, { off: 'a' }, { off: [''] }, { way: 'best' }, { snapshot: 'a.db' }];
   for (const choices of [...bad, { way: 'copy', snapshot: '/a' }, { intact: ['a'], setBack: ['a'] }])
-    assert.ok(choicesFault(choices, String), JSON.stringify(choices));
-  assert.equal(choicesFault({ ...off, snapshot: '/home/core/my backup.db' }, String), undefined);
+    assert.ok(validateRestoreChoices(choices, String), JSON.stringify(choices));
+  assert.equal(validateRestoreChoices({ ...off, snapshot: '/home/core/my backup.db' }, String), undefined);
 });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Remains } from '../../../domain/etcd-quorum-restore/survey.ts';
+import type { EtcdNodeState } from '../../../domain/etcd-quorum-restore/survey.ts';
 import { summaryOf } from '../../../domain/pages/summaries.ts';
-import { votesNeededFor } from '../../../domain/people/gate.ts';
+import { requiredApprovals } from '../../../domain/people/gate.ts';
 import { defaultPolicy } from '../../../domain/run/policy.ts';
 import {
   decideQuorum,
@@ -41,7 +41,7 @@ test('a survivor whose files were deleted under it still gives a snapshot', () =
 
 test('two people must approve, whatever the inventory says', () => {
   const policy = { ...defaultPolicy, votes: { reversible: 1, irreversible: 1, breakGlass: 1 } };
-  assert.equal(votesNeededFor(quorumPlan(surveyed('runs', 'lost', 'lost')), policy), 2);
+  assert.equal(requiredApprovals(quorumPlan(surveyed('runs', 'lost', 'lost')), policy), 2);
 });
 
 test('two readable directories are started as they are, though one is far behind and was set aside', () => {
@@ -63,7 +63,7 @@ test('a third member that was set back is fenced before the two others start', (
   assert.deepEqual([pins.restore, pins.fenced], [undefined, ['master-2']]);
 });
 
-const noVoter: Record<string, (own: Remains, other: Remains) => unknown> = {
+const noVoter: Record<string, (own: EtcdNodeState, other: EtcdNodeState) => unknown> = {
   'its member was removed': (own, other) =>
     other.directories[0]!.database!.removed.push(own.directories[0]!.log!.memberId),
   'it was copied from another master': (own, other) => (own.directories = other.directories),

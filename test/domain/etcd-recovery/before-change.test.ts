@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { unknown } from '../../../domain/cluster/reading.ts';
-import { membershipOf, objectionToChange } from '../../../domain/etcd-recovery/before-change.ts';
+import { membershipOf, checkBeforeChange } from '../../../domain/etcd-recovery/before-change.ts';
 import { defaultEtcdPolicy } from '../../../domain/etcd-recovery/policy.ts';
 import { planFor } from '../../support/etcd/decisions.ts';
 import { addressChanged, dataCorrupt, memberDown, memberRemoved } from '../../support/etcd/faults.ts';
 import { replaced } from '../../support/etcd/healed.ts';
-import { etcdMaster, healthyCluster, inside } from '../../support/etcd/observations.ts';
+import { etcdMaster, healthyCluster, knownValue } from '../../support/etcd/observations.ts';
 import { lease } from '../../support/etcd/refusals.ts';
 
 const policy = defaultEtcdPolicy;
@@ -15,21 +15,21 @@ const plan = planFor(addressChanged());
 const inPlace = planFor(addressChanged(), { policy: { ...policy, inPlace: true } });
 
 test('what was approved may be done while nothing has changed', () => {
-  assert.equal(objectionToChange(addressChanged(), plan, { policy }), undefined);
-  assert.equal(objectionToChange(addressChanged(), inPlace, { policy }), undefined);
+  assert.equal(checkBeforeChange(addressChanged(), plan, { policy }), undefined);
+  assert.equal(checkBeforeChange(addressChanged(), inPlace, { policy }), undefined);
 });
 
 test('a removal whose reply was lost is confirmed by asking every survivor', () => {
   const observation = memberRemoved(addressChanged());
   assert.equal(membershipOf(observation.masters, plan.pins), 'removed');
-  assert.equal(objectionToChange(observation, plan, { policy }), undefined);
+  assert.equal(checkBeforeChange(observation, plan, { policy }), undefined);
 });
 
 test('a removal that one survivor has not heard of is not done yet, and is not repeated', () => {
   const observation = memberRemoved(addressChanged());
   etcdMaster(observation, 'master-1').view.members = etcdMaster(addressChanged(), 'master-1').view.members;
   assert.equal(membershipOf(observation.masters, plan.pins), 'unclear');
-  assert.match(objectionToChange(observation, plan, { policy }) ?? '', /unclear/);
+  assert.match(checkBeforeChange(observation, plan, { policy }) ?? '', /unclear/);
 });
 
 test('a survivor that cannot be asked leaves it unclear', () => {
@@ -40,10 +40,10 @@ test('a survivor that cannot be asked leaves it unclear', () => {
 
 test('"not found" from another cluster, or from an unknown member, does not count', () => {
   const elsewhere = memberRemoved(addressChanged());
-  inside(etcdMaster(elsewhere, 'master-0').view.self).clusterId = 'deadbeef';
+  knownValue(etcdMaster(elsewhere, 'master-0').view.self).clusterId = 'deadbeef';
   assert.equal(membershipOf(elsewhere.masters, plan.pins), 'unclear');
   const stranger = memberRemoved(addressChanged());
-  inside(etcdMaster(stranger, 'master-0').view.self).memberId = 'abcdef';
+  knownValue(etcdMaster(stranger, 'master-0').view.self).memberId = 'abcdef';
   assert.equal(membershipOf(stranger.masters, plan.pins), 'unclear');
 });
 
@@ -60,10 +60,10 @@ test('once the operator has put the healthy new member there, nothing more is re
 test('in place, the new peer URL means that it is done, and any other URL stops the run', () => {
   const updated = withPeerUrl('https://10.78.0.23:2380');
   assert.equal(membershipOf(updated.masters, inPlace.pins), 'updated');
-  assert.equal(objectionToChange(updated, inPlace, { policy }), undefined);
+  assert.equal(checkBeforeChange(updated, inPlace, { policy }), undefined);
   assert.equal(membershipOf(updated.masters, plan.pins), 'changed', 'a removal was not about that');
   assert.match(
-    objectionToChange(withPeerUrl('https://10.78.0.5:2380'), inPlace, { policy }) ?? '',
+    checkBeforeChange(withPeerUrl('https://10.78.0.5:2380'), inPlace, { policy }) ?? '',
     /changed/,
   );
 });
@@ -73,45 +73,45 @@ const objections: [string, RegExp, (observation: EtcdObservation) => unknown][] 
   [
     'a survivor answers no linearizable read any more',
     /learnt|agree/,
-    (seen) => (inside(etcdMaster(seen, 'master-0').view.read).healthy = false),
+    (seen) => (knownValue(etcdMaster(seen, 'master-0').view.read).healthy = false),
   ],
   [
     'the member has come back',
     /do not agree|healthy/,
     (seen) =>
       [0, 1].forEach((at) =>
-        inside(seen.masters[at]!.view.reach).forEach((one) => Object.assign(one, { healthy: true })),
+        knownValue(seen.masters[at]!.view.reach).forEach((one) => Object.assign(one, { healthy: true })),
       ),
   ],
   [
     'an alarm was raised',
     /NOSPACE/,
-    (seen) => inside(etcdMaster(seen, 'master-0').view.alarms).push({ memberId: 'x', type: 'NOSPACE' }),
+    (seen) => knownValue(etcdMaster(seen, 'master-0').view.alarms).push({ memberId: 'x', type: 'NOSPACE' }),
   ],
   [
     'an election goes on',
     /leader/,
-    (seen) => (inside(etcdMaster(seen, 'master-0').view.status).leader = '0'),
+    (seen) => (knownValue(etcdMaster(seen, 'master-0').view.status).leader = '0'),
   ],
   [
     'the node was reinstalled',
     /another one/,
-    (seen) => (inside(etcdMaster(seen, 'master-2').node).uid = 'other'),
+    (seen) => (knownValue(etcdMaster(seen, 'master-2').node).uid = 'other'),
   ],
   [
     'the node has yet another address',
     /another one|other addresses/,
-    (seen) => (inside(etcdMaster(seen, 'master-2').node).internalIps = ['10.78.0.24']),
+    (seen) => (knownValue(etcdMaster(seen, 'master-2').node).internalIps = ['10.78.0.24']),
   ],
   [
     'somebody has set the override',
     /somebody else/,
-    (seen) => (inside(seen.operator).lease = { state: 'foreign', evidence: ['true'] }),
+    (seen) => (knownValue(seen.operator).lease = { state: 'foreign', evidence: ['true'] }),
   ],
   [
     'a health check has begun to remediate a survivor',
     /remediate/,
-    (seen) => (inside(seen.remediators)[0]!.remediates = ['master-0']),
+    (seen) => (knownValue(seen.remediators)[0]!.remediates = ['master-0']),
   ],
   ['the API is gone', /API/, (seen) => (seen.api = unknown('ECONNREFUSED', ''))],
 ];
@@ -120,7 +120,7 @@ for (const [name, expected, change] of objections) {
   test(`nothing is removed when ${name} since the vote`, () => {
     const observation = addressChanged();
     change(observation);
-    assert.match(objectionToChange(observation, plan, { policy }) ?? 'no objection', expected);
+    assert.match(checkBeforeChange(observation, plan, { policy }) ?? 'no objection', expected);
   });
 }
 
@@ -134,11 +134,11 @@ for (const [name, seen] of moves) {
   const moving = planFor(seen);
 
   test(`data that is still bad may be moved, ${name}`, () => {
-    assert.equal(objectionToChange(seen, moving, { policy }, 'data'), undefined);
+    assert.equal(checkBeforeChange(seen, moving, { policy }, 'data'), undefined);
   });
 
   test(`the data of a healthy member that has joined since is never moved, ${name}`, () => {
-    const because = objectionToChange(replaced(moving), moving, { policy }, 'data');
+    const because = checkBeforeChange(replaced(moving), moving, { policy }, 'data');
     assert.match(because ?? 'no objection', /healthy/);
   });
 }
@@ -147,31 +147,31 @@ test('if the operator has removed the bad member meanwhile, its data may still b
   const moving = planFor(dataCorrupt());
   const gone = memberRemoved(dataCorrupt());
   assert.equal(membershipOf(gone.masters, moving.pins), 'removed');
-  assert.equal(objectionToChange(gone, moving, { policy }, 'data'), undefined);
+  assert.equal(checkBeforeChange(gone, moving, { policy }, 'data'), undefined);
 });
 
 test('data is not moved from under another member that is broken in the same place', () => {
   const moving = planFor(memberRemoved(dataCorrupt()));
-  const because = objectionToChange(dataCorrupt(), moving, { policy }, 'data');
+  const because = checkBeforeChange(dataCorrupt(), moving, { policy }, 'data');
   assert.match(because ?? 'no objection', /place without a member/);
 });
 
 test('a plan that pins no member is checked before it acts too: a healthy cluster needs no override', () => {
   const rejoining = planFor(memberRemoved(addressChanged()));
-  assert.equal(objectionToChange(memberRemoved(addressChanged()), rejoining, { policy }), undefined);
-  assert.match(objectionToChange(replaced(rejoining), rejoining, { policy }) ?? '', /healthy/);
+  assert.equal(checkBeforeChange(memberRemoved(addressChanged()), rejoining, { policy }), undefined);
+  assert.match(checkBeforeChange(replaced(rejoining), rejoining, { policy }) ?? '', /healthy/);
 });
 
 test('the run’s own override is no objection', () => {
   const observation = addressChanged();
   lease(observation, 'r');
   const owner = { workflow: 'recovery/lab', run: 'r' };
-  assert.equal(objectionToChange(observation, plan, { policy, owner }), undefined);
-  assert.match(objectionToChange(observation, plan, { policy }) ?? '', /another run/);
+  assert.equal(checkBeforeChange(observation, plan, { policy, owner }), undefined);
+  assert.match(checkBeforeChange(observation, plan, { policy }) ?? '', /another run/);
 });
 
 test('a cluster that is healthy again is left alone', () => {
-  assert.match(objectionToChange(healthyCluster(), plan, { policy }) ?? '', /healthy/);
+  assert.match(checkBeforeChange(healthyCluster(), plan, { policy }) ?? '', /healthy/);
 });
 
 function withPeerUrl(url: string): EtcdObservation {

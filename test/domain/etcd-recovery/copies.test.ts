@@ -5,7 +5,7 @@ import {
   copyName,
   type CopyRecord,
   copyRecordIn,
-  isNamedSo,
+  nameMatchesRecord,
 } from '../../../domain/etcd-recovery/snapshots/copies.ts';
 
 const day = 86_400_000;
@@ -62,7 +62,7 @@ describe('the record of a copy', () => {
 
   it('belongs only to the file with its own name, and two clusters never share a name', () => {
     assert.equal(copyName(copy(1)), 'etcd_prod-eu-1_20261127T060000Z_er-1.age');
-    assert.equal(isNamedSo(copyName(copy(1)), copy(1)), true);
-    assert.equal(isNamedSo(copyName(copy(1)), copy(1, { cluster: 'prod-eu' })), false);
+    assert.equal(nameMatchesRecord(copyName(copy(1)), copy(1)), true);
+    assert.equal(nameMatchesRecord(copyName(copy(1)), copy(1, { cluster: 'prod-eu' })), false);
   });
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdMember, EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
-import { gateOf } from '../../../domain/cluster/etcd/operator-kind.ts';
+import { quorumGuardOf } from '../../../domain/cluster/etcd/operator-kind.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import {
   missingForRevision,
-  missingForRollOut,
+  missingForRollout,
   missingForVoter,
   waitsForMachine,
 } from '../../../domain/etcd-recovery/goals.ts';
@@ -13,11 +13,11 @@ import { planFor } from '../../support/etcd/decisions.ts';
 import { addressChanged } from '../../support/etcd/faults.ts';
 import { replaced } from '../../support/etcd/healed.ts';
 import {
-  lookedAt as at,
+  etcdObservedAt as at,
   certificatesFor,
   condition,
   etcdMaster,
-  inside,
+  knownValue,
   podOf,
   replaceCondition,
 } from '../../support/etcd/observations.ts';
@@ -53,7 +53,7 @@ test('a revision is there when it is newer, and the certificates are current whe
 function rollOutAfter(change: (seen: EtcdObservation) => unknown): string {
   const seen = replaced({ pins });
   change(seen);
-  return missingForRollOut(seen.operator, target(seen).pod, pins).join('; ');
+  return missingForRollout(seen.operator, target(seen).pod, pins).join('; ');
 }
 
 test('a roll-out is there when the pod is of the newest revision and names the node’s addresses', () => {
@@ -95,7 +95,7 @@ test('a voter is there when every survivor lists and reaches the same one', () =
   };
   const [address = ''] = pins.target.addresses;
   const listed = (seen: EtcdObservation, by: string): EtcdMember => {
-    const found = inside(etcdMaster(seen, by).view.members).find(({ peerUrls }) =>
+    const found = knownValue(etcdMaster(seen, by).view.members).find(({ peerUrls }) =>
       peerUrls[0]?.includes(address),
     );
     return found ?? assert.fail('not listed');
@@ -140,7 +140,7 @@ test('a voter is there when every survivor lists and reaches the same one', () =
 
 test('the member that was to be removed does not count as the new voter, however healthy it is', () => {
   const seen = replaced({ pins });
-  const own = inside(target(seen).view.self).memberId;
+  const own = knownValue(target(seen).view.self).memberId;
   const still = { ...pins, target: { ...pins.target, member: { id: own, peerUrls: [] } } };
   assert.match(missingForVoter(seen.masters, still).join(), /still lists the old member/);
   assert.deepEqual(missingForVoter(seen.masters, { ...still, strategy: 'in-place' }), []);
@@ -148,7 +148,7 @@ test('the member that was to be removed does not count as the new voter, however
 
 test('a Machine with the node’s old address is waited for, and one with the new address is not', () => {
   const seen = replaced({ pins });
-  const machine = inside(target(seen).machine);
+  const machine = knownValue(target(seen).machine);
   assert.equal(waitsForMachine(seen.masters, pins), undefined);
   if (machine.state === 'present') machine.addresses = ['10.78.0.13'];
   assert.match(
@@ -164,8 +164,8 @@ test('a Machine with the node’s old address is waited for, and one with the ne
 
 test('of two address families only that of etcd has to be in the Machine', () => {
   const seen = replaced({ pins });
-  inside(target(seen).node).internalIps = ['fd00::23', '10.78.0.23'];
-  const machine = inside(target(seen).machine);
+  knownValue(target(seen).node).internalIps = ['fd00::23', '10.78.0.23'];
+  const machine = knownValue(target(seen).machine);
   if (machine.state === 'present') machine.addresses = ['fd00::23', '10.78.0.13'];
   assert.match(waitsForMachine(seen.masters, pins) ?? '', /until the Machine follows/);
   if (machine.state === 'present') machine.addresses = ['fd00::13', '10.78.0.23'];
@@ -175,15 +175,15 @@ test('of two address families only that of etcd has to be in the Machine', () =>
 test('Machines of which none is running are not waited for', () => {
   const seen = replaced({ pins });
   for (const { machine } of seen.masters)
-    Object.assign(inside(machine), { phase: 'Provisioning', addresses: [] });
+    Object.assign(knownValue(machine), { phase: 'Provisioning', addresses: [] });
   assert.equal(waitsForMachine(seen.masters, pins), undefined);
 });
 
 test('the gate is unknown while a condition that would tell of it is missing', () => {
-  const operator = inside(addressChanged().operator);
-  assert.match(gateOf(operator).because, /^RevisionControllerDegraded=True \(SyncError\): CheckSafeToScale/);
+  const operator = knownValue(addressChanged().operator);
+  assert.match(quorumGuardOf(operator).because, /^RevisionControllerDegraded=True \(SyncError\): CheckSafeToScale/);
   replaceCondition(operator, condition('RevisionControllerDegraded', 'Unknown', '', ''));
-  assert.equal(gateOf(operator).gate, 'unknown');
+  assert.equal(quorumGuardOf(operator).gate, 'unknown');
   operator.conditions = operator.conditions.filter(({ type }) => type !== 'RevisionControllerDegraded');
-  assert.equal(gateOf(operator).gate, 'unknown');
+  assert.equal(quorumGuardOf(operator).gate, 'unknown');
 });

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
-import { membershipOf, objectionToChange } from '../../../domain/etcd-recovery/before-change.ts';
+import { membershipOf, checkBeforeChange } from '../../../domain/etcd-recovery/before-change.ts';
 import { defaultEtcdPolicy } from '../../../domain/etcd-recovery/policy.ts';
-import { proveEtcdRecovered } from '../../../domain/etcd-recovery/proof.ts';
-import { judgeRestore, judgeSet } from '../../../domain/lease/rules.ts';
+import { verifyEtcdRecovered } from '../../../domain/etcd-recovery/proof.ts';
+import { decideRevert, decideSet } from '../../../domain/lease/rules.ts';
 import { answerOf, decideEtcd, idsOf, planFor } from '../../support/etcd/decisions.ts';
 import { addressChanged, dataLost, memberDown, memberRemoved } from '../../support/etcd/faults.ts';
 import { replaced, sameHashes } from '../../support/etcd/healed.ts';
-import { etcdMaster, healthyCluster, inside, lookedAt, podOf } from '../../support/etcd/observations.ts';
+import { etcdMaster, healthyCluster, knownValue, etcdObservedAt, podOf } from '../../support/etcd/observations.ts';
 import { secondsAfter } from '../../support/observations.ts';
 
 /** Mistakes that tools for this recovery have made, as far as a rule that needs no cluster can show that they are not made here. */
@@ -30,9 +30,9 @@ test('nothing is planned before every survivor has proved its quorum, and again 
   assert.equal(answerOf(decideEtcd(memberDown(addressChanged(), 'master-1'))), 'refuse QuorumLost');
   const plan = planFor(observation);
   const policy = defaultEtcdPolicy;
-  assert.equal(objectionToChange(observation, plan, { policy }), undefined);
+  assert.equal(checkBeforeChange(observation, plan, { policy }), undefined);
   assert.match(
-    objectionToChange(memberDown(addressChanged(), 'master-1'), plan, { policy }) ?? '',
+    checkBeforeChange(memberDown(addressChanged(), 'master-1'), plan, { policy }) ?? '',
     /quorum|unclear/,
   );
 });
@@ -41,7 +41,7 @@ test('a removal that removed nothing is not proved, whatever the node is called'
   const name = 'ip-10-0-1-7.eu-central-1.compute.internal';
   const observation = addressChanged(name, '10.78.0.23', healthyCluster(['cp-x7k2p-0', 'cp-x7k2p-10', name]));
   const { pins } = planFor(observation);
-  const { missing } = proveEtcdRecovered(observation, sameHashes(observation), {
+  const { missing } = verifyEtcdRecovered(observation, sameHashes(observation), {
     pins,
     raftGapAtMost: 1_000,
   });
@@ -77,7 +77,7 @@ test('a list of members that cannot be read is not an empty one', () => {
 
 test('the healthy new member has the name of the old one, and is not touched', () => {
   const healed = replaced(planFor(addressChanged()));
-  assert.equal(inside(healed.masters[0]!.view.members)[2]?.name, 'master-2');
+  assert.equal(knownValue(healed.masters[0]!.view.members)[2]?.name, 'master-2');
   assert.equal(answerOf(decideEtcd(healed)), 'refuse EtcdHealthy');
   assert.equal(membershipOf(healed.masters, planFor(addressChanged()).pins), 'removed');
 });
@@ -94,18 +94,18 @@ test('members that have swapped their names are still told by their addresses', 
 test('on a dual-stack cluster the second address family is no contradiction, and the first is followed', () => {
   const observation = addressChanged();
   for (const [index, { node, pod }] of observation.masters.entries()) {
-    inside(node).internalIps.unshift(`fd00::${index + 1}`);
-    const seen = inside(pod);
+    knownValue(node).internalIps.unshift(`fd00::${index + 1}`);
+    const seen = knownValue(pod);
     if (seen.state === 'present') seen.podIps.push(`fd00::${index + 1}`);
   }
   const { certificates } = etcdMaster(observation, 'master-2');
-  for (const one of [...inside(certificates).secrets, ...inside(certificates).inAllCerts])
+  for (const one of [...knownValue(certificates).secrets, ...knownValue(certificates).inAllCerts])
     if (one.state === 'present') one.addresses.push('fd00::3');
   const plan = planFor(observation, { policy: { ...defaultEtcdPolicy, inPlace: true } });
   assert.equal(plan.pins.target.newPeerUrl, 'https://10.78.0.23:2380');
   const healthy = healthyCluster();
   for (const [index, { node }] of healthy.masters.entries())
-    inside(node).internalIps.unshift(`fd00::${index + 1}`);
+    knownValue(node).internalIps.unshift(`fd00::${index + 1}`);
   assert.equal(answerOf(decideEtcd(healthy)), 'refuse EtcdHealthy');
 });
 
@@ -114,10 +114,10 @@ test('the setting that was there before a lease comes back exactly, and our key 
     target: 'etcd-unsafe-override',
     id: 'l1',
     owner: { workflow: 'recovery/lab', run: 'r1' },
-    deadline: secondsAfter(lookedAt, 600),
+    deadline: secondsAfter(etcdObservedAt, 600),
   } as const;
   const before = { metadata: { resourceVersion: '1' }, spec: { unsupportedConfigOverrides: { foo: 1 } } };
-  const set = judgeSet(before, lease);
+  const set = decideSet(before, lease);
   assert.ok(set.may === 'set');
   const note = set.patch.find(({ path }) => path.startsWith('/metadata/annotations'))?.value;
   const after = {
@@ -126,7 +126,7 @@ test('the setting that was there before a lease comes back exactly, and our key 
       unsupportedConfigOverrides: { foo: 1, useUnsupportedUnsafeNonHANonProductionUnstableEtcd: true },
     },
   };
-  const back = judgeRestore(after, lease);
+  const back = decideRevert(after, lease);
   assert.ok(back.is === 'ours');
   assert.ok(back.patch.some(({ op, path }) => op === 'remove' && path.endsWith('UnstableEtcd')));
 });
@@ -143,24 +143,24 @@ test('the snapshot comes from a survivor, first of all; data is moved only where
 test('what somebody else changed meanwhile stops the removal, and what they removed is done', () => {
   const plan = planFor(addressChanged());
   const policy = defaultEtcdPolicy;
-  assert.equal(objectionToChange(memberRemoved(addressChanged()), plan, { policy }), undefined);
+  assert.equal(checkBeforeChange(memberRemoved(addressChanged()), plan, { policy }), undefined);
   const renamed = addressChanged();
   for (const { view } of renamed.masters)
     if (view.members.known) view.members.value[2]!.peerUrls = ['https://10.78.0.77:2380'];
-  assert.match(objectionToChange(renamed, plan, { policy }) ?? '', /changed/);
+  assert.match(checkBeforeChange(renamed, plan, { policy }) ?? '', /changed/);
   const back = healthyCluster();
-  assert.match(objectionToChange(back, plan, { policy }) ?? '', /healthy/);
+  assert.match(checkBeforeChange(back, plan, { policy }) ?? '', /healthy/);
 });
 
 test('success is a list of proofs, and one missing makes it none', () => {
   const plan = planFor(addressChanged());
   const healed = replaced(plan);
   const expected = { pins: plan.pins, raftGapAtMost: 1_000 };
-  assert.deepEqual(proveEtcdRecovered(healed, sameHashes(healed), expected).missing, []);
-  assert.ok(proveEtcdRecovered(healed, [], expected).missing.length > 0);
+  assert.deepEqual(verifyEtcdRecovered(healed, sameHashes(healed), expected).missing, []);
+  assert.ok(verifyEtcdRecovered(healed, [], expected).missing.length > 0);
   podOf(healed, 'master-2').containers = [];
   assert.deepEqual(
-    proveEtcdRecovered(healed, sameHashes(healed), expected).missing,
+    verifyEtcdRecovered(healed, sameHashes(healed), expected).missing,
     [],
     'a pod proves nothing',
   );
@@ -168,7 +168,7 @@ test('success is a list of proofs, and one missing makes it none', () => {
 
 function leaderElsewhere(observation: EtcdObservation, target: string): EtcdObservation {
   const other = observation.masters.find(({ name }) => name !== target)!;
-  const id = inside(other.view.self).memberId;
+  const id = knownValue(other.view.self).memberId;
   for (const { view } of observation.masters) if (view.status.known) view.status.value.leader = id;
   return observation;
 }

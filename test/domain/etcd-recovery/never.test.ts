@@ -21,7 +21,7 @@ import {
   condition,
   etcdMaster,
   healthyCluster,
-  inside,
+  knownValue,
   podOf,
   replaceCondition,
 } from '../../support/etcd/observations.ts';
@@ -120,7 +120,7 @@ for (const [name, wound] of wounds) {
 test('under a foreign override nothing ever proceeds, not even with all else in order', () => {
   for (const fixture of Object.values(cases)) {
     const observation = fixture();
-    inside(observation.operator).lease = { state: 'foreign', evidence: ['it is true'] };
+    knownValue(observation.operator).lease = { state: 'foreign', evidence: ['it is true'] };
     assert.equal(answerOf(decideEtcd(observation)), 'refuse ForeignOverride');
   }
 });
@@ -130,17 +130,17 @@ const accidents: ((observation: EtcdObservation, node: string) => unknown)[] = [
   ...wounds.map(([, inflict]) => inflict),
   (seen, node) => crashLooping(seen, node),
   (seen, node) => memberRemoved(seen, node),
-  (seen, node) => (inside(etcdMaster(seen, node).node).ready = 'Unknown'),
+  (seen, node) => (knownValue(etcdMaster(seen, node).node).ready = 'Unknown'),
   (seen, node) => (etcdMaster(seen, node).kubelet = unknown('refused', '')),
   (seen, node) => (etcdMaster(seen, node).view.members = unknown('timed out', '')),
   (seen, node) => (etcdMaster(seen, node).view.read = known({ healthy: true, detail: '' }, '')),
   (seen, node) => (etcdMaster(seen, node).machine = known({ state: 'none' }, '')),
   (seen, node) => (podOf(seen, node).env = {}),
   (seen, node) => (podOf(seen, node).env['NODE_m_0_IP'] = '10.78.0.66'),
-  (seen, node) => inside(etcdMaster(seen, node).node).internalIps.push('10.78.0.12'),
-  (seen) => replaceCondition(inside(seen.operator), condition('RevisionControllerDegraded', 'False', '', '')),
-  (seen) => (inside(seen.operator).lease = { state: 'foreign', evidence: [] }),
-  (seen) => (inside(seen.operator).latestAvailableRevision = 3),
+  (seen, node) => knownValue(etcdMaster(seen, node).node).internalIps.push('10.78.0.12'),
+  (seen) => replaceCondition(knownValue(seen.operator), condition('RevisionControllerDegraded', 'False', '', '')),
+  (seen) => (knownValue(seen.operator).lease = { state: 'foreign', evidence: [] }),
+  (seen) => (knownValue(seen.operator).latestAvailableRevision = 3),
   (seen, node) => {
     const { alarms } = etcdMaster(seen, node).view;
     if (alarms.known) alarms.value.push({ memberId: 'x', type: 'NOSPACE' });
@@ -194,16 +194,16 @@ function assertSafe(observation: EtcdObservation, { pins, steps }: EtcdPlan): vo
   assert.equal(valueOf(observation.operator)?.lease.state, 'free');
   for (const { node, memberId } of survivors) {
     const { view } = etcdMaster(observation, node);
-    assert.equal(inside(view.read).healthy, true);
-    assert.deepEqual(inside(view.alarms), []);
-    const members = inside(view.members);
+    assert.equal(knownValue(view.read).healthy, true);
+    assert.deepEqual(knownValue(view.alarms), []);
+    const members = knownValue(view.members);
     assert.ok(members.every(({ learner }) => !learner));
     assert.equal(members.length, observation.masters.length - (target.member ? 0 : 1));
     assert.notEqual(memberId, target.member?.id);
-    const reached = inside(view.reach).find((one) => one.memberId === target.member?.id);
+    const reached = knownValue(view.reach).find((one) => one.memberId === target.member?.id);
     assert.equal(reached?.healthy, target.member ? false : undefined);
     const own = members.find(({ id }) => id === memberId);
-    const addresses = inside(etcdMaster(observation, node).node).internalIps;
+    const addresses = knownValue(etcdMaster(observation, node).node).internalIps;
     assert.ok(hostsOf(own?.peerUrls ?? []).some((host) => includesHost(addresses, host)));
   }
   assert.equal(

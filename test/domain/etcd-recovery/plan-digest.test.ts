@@ -11,7 +11,7 @@ import {
   dataLost,
   memberRemoved,
 } from '../../support/etcd/faults.ts';
-import { etcdMaster, inside } from '../../support/etcd/observations.ts';
+import { etcdMaster, knownValue } from '../../support/etcd/observations.ts';
 import { secondsAfter } from '../../support/observations.ts';
 
 const stable: [string, () => EtcdObservation][] = [
@@ -35,13 +35,13 @@ const binding: [string, (observation: EtcdObservation) => unknown][] = [
   ['another member', (seen) => everyId(seen, '8e9e05c52164694f', '8e9e05c521646950')],
   [
     'another new address',
-    (seen) => Object.assign(inside(etcdMaster(seen, 'master-2').node), { internalIps: ['10.78.0.77'] }),
+    (seen) => Object.assign(knownValue(etcdMaster(seen, 'master-2').node), { internalIps: ['10.78.0.77'] }),
   ],
   [
     'another Node of the same name',
-    (seen) => (inside(etcdMaster(seen, 'master-2').node).uid = 'reinstalled'),
+    (seen) => (knownValue(etcdMaster(seen, 'master-2').node).uid = 'reinstalled'),
   ],
-  ['another key for the copy', (seen) => (inside(seen.copies).recipient = 'age1other')],
+  ['another key for the copy', (seen) => (knownValue(seen.copies).recipient = 'age1other')],
   ['another cluster', (seen) => everyId(seen, 'cdf818194e3a8c32', 'cdf818194e3a8c33')],
   ['other remediators', (seen) => (seen.remediators = known([], ''))],
 ];
@@ -94,8 +94,8 @@ function later(observation: EtcdObservation): EtcdObservation {
   }
   for (const { view } of observation.masters)
     if (view.status.known) view.status.value.leader = '8e9e05c52164694e';
-  inside(observation.operator).resourceVersion = '1044';
-  inside(observation.api).server = 'https://10.78.0.12:6443';
+  knownValue(observation.operator).resourceVersion = '1044';
+  knownValue(observation.api).server = 'https://10.78.0.12:6443';
   return observation;
 }
 

@@ -19,7 +19,7 @@ import {
   condition,
   etcdMaster,
   healthyCluster,
-  inside,
+  knownValue,
   podOf,
   replaceCondition,
 } from '../../support/etcd/observations.ts';
@@ -72,7 +72,7 @@ test('a bad certificate file costs no member: its data is sound', () => {
 
 test('a manifest that is not its revision’s costs no member either', () => {
   const observation = memberDown(healthyCluster(), 'master-2');
-  inside(etcdMaster(observation, 'master-2').host).manifest = { state: 'unparsable' };
+  knownValue(etcdMaster(observation, 'master-2').host).manifest = { state: 'unparsable' };
   etcdMaster(observation, 'master-2').pod = known({ state: 'absent' }, '');
   const plan = planFor(observation);
   assert.equal(plan.pins.cause, 'manifest');
@@ -101,8 +101,8 @@ test('a member that is gone, or has lost its data, is never healed in place', ()
 
 test('on 4.17 the signer renews certificates, and their copies only where one is missing', () => {
   const observation = addressChanged();
-  inside(observation.version).version = '4.17.9';
-  const operator = inside(observation.operator);
+  knownValue(observation.version).version = '4.17.9';
+  const operator = knownValue(observation.operator);
   replaceCondition(operator, condition('RevisionControllerDegraded', 'False', 'AsExpected', ''));
   const shut = "EtcdEndpointsController can't evaluate whether quorum is safe: etcd cluster has quorum of 2";
   replaceCondition(operator, condition('EtcdEndpointsDegraded', 'True', 'ErrorUpdatingEtcdEndpoints', shut));
@@ -118,14 +118,14 @@ test('on 4.17 the signer renews certificates, and their copies only where one is
 test('the plan for a release that nobody has read yet says so', () => {
   const observation = addressChanged();
   const before = planFor(observation).residualRisk;
-  inside(observation.version).version = '5.2.0';
+  knownValue(observation.version).version = '5.2.0';
   const added = planFor(observation).residualRisk.filter((risk) => !before.includes(risk));
   assert.match(added.join(), /^Release 5\.2\.0 is newer than any whose etcd operator is known/);
 });
 
 test('a changed address during a roll-out: removing one key makes the signer run, and no override is needed', () => {
   const observation = addressChanged();
-  const operator = inside(observation.operator);
+  const operator = knownValue(observation.operator);
   operator.latestAvailableRevision = 3;
   operator.nodeStatuses.forEach((one) => (one.currentRevision = 3));
   Object.assign(operator.nodeStatuses[2]!, { currentRevision: 2, targetRevision: 3 });
@@ -143,7 +143,7 @@ test('a changed address during a roll-out: removing one key makes the signer run
 
 test('damaged files are written again during a roll-out too: waiting alone would not mend them', () => {
   const observation = certificateBroken();
-  const operator = inside(observation.operator);
+  const operator = knownValue(observation.operator);
   operator.latestAvailableRevision = 3;
   operator.nodeStatuses.forEach((one) => (one.currentRevision = 3));
   Object.assign(operator.nodeStatuses[2]!, { currentRevision: 2, targetRevision: 3 });
@@ -160,9 +160,9 @@ test('a member that still runs, but that no other reaches, counts as dead', () =
 test('at settled revisions exactly the secrets that are stale are deleted', () => {
   const observation = addressChanged();
   certificatesOf(observation, ['10.78.0.13'], ['10.78.0.13']);
-  const { secrets } = inside(etcdMaster(observation, 'master-2').certificates);
+  const { secrets } = knownValue(etcdMaster(observation, 'master-2').certificates);
   secrets[2] = certificatesFor('master-2', ['10.78.0.23'])[2]!;
-  const { inAllCerts } = inside(etcdMaster(observation, 'master-2').certificates);
+  const { inAllCerts } = knownValue(etcdMaster(observation, 'master-2').certificates);
   inAllCerts[2] = certificatesFor('master-2', ['10.78.0.23'])[2]!;
   assert.deepEqual(planFor(observation).pins.certificates, {
     cure: 'delete-secrets',
@@ -196,14 +196,14 @@ test('whoever removes is a survivor with room, never the member itself', () => {
 
 test('remediators that were paused before are neither paused nor resumed', () => {
   const observation = addressChanged();
-  inside(observation.remediators)[0]!.paused = true;
+  knownValue(observation.remediators)[0]!.paused = true;
   const plan = planFor(observation);
   assert.ok(!idsOf(plan).some((id) => id.endsWith('remediators')));
 });
 
 test('remediators that a run of ours has left paused are taken over and resumed, and the plan names that run', () => {
   const observation = addressChanged();
-  const [check] = inside(observation.remediators);
+  const [check] = knownValue(observation.remediators);
   check!.pausedBy = ['0123456789ab'];
   const plan = planFor(observation);
   assert.deepEqual(
@@ -218,7 +218,7 @@ test('remediators that a run of ours has left paused are taken over and resumed,
 
 test('remediators of workers are left alone', () => {
   const observation = addressChanged();
-  inside(observation.remediators)[0]!.coversMasters = false;
+  knownValue(observation.remediators)[0]!.coversMasters = false;
   assert.deepEqual(planFor(observation).pins.remediators, []);
 });
 
@@ -270,8 +270,8 @@ function certificatesOf(observation: EtcdObservation, secrets: string[], inAllCe
 
 function on416(): EtcdObservation {
   const observation = addressChanged();
-  inside(observation.version).version = '4.16.21';
-  const operator = inside(observation.operator);
+  knownValue(observation.version).version = '4.16.21';
+  const operator = knownValue(observation.operator);
   const message =
     "EtcdEndpointsController can't evaluate whether quorum is safe: etcd cluster has quorum of 2 and 2 healthy members which is not fault tolerant";
   replaceCondition(operator, condition('RevisionControllerDegraded', 'False', 'AsExpected', ''));
@@ -285,11 +285,11 @@ function on416(): EtcdObservation {
 
 function withoutRoom(name: string): EtcdObservation {
   const observation = addressChanged();
-  inside(etcdMaster(observation, name).room).freeBytes = 0;
+  knownValue(etcdMaster(observation, name).room).freeBytes = 0;
   return observation;
 }
 
 function leaderIs(observation: EtcdObservation, name: string): void {
-  const id = inside(etcdMaster(observation, name).view.self).memberId;
+  const id = knownValue(etcdMaster(observation, name).view.self).memberId;
   for (const { view } of observation.masters) if (view.status.known) view.status.value.leader = id;
 }

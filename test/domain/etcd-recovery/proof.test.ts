@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { defaultEtcdPolicy } from '../../../domain/etcd-recovery/policy.ts';
-import { type DataHash, proveEtcdRecovered } from '../../../domain/etcd-recovery/proof.ts';
+import { type DataHash, verifyEtcdRecovered } from '../../../domain/etcd-recovery/proof.ts';
 import { planFor } from '../../support/etcd/decisions.ts';
 import { addressChanged, memberDown } from '../../support/etcd/faults.ts';
 import { replaced, sameHashes } from '../../support/etcd/healed.ts';
@@ -11,7 +11,7 @@ import {
   certificatesFor,
   condition,
   etcdMaster,
-  inside,
+  knownValue,
   memberOf,
   podOf,
   replaceCondition,
@@ -27,7 +27,7 @@ function missingAfter(
   const observation = replaced({ pins });
   const hashes = sameHashes(observation);
   change(observation, hashes);
-  return proveEtcdRecovered(observation, hashes, { pins, raftGapAtMost: 1_000 }).missing;
+  return verifyEtcdRecovered(observation, hashes, { pins, raftGapAtMost: 1_000 }).missing;
 }
 
 test('a replaced member, everybody healthy, the same data and a settled operator are success', () => {
@@ -41,7 +41,7 @@ test('a condition that is False is settled, whatever reason and message it still
   const old = 'pod/etcd-master-2 container "etcd" is waiting: CrashLoopBackOff';
   const settled = condition('StaticPodsDegraded', 'False', 'Error', old);
   assert.deepEqual(
-    missingAfter((seen) => replaceCondition(inside(seen.operator), settled)),
+    missingAfter((seen) => replaceCondition(knownValue(seen.operator), settled)),
     [],
   );
 });
@@ -56,7 +56,7 @@ test('healed in place, the member is still the one it was', () => {
 test('in place, another member at the address is no success', () => {
   const { pins } = inPlace;
   const observation = replaced(plan);
-  const { missing } = proveEtcdRecovered(observation, sameHashes(observation), {
+  const { missing } = verifyEtcdRecovered(observation, sameHashes(observation), {
     pins,
     raftGapAtMost: 1_000,
   });
@@ -76,7 +76,7 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
     /ClusterMemberControllerDegraded: could not get list of unhealthy members/,
     (seen) =>
       replaceCondition(
-        inside(seen.operator),
+        knownValue(seen.operator),
         condition(
           'ClusterMemberControllerDegraded',
           'True',
@@ -93,38 +93,38 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
   [
     'the new member is still a learner',
     /voters and nobody else/,
-    (seen) => seen.masters.forEach(({ view }) => (inside(view.members)[2]!.learner = true)),
+    (seen) => seen.masters.forEach(({ view }) => (knownValue(view.members)[2]!.learner = true)),
   ],
   [
     'a fourth member is listed',
     /nobody else/,
     (seen) =>
-      seen.masters.forEach(({ view }) => inside(view.members).push(memberOf('x', 'abcdef', '10.78.0.99'))),
+      seen.masters.forEach(({ view }) => knownValue(view.members).push(memberOf('x', 'abcdef', '10.78.0.99'))),
   ],
   [
     'another master’s member is at an address that its Node does not have',
     /voters and nobody else/,
-    (seen) => (inside(etcdMaster(seen, 'master-0').node).internalIps = ['10.78.0.44']),
+    (seen) => (knownValue(etcdMaster(seen, 'master-0').node).internalIps = ['10.78.0.44']),
   ],
   [
     'a member is in another term',
     /one term/,
-    (seen) => (inside(etcdMaster(seen, 'master-2').view.status).raftTerm = 6),
+    (seen) => (knownValue(etcdMaster(seen, 'master-2').view.status).raftTerm = 6),
   ],
   [
     'the new member lags',
     /small gap/,
-    (seen) => (inside(etcdMaster(seen, 'master-2').view.status).raftAppliedIndex -= 5_000),
+    (seen) => (knownValue(etcdMaster(seen, 'master-2').view.status).raftAppliedIndex -= 5_000),
   ],
   [
     'there is no leader',
     /one leader/,
-    (seen) => seen.masters.forEach(({ view }) => (inside(view.status).leader = '0')),
+    (seen) => seen.masters.forEach(({ view }) => (knownValue(view.status).leader = '0')),
   ],
   [
     'an alarm is raised',
     /no alarm/,
-    (seen) => inside(etcdMaster(seen, 'master-2').view.alarms).push({ memberId: 'x', type: 'NOSPACE' }),
+    (seen) => knownValue(etcdMaster(seen, 'master-2').view.alarms).push({ memberId: 'x', type: 'NOSPACE' }),
   ],
   ['the data differs', /same data/, (_, hashes) => (hashes[2]!.hash = '1')],
   ['the hashes are of different revisions', /same data/, (_, hashes) => (hashes[2]!.revision += 1)],
@@ -144,32 +144,32 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
   [
     'a node is not at the newest revision',
     /settled/,
-    (seen) => (inside(seen.operator).nodeStatuses[1]!.currentRevision = 4),
+    (seen) => (knownValue(seen.operator).nodeStatuses[1]!.currentRevision = 4),
   ],
   [
     'the gate is still shut',
     /settled/,
     (seen) =>
       replaceCondition(
-        inside(seen.operator),
+        knownValue(seen.operator),
         condition('RevisionControllerDegraded', 'True', 'SyncError', 'CheckSafeToScaleCluster'),
       ),
   ],
   [
     'the override is still set',
     /no override/,
-    (seen) => (inside(seen.operator).lease = { state: 'foreign', evidence: ['true'] }),
+    (seen) => (knownValue(seen.operator).lease = { state: 'foreign', evidence: ['true'] }),
   ],
   [
     'an empty object is left, which blocks upgrades',
     /no override/,
-    (seen) => (inside(seen.operator).overrides = {}),
+    (seen) => (knownValue(seen.operator).overrides = {}),
   ],
   ['the operator could not be read', /override/, (seen) => (seen.operator = unknown('Forbidden', ''))],
   [
     'it is another cluster',
     /this is cluster/,
-    (seen) => seen.masters.forEach(({ view }) => (inside(view.self).clusterId = 'deadbeef')),
+    (seen) => seen.masters.forEach(({ view }) => (knownValue(view.self).clusterId = 'deadbeef')),
   ],
   ['no master was looked at', /voters|leader/, (seen) => (seen.masters = [])],
 ];
@@ -186,10 +186,10 @@ for (const [name, claim, change] of faults) {
 
 test('an empty object that was there before the run is not a fault', () => {
   const observation = addressChanged();
-  inside(observation.operator).overrides = {};
+  knownValue(observation.operator).overrides = {};
   const { pins } = planFor(observation);
   assert.deepEqual(
-    missingAfter((seen) => (inside(seen.operator).overrides = {}), { ...plan, pins }),
+    missingAfter((seen) => (knownValue(seen.operator).overrides = {}), { ...plan, pins }),
     [],
   );
 });
@@ -197,7 +197,7 @@ test('an empty object that was there before the run is not a fault', () => {
 test('ClusterOperator and other conditions that have nothing to do with it decide nothing', () => {
   assert.deepEqual(
     missingAfter((seen) =>
-      replaceCondition(inside(seen.operator), condition('DefragControllerDegraded', 'True', 'x', 'y')),
+      replaceCondition(knownValue(seen.operator), condition('DefragControllerDegraded', 'True', 'x', 'y')),
     ),
     [],
   );

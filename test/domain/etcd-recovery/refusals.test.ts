@@ -14,7 +14,7 @@ import {
   memberDown,
   memberRemoved,
 } from '../../support/etcd/faults.ts';
-import { etcdMaster, healthyCluster, inside, memberOf } from '../../support/etcd/observations.ts';
+import { etcdMaster, healthyCluster, knownValue, memberOf } from '../../support/etcd/observations.ts';
 import { lease, listed, refusedChanges } from '../../support/etcd/refusals.ts';
 import { ownRefusals } from '../../support/refusals.ts';
 
@@ -71,7 +71,7 @@ function strayed(): EtcdObservation {
 function alarmed(type: 'NOSPACE' | 'CORRUPT'): EtcdObservation {
   const observation = healthyCluster();
   const { view } = etcdMaster(observation, 'master-0');
-  inside(view.alarms).push({ memberId: inside(view.self).memberId, type });
+  knownValue(view.alarms).push({ memberId: knownValue(view.self).memberId, type });
   return observation;
 }
 
@@ -89,7 +89,7 @@ function twoStrangers(): EtcdObservation {
 
 function silentSurvivor(): EtcdObservation {
   const observation = dataLost('m-3', healthyCluster(five()));
-  inside(etcdMaster(observation, 'm-1').view.reach).splice(3, 1);
+  knownValue(etcdMaster(observation, 'm-1').view.reach).splice(3, 1);
   return observation;
 }
 
@@ -101,26 +101,26 @@ function unexplained(): EtcdObservation {
 
 function twice(): EtcdObservation {
   const observation = certificateBroken();
-  inside(etcdMaster(observation, 'master-2').host).data.state = 'empty';
+  knownValue(etcdMaster(observation, 'master-2').host).data.state = 'empty';
   return observation;
 }
 
 function quietlyLost(): EtcdObservation {
   const observation = memberDown(healthyCluster(), 'master-2');
-  inside(etcdMaster(observation, 'master-2').host).data.state = 'empty';
+  knownValue(etcdMaster(observation, 'master-2').host).data.state = 'empty';
   return observation;
 }
 
 function diskFull(): EtcdObservation {
   const observation = dataLost();
-  inside(etcdMaster(observation, 'master-2').host).log.diskFull = 3;
+  knownValue(etcdMaster(observation, 'master-2').host).log.diskFull = 3;
   return observation;
 }
 
 function diskTight(): EtcdObservation {
   const observation = dataLost();
-  inside(etcdMaster(observation, 'master-0').view.status).dbSizeBytes = 6e9;
-  inside(etcdMaster(observation, 'master-2').host).data.freeBytes = 5e9;
+  knownValue(etcdMaster(observation, 'master-0').view.status).dbSizeBytes = 6e9;
+  knownValue(etcdMaster(observation, 'master-2').host).data.freeBytes = 5e9;
   return observation;
 }
 
@@ -200,19 +200,19 @@ function withoutMachines(): EtcdObservation {
 function idleMachines(): EtcdObservation {
   const observation = addressChanged();
   for (const { machine } of observation.masters)
-    Object.assign(inside(machine), { phase: '', addresses: [], quorumHook: false });
+    Object.assign(knownValue(machine), { phase: '', addresses: [], quorumHook: false });
   return observation;
 }
 
 function remediated(node: string): EtcdObservation {
   const observation = addressChanged();
-  inside(observation.remediators)[0]!.remediates = [node];
+  knownValue(observation.remediators)[0]!.remediates = [node];
   return observation;
 }
 
 function poolUpdating(name: string): EtcdObservation {
   const observation = addressChanged();
-  inside(observation.pools).push({ name, updating: true, since: '' });
+  knownValue(observation.pools).push({ name, updating: true, since: '' });
   return observation;
 }
 
@@ -224,7 +224,7 @@ function ourOverride(): EtcdObservation {
 
 function otherOverrides(): EtcdObservation {
   const observation = addressChanged();
-  inside(observation.operator).overrides = { foo: 1 };
+  knownValue(observation.operator).overrides = { foo: 1 };
   return observation;
 }
 

@@ -12,8 +12,8 @@ import {
   certificatesFor,
   etcdMaster,
   healthyCluster,
-  inside,
-  lookedAt,
+  knownValue,
+  etcdObservedAt,
   memberOf,
 } from '../../support/etcd/observations.ts';
 import { secondsAfter } from '../../support/observations.ts';
@@ -34,15 +34,15 @@ test('the second look counts after two minutes, and then the operator still has 
 test('another fault on the same master is seen for the first time again', () => {
   const before = sightingOf({
     ...addressChanged('master-2', '10.78.0.99'),
-    at: secondsAfter(lookedAt, -600),
+    at: secondsAfter(etcdObservedAt, -600),
   });
   assert.ok(before);
-  const observation = { ...addressChanged(), before: { ...before, last: secondsAfter(lookedAt, -1) } };
+  const observation = { ...addressChanged(), before: { ...before, last: secondsAfter(etcdObservedAt, -1) } };
   assert.equal(answerOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
 });
 
 test('a change of address stays the same fault when the operator takes the stale member away meanwhile', () => {
-  const before = sightingOf({ ...addressChanged(), at: secondsAfter(lookedAt, -200) });
+  const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, -200) });
   assert.ok(before);
   const observation = { ...memberRemoved(addressChanged(), 'master-2'), before };
   assert.equal(sightingOf(observation)?.since, before.since);
@@ -53,14 +53,14 @@ test('after a healthy look in between the time starts over', () => {
 });
 
 test('looks of an hour ago say nothing about the time between', () => {
-  const before = sightingOf({ ...addressChanged(), at: secondsAfter(lookedAt, -3_600) });
+  const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, -3_600) });
   assert.ok(before);
   const observation = { ...addressChanged(), before };
   assert.equal(answerOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
 });
 
 test('a clock that ran backwards makes nothing last longer', () => {
-  const before = sightingOf({ ...addressChanged(), at: secondsAfter(lookedAt, 600) });
+  const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, 600) });
   assert.ok(before);
   const observation = { ...addressChanged(), before };
   assert.equal(answerOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
@@ -89,10 +89,10 @@ test('a learner at the node’s new address means that somebody is healing it: t
 
 test('an upgrade and a machine configuration are waited for before they are refused', () => {
   const upgrading = addressChanged();
-  inside(upgrading.version).progressing = true;
+  knownValue(upgrading.version).progressing = true;
   assert.equal(answerOf(decideEtcd(upgrading)), 'wait UpgradeInProgress');
   const rebooting = addressChanged();
-  inside(rebooting.pools)[0]!.updating = true;
+  knownValue(rebooting.pools)[0]!.updating = true;
   assert.equal(answerOf(decideEtcd(rebooting)), 'wait MachineConfigRollOut');
 });
 
@@ -114,9 +114,9 @@ test('a roll-out that waits for the broken member alone is not waited for', () =
 test('a roll-out that has moved since the look before is not one that stands still', () => {
   const earlier = addressChanged();
   rollingOutAt(earlier, 0);
-  const before = sightingOf({ ...earlier, at: secondsAfter(lookedAt, -900) });
+  const before = sightingOf({ ...earlier, at: secondsAfter(etcdObservedAt, -900) });
   assert.ok(before);
-  const observation = { ...addressChanged(), before: { ...before, last: secondsAfter(lookedAt, -1) } };
+  const observation = { ...addressChanged(), before: { ...before, last: secondsAfter(etcdObservedAt, -1) } };
   rollingOutAt(observation, 2);
   const verdict = decideEtcdRecovery(etcdDecisionOn(observation), digestOf);
   assert.equal(answerOf(verdict), 'wait RollOutInProgress');
@@ -124,14 +124,14 @@ test('a roll-out that has moved since the look before is not one that stands sti
 
 function machineBehind(): EtcdObservation {
   const observation = addressChanged();
-  const machine = inside(etcdMaster(observation, 'master-2').machine);
+  const machine = knownValue(etcdMaster(observation, 'master-2').machine);
   if (machine.state === 'present') machine.addresses = ['10.78.0.13'];
   return observation;
 }
 
 /** The change came in mid-roll-out: the certificates stay those of the old address. */
 function rollingOutAt(observation: EtcdObservation, index: number): void {
-  const operator = inside(observation.operator);
+  const operator = knownValue(observation.operator);
   operator.latestAvailableRevision = 3;
   operator.nodeStatuses.forEach((one, at) => (one.currentRevision = at === index ? 2 : 3));
   Object.assign(operator.nodeStatuses[index]!, { targetRevision: 3 });
@@ -143,7 +143,7 @@ function rollingOutAt(observation: EtcdObservation, index: number): void {
 /** As the kubelet shows it between the end of a container and the pause before its next start. */
 function justFailed(): EtcdObservation {
   const observation = dataCorrupt();
-  const pod = inside(etcdMaster(observation, 'master-2').pod);
+  const pod = knownValue(etcdMaster(observation, 'master-2').pod);
   const etcd = pod.state === 'present' ? pod.containers.find(({ name }) => name === 'etcd') : undefined;
   Object.assign(etcd ?? {}, { state: 'terminated', reason: 'Error', restarts: 1 });
   return observation;
@@ -157,7 +157,7 @@ test('a member that has just failed, and whose disk says why, is looked at again
 
 test('a member that failed for no known reason is refused at once', () => {
   const observation = justFailed();
-  const host = inside(etcdMaster(observation, 'master-2').host);
+  const host = knownValue(etcdMaster(observation, 'master-2').host);
   host.data.faults = [];
   host.log.dataCorrupt = 0;
   assert.equal(answerOf(decideAfter(observation, 0)), 'refuse MemberTransientlyBad');

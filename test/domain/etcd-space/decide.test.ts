@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import type { SpaceDecision } from '../../../domain/etcd-space/decide.ts';
 import { spaceRefusals } from '../../../domain/etcd-space/refusals.ts';
-import { roomForCopy, roomForSnapshot } from '../../../domain/etcd-space/room.ts';
+import { spaceForDefragmentation, spaceForSnapshot } from '../../../domain/etcd-space/room.ts';
 import { riskOf } from '../../../domain/run/plan.ts';
 import { decideSpace, type FullCluster, fullCluster, spaceOf, viewOf } from '../../support/etcd-space.ts';
-import { inside, memberOf } from '../../support/etcd/observations.ts';
+import { knownValue, memberOf } from '../../support/etcd/observations.ts';
 import { apiUnreachable, laterLook, secondsAfter, unreachableBySsh } from '../../support/observations.ts';
 import { ownRefusals } from '../../support/refusals.ts';
 
@@ -34,7 +34,7 @@ test('under the alarm it plans everything that ends it, in the order that ends i
 
 const irrelevant: [string, (full: FullCluster) => unknown][] = [
   ['a later look, with other times and a smaller disk', (full) => later(full)],
-  ['another leader', (full) => each.forEach((name) => (inside(viewOf(full, name).status).leader = 'f'))],
+  ['another leader', (full) => each.forEach((name) => (knownValue(viewOf(full, name).status).leader = 'f'))],
   ['objects that are deleted meanwhile', (full) => (full.closer.kinds = known([], ''))],
   ['one member more whose file has reached its quota', (full) => (spaceOf(full, 'master-1').fileBytes += 1)],
 ];
@@ -63,8 +63,8 @@ test('another member on a master makes another plan', () => {
   const full = fullCluster();
   for (const name of each) {
     const { self, members } = viewOf(full, name);
-    for (const member of inside(members)) if (member.name === 'master-2') member.id = 'abcdef';
-    if (name === 'master-2') inside(self).memberId = 'abcdef';
+    for (const member of knownValue(members)) if (member.name === 'master-2') member.id = 'abcdef';
+    if (name === 'master-2') knownValue(self).memberId = 'abcdef';
   }
   assert.notEqual(planOf(full).digest, planOf(fullCluster()).digest);
 });
@@ -72,7 +72,7 @@ test('another member on a master makes another plan', () => {
 test('the snapshot is taken through a master with room for it', () => {
   const full = fullCluster();
   const space = spaceOf(full, 'master-0');
-  space.freeBytes = roomForCopy(objects) + roomForSnapshot(space) - 1;
+  space.freeBytes = spaceForDefragmentation(objects) + spaceForSnapshot(space) - 1;
   assert.equal(planOf(full).plan.pins.executor.node, 'master-1');
   space.freeBytes += 1;
   assert.equal(planOf(full).plan.pins.executor.node, 'master-0');
@@ -103,14 +103,14 @@ test('while somebody defragments a member it waits', () => {
 
 function alarm(full: FullCluster, type?: 'CORRUPT' | 'OTHER'): void {
   for (const name of each) {
-    const alarms = inside(viewOf(full, name).alarms);
+    const alarms = knownValue(viewOf(full, name).alarms);
     if (type === undefined) alarms.length = 0;
     else alarms.push({ memberId: 'f', type });
   }
 }
 
 function everyList(full: FullCluster, change: (members: ReturnType<typeof memberOf>[]) => unknown): void {
-  for (const name of each) change(inside(viewOf(full, name).members));
+  for (const name of each) change(knownValue(viewOf(full, name).members));
 }
 
 const refused: [
@@ -152,12 +152,12 @@ const refused: [
   [
     'a member is of another cluster',
     'SurvivorsDisagree',
-    (full) => (inside(viewOf(full, 'master-1').self).clusterId = 'f'),
+    (full) => (knownValue(viewOf(full, 'master-1').self).clusterId = 'f'),
   ],
   [
     'the members list different ones',
     'SurvivorsDisagree',
-    (full) => inside(viewOf(full, 'master-1').members).pop(),
+    (full) => knownValue(viewOf(full, 'master-1').members).pop(),
   ],
   [
     'one member answers on two masters',
@@ -185,12 +185,12 @@ const refused: [
   [
     'one disk has no room for the copy',
     'NoRoomToDefragment',
-    (full) => (spaceOf(full, 'master-1').freeBytes = roomForCopy(objects) - 1),
+    (full) => (spaceOf(full, 'master-1').freeBytes = spaceForDefragmentation(objects) - 1),
   ],
   [
     'no disk has room for a snapshot beside it',
     'NoRoomForSnapshot',
-    (full) => each.forEach((name) => (spaceOf(full, name).freeBytes = roomForCopy(spaceOf(full, name)))),
+    (full) => each.forEach((name) => (spaceOf(full, name).freeBytes = spaceForDefragmentation(spaceOf(full, name)))),
   ],
   ['the worker does not name its scripts', 'EvidenceIncomplete', () => {}, { scripts: {} }],
 ];
@@ -198,7 +198,7 @@ const refused: [
 function onlyOne({ observation, closer }: FullCluster): void {
   observation.masters.length = 1;
   closer.members.length = 1;
-  inside(observation.masters[0]!.member!.members).length = 1;
+  knownValue(observation.masters[0]!.member!.members).length = 1;
 }
 
 for (const [name, reason, change, decision] of refused) {

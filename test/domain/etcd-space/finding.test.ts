@@ -4,7 +4,7 @@ import { known } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { outlookOf } from '../../../domain/etcd-space/outlook.ts';
 import { type FullCluster, fullCluster, viewOf } from '../../support/etcd-space.ts';
-import { inside } from '../../support/etcd/observations.ts';
+import { knownValue } from '../../support/etcd/observations.ts';
 
 const gibibyte = 1024 ** 3;
 
@@ -23,7 +23,7 @@ test('of a database that somebody has compacted already it says that only free s
   const full = fullCluster();
   assert.doesNotMatch(foundIn(full)?.sentence ?? '', /free space/);
   for (const name of ['master-0', 'master-1', 'master-2'])
-    inside(viewOf(full, name).status).dbInUseBytes = 9_000_000;
+    knownValue(viewOf(full, name).status).dbInUseBytes = 9_000_000;
   assert.match(
     foundIn(full)?.sentence ?? '',
     /refuses every write\. More than half of the file is free space/,

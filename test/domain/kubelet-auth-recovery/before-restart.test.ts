@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { unknown } from '../../../domain/cluster/reading.ts';
-import { objectionToLend, objectionToRestart } from '../../../domain/kubelet-auth-recovery/before-restart.ts';
+import { checkBeforeBreakGlass, checkBeforeRestart } from '../../../domain/kubelet-auth-recovery/before-restart.ts';
 import {
   apiUnreachable,
   healthyObservation,
@@ -55,25 +55,25 @@ const faults: [string, (seen: Observation) => Observation, RegExp][] = [
 
 describe('the kubelet is restarted', () => {
   it('while all other masters carry the control plane', () => {
-    assert.equal(objectionToRestart(incidentOn('master-1'), 'master-1'), undefined);
+    assert.equal(checkBeforeRestart(incidentOn('master-1'), 'master-1'), undefined);
   });
 
   it('also while another kubelet is lost, whose master carries its etcd and its API server (C9)', () => {
     const both = incidentOn('master-2', incidentOn('master-1'));
-    assert.equal(objectionToRestart(both, 'master-1'), undefined);
+    assert.equal(checkBeforeRestart(both, 'master-1'), undefined);
   });
 
   it('though nobody can sign, where the rung waits for no signer', () => {
     const seen = incidentOn('master-1');
     if (seen.signer.known) seen.signer.value.alive = false;
-    assert.equal(objectionToRestart(seen, 'master-1', 'R4b'), undefined);
-    assert.equal(objectionToRestart(seen, 'master-1', 'R1'), undefined);
-    assert.match(objectionToRestart(seen, 'master-1', 'R4a') ?? '', /nobody can sign/);
+    assert.equal(checkBeforeRestart(seen, 'master-1', 'R4b'), undefined);
+    assert.equal(checkBeforeRestart(seen, 'master-1', 'R1'), undefined);
+    assert.match(checkBeforeRestart(seen, 'master-1', 'R4a') ?? '', /nobody can sign/);
   });
 
   for (const [what, change, sentence] of faults) {
     it(`but not when ${what}`, () => {
-      assert.match(objectionToRestart(change(incidentOn('master-1')), 'master-1') ?? '', sentence);
+      assert.match(checkBeforeRestart(change(incidentOn('master-1')), 'master-1') ?? '', sentence);
     });
   }
 });
@@ -86,27 +86,27 @@ function unsigned(): Observation {
 
 describe('cluster-admin is lent', () => {
   it('to a kubelet that is still lost, while nobody can sign (R4b) or somebody can (R4a)', () => {
-    assert.equal(objectionToLend(unsigned(), 'master-1', 'R4b'), undefined);
-    assert.equal(objectionToLend(incidentOn('master-1'), 'master-1', 'R4a'), undefined);
+    assert.equal(checkBeforeBreakGlass(unsigned(), 'master-1', 'R4b'), undefined);
+    assert.equal(checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'R4a'), undefined);
   });
 
   it('but not to one that has come back by itself, nor to one that nobody sees', () => {
-    assert.match(objectionToLend(healthyObservation(), 'master-1', 'R4a') ?? '', /not needed any more/);
+    assert.match(checkBeforeBreakGlass(healthyObservation(), 'master-1', 'R4a') ?? '', /not needed any more/);
     const unseen = unsigned();
     masterOf(unseen, 'master-1').kubelet = unknown('ssh timed out', 'ssh');
-    assert.match(objectionToLend(unseen, 'master-1', 'R4b') ?? '', /could not be looked at/);
+    assert.match(checkBeforeBreakGlass(unseen, 'master-1', 'R4b') ?? '', /could not be looked at/);
   });
 
   it('but not as its own kubeconfig once somebody can sign, or where that is not known', () => {
-    assert.match(objectionToLend(incidentOn('master-1'), 'master-1', 'R4b') ?? '', /somebody can sign again/);
+    assert.match(checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'R4b') ?? '', /somebody can sign again/);
     const unknownSigner = { ...incidentOn('master-1'), signer: unknown('timed out', 'GET leases') };
-    assert.match(objectionToLend(unknownSigner, 'master-1', 'R4b') ?? '', /could not be learnt/);
+    assert.match(checkBeforeBreakGlass(unknownSigner, 'master-1', 'R4b') ?? '', /could not be learnt/);
   });
 
   it('but not while another master does not carry its etcd', () => {
     const seen = unsigned();
     const { etcd } = masterOf(seen, 'master-2');
     if (etcd.known) etcd.value.healthy = false;
-    assert.match(objectionToLend(seen, 'master-1', 'R4b') ?? '', /etcd member on master-2/);
+    assert.match(checkBeforeBreakGlass(seen, 'master-1', 'R4b') ?? '', /etcd member on master-2/);
   });
 });

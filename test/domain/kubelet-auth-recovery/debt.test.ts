@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Observation } from '../../../domain/cluster/observation.ts';
-import { judgeDebt } from '../../../domain/kubelet-auth-recovery/debt.ts';
+import { assessFollowUp } from '../../../domain/kubelet-auth-recovery/debt.ts';
 import { decide } from '../../support/decisions.ts';
 import { adminSubject, noSigner, present } from '../../support/ladder.ts';
 import {
@@ -26,14 +26,14 @@ function lentTo(node: string, observation: Observation = healthyObservation()): 
 }
 
 test('cluster-admin on a kubelet is owed as soon as somebody signs, and waits until then', () => {
-  assert.equal(judgeDebt(lentTo('master-1'), 'master-1').state, 'owed');
+  assert.equal(assessFollowUp(lentTo('master-1'), 'master-1').state, 'owed');
   const unsigned = lentTo('master-1');
   noSigner(unsigned);
-  assert.equal(judgeDebt(unsigned, 'master-1').state, 'waiting');
+  assert.equal(assessFollowUp(unsigned, 'master-1').state, 'waiting');
 });
 
 test('a graduation takes no lock while another master cannot authenticate at all: that one comes first', () => {
-  const debt = judgeDebt(lentTo('master-1', incidentOn('master-2')), 'master-1');
+  const debt = assessFollowUp(lentTo('master-1', incidentOn('master-2')), 'master-1');
   assert.equal(debt.state, 'waiting');
   assert.match(debt.because, /master-2 cannot authenticate at all, and comes first/);
 });
@@ -57,16 +57,16 @@ test('the health check proposes nothing for a watched node while nobody can sign
 
 test('a healthy node is watched until its certificate is another one, for which nobody looks before 70 % of its life', () => {
   const healthy = healthyObservation();
-  const debt = judgeDebt(healthy, 'master-1');
+  const debt = assessFollowUp(healthy, 'master-1');
   assert.deepEqual([debt.state, debt.notBefore], ['watching', '2026-12-13T11:40:30.000Z']);
-  assert.equal(judgeDebt(healthy, 'master-1', debt.certificate).state, 'watching');
+  assert.equal(assessFollowUp(healthy, 'master-1', debt.certificate).state, 'watching');
   const before = { serial: 'another', notAfter: secondsAfter(observedAt, 86_400) };
-  assert.equal(judgeDebt(healthy, 'master-1', before).state, 'paid');
+  assert.equal(assessFollowUp(healthy, 'master-1', before).state, 'paid');
 });
 
 test('a certificate that came only after the one before had ended was not renewed by the node itself', () => {
   const ended = { serial: 'another', notAfter: secondsAfter(observedAt, -86_400) };
-  const debt = judgeDebt(healthyObservation(), 'master-1', ended);
+  const debt = assessFollowUp(healthyObservation(), 'master-1', ended);
   assert.equal(debt.state, 'watching');
   assert.match(debt.because, /after the one before had ended/);
 });

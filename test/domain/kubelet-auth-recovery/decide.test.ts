@@ -10,7 +10,7 @@ import {
   masterOf,
   observedAt,
   secondsAfter,
-  silentNode,
+  unresponsiveNode,
   unreachableBySsh,
 } from '../../support/observations.ts';
 
@@ -107,7 +107,7 @@ test('of several unhealthy nodes the refusal is about the one that is not Ready'
   const observation = healthyObservation();
   kubeletOf(observation, 'master-0').adminCredentials.push('/var/lib/kubelet/pki/x');
   masterOf(observation, 'master-0').mirrorPods = known([], '');
-  masterOf(unreachableBySsh(observation, 'master-2'), 'master-2').node = known(silentNode(), '');
+  masterOf(unreachableBySsh(observation, 'master-2'), 'master-2').node = known(unresponsiveNode(), '');
   const verdict = decide(observation);
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NodeUnreachable');
   assert.match(verdict.because, /^master-2/);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { proveGraduated, proveRecovered, proveServing } from '../../../domain/kubelet-auth-recovery/proof.ts';
-import type { ProofSeen } from '../../../domain/run/proof/kubelet.ts';
+import { verifyFinalized, verifyRecovered, verifyNodeServing } from '../../../domain/kubelet-auth-recovery/proof.ts';
+import type { VerificationObservation } from '../../../domain/run/proof/kubelet.ts';
 import {
   healthyObservation,
   kubeletOf,
@@ -16,7 +16,7 @@ import {
 const since = secondsAfter(observedAt, -10);
 const expected = { node: 'master-1', server, since };
 
-function recovered(): ProofSeen {
+function recovered(): VerificationObservation {
   const observation = healthyObservation();
   const { mirrorPods, etcd, apiServer } = masterOf(observation, 'master-1');
   assert.ok(mirrorPods.known && etcd.known && apiServer.known);
@@ -32,34 +32,34 @@ function recovered(): ProofSeen {
   };
 }
 
-function certificateOf({ kubelet }: ProofSeen) {
+function certificateOf({ kubelet }: VerificationObservation) {
   assert.ok(kubelet.clientCertificate.state === 'present');
   return kubelet.clientCertificate;
 }
 
-function kubeconfigOf({ kubelet }: ProofSeen) {
+function kubeconfigOf({ kubelet }: VerificationObservation) {
   assert.ok(kubelet.kubeconfig.state === 'present');
   return kubelet.kubeconfig;
 }
 
 test('a recovered and graduated node proves everything and misses nothing', () => {
-  assert.deepEqual(proveRecovered(recovered(), expected).missing, []);
-  const { proofs, missing } = proveGraduated(recovered(), expected);
+  assert.deepEqual(verifyRecovered(recovered(), expected).missing, []);
+  const { proofs, missing } = verifyFinalized(recovered(), expected);
   assert.deepEqual(missing, []);
   assert.equal(proofs.length, 13);
 });
 
 const down = { healthy: false, detail: 'connection refused' };
 
-type Change = (seen: ProofSeen) => unknown;
+type Change = (seen: VerificationObservation) => unknown;
 
 test('the difference between the clocks of node and API server is corrected before a status is called old or new', () => {
   const seen = recovered();
   for (const pod of seen.mirrorPods) pod.statusTime = secondsAfter(observedAt, -106);
-  assert.match(proveRecovered(seen, expected).missing.join(), /older than the restart/);
-  assert.deepEqual(proveRecovered(seen, { ...expected, apiAheadMs: -100_000 }).missing, []);
+  assert.match(verifyRecovered(seen, expected).missing.join(), /older than the restart/);
+  assert.deepEqual(verifyRecovered(seen, { ...expected, apiAheadMs: -100_000 }).missing, []);
   for (const pod of seen.mirrorPods) pod.statusTime = secondsAfter(observedAt, -6);
-  assert.match(proveRecovered(seen, { ...expected, apiAheadMs: 100_000 }).missing.join(), /older than/);
+  assert.match(verifyRecovered(seen, { ...expected, apiAheadMs: 100_000 }).missing.join(), /older than/);
 });
 
 /** Each turns exactly one proof red, in both stages. */
@@ -169,7 +169,7 @@ const notRecovered: [string, RegExp, Change][] = [
 
 for (const [name, missing, change] of notRecovered) {
   test(`${name} turns the proof of recovery red`, () => {
-    for (const prove of [proveRecovered, proveGraduated]) {
+    for (const prove of [verifyRecovered, verifyFinalized]) {
       const seen = recovered();
       change(seen);
       const proof = prove(seen, expected);
@@ -234,8 +234,8 @@ for (const [name, missing, change] of notGraduated) {
   test(`${name} turns the proof of graduation red, and that alone`, () => {
     const seen = recovered();
     change(seen);
-    assert.deepEqual(proveRecovered(seen, expected).missing, []);
-    const proof = proveGraduated(seen, expected);
+    assert.deepEqual(verifyRecovered(seen, expected).missing, []);
+    const proof = verifyFinalized(seen, expected);
     assert.equal(proof.missing.length, 1);
     assert.match(proof.missing[0] ?? '', missing);
   });
@@ -244,9 +244,9 @@ for (const [name, missing, change] of notGraduated) {
 test('a bootstrap file that is still owed is not checked, and everything else is', () => {
   const seen = recovered();
   seen.kubelet.bootstrap.accepted = 'rejected';
-  assert.deepEqual(proveGraduated(seen, { ...expected, bootstrapOwed: true }).missing, []);
+  assert.deepEqual(verifyFinalized(seen, { ...expected, bootstrapOwed: true }).missing, []);
   seen.kubelet.adminCredentials.push('/var/lib/kubelet/kubeconfig');
-  assert.equal(proveGraduated(seen, { ...expected, bootstrapOwed: true }).missing.length, 1);
+  assert.equal(verifyFinalized(seen, { ...expected, bootstrapOwed: true }).missing.length, 1);
 });
 
 test('a bootstrap certificate of node-bootstrapper lasts when it ends in years, and not when it ends tomorrow', () => {
@@ -256,38 +256,38 @@ test('a bootstrap certificate of node-bootstrapper lasts when it ends in years, 
   assert.ok(file.state === 'present');
   file.embeddedCommonName = 'system:serviceaccount:openshift-machine-config-operator:node-bootstrapper';
   file.embeddedNotAfter = secondsAfter(observedAt, 8 * 365 * 86_400);
-  assert.deepEqual(proveGraduated(seen, expected).missing, []);
+  assert.deepEqual(verifyFinalized(seen, expected).missing, []);
   file.embeddedNotAfter = secondsAfter(observedAt, 86_400);
-  assert.match(proveGraduated(seen, expected).missing.join(), /does not expire: it expires at/);
+  assert.match(verifyFinalized(seen, expected).missing.join(), /does not expire: it expires at/);
 });
 
 test('a node with another identity is proved to serve, but not to have recovered', () => {
   const seen = recovered();
   if (seen.kubelet.clientCertificate.state === 'present')
     seen.kubelet.clientCertificate.organizations = ['system:masters'];
-  assert.deepEqual(proveServing(seen, expected).missing, []);
-  assert.equal(proveRecovered(seen, expected).missing.length, 1);
+  assert.deepEqual(verifyNodeServing(seen, expected).missing, []);
+  assert.equal(verifyRecovered(seen, expected).missing.length, 1);
 });
 
 test('the statuses of a node that has been Ready all the time may be older than the restart; but not once it was not Ready', () => {
   const seen = recovered();
   for (const pod of seen.mirrorPods) pod.statusTime = secondsAfter(since, -3_000);
   seen.node.readySince = secondsAfter(since, -9_000);
-  assert.deepEqual(proveRecovered(seen, expected).missing, []);
+  assert.deepEqual(verifyRecovered(seen, expected).missing, []);
   seen.node.readySince = secondsAfter(since, 5);
-  assert.match(proveRecovered(seen, expected).missing.join(), /older than the restart/);
+  assert.match(verifyRecovered(seen, expected).missing.join(), /older than the restart/);
 });
 
 test('a pod that was made again on a node that stayed Ready proves nothing before its kubelet has written its status', () => {
   const seen = recovered();
   seen.node.readySince = secondsAfter(since, -9_000);
   delete seen.mirrorPods[0]!.statusTime;
-  assert.match(proveRecovered(seen, expected).missing.join(), /has no status of its kubelet yet/);
+  assert.match(verifyRecovered(seen, expected).missing.join(), /has no status of its kubelet yet/);
 });
 
 test('a status of the same second as the restart is not older than it', () => {
   const seen = recovered();
   for (const pod of seen.mirrorPods) pod.statusTime = since;
-  const proof = proveRecovered(seen, { ...expected, since: secondsAfter(since, 0.4) });
+  const proof = verifyRecovered(seen, { ...expected, since: secondsAfter(since, 0.4) });
   assert.deepEqual(proof.missing, []);
 });

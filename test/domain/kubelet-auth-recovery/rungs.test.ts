@@ -4,7 +4,7 @@ import { digestOf } from '../../../activities/decide/index.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import type { KubeletDecision } from '../../../domain/kubelet-auth-recovery/decide.ts';
 import type { KubeletPlan } from '../../../domain/kubelet-auth-recovery/plan/pins.ts';
-import type { Rung } from '../../../domain/kubelet-auth-recovery/rungs/rung.ts';
+import type { KubeletStrategy } from '../../../domain/kubelet-auth-recovery/rungs/rung.ts';
 import { planOf } from '../../../domain/run/plan.ts';
 import { type Change, decideChanged } from '../../support/decisions.ts';
 import {
@@ -21,7 +21,7 @@ import { clientFile, kubeletOf, laterLook, observedAt, secondsAfter } from '../.
 import { assertUndoAsTold } from '../../support/undo.ts';
 
 /** Each is the incident on master-1, changed in what decides, and the steps that follow. */
-const climbs: [string, string, Rung, string[], Change][] = [
+const climbs: [string, string, KubeletStrategy, string[], Change][] = [
   [
     'its one request waits for approval',
     'C1',
@@ -173,7 +173,7 @@ const climbs: [string, string, Rung, string[], Change][] = [
 ];
 
 /** What an hour changes: the request that the plan was about is that of a kubelet that has left since. */
-const asksAnew: Record<string, Rung> = {
+const asksAnew: Record<string, KubeletStrategy> = {
   'a request waits that it cannot have filed, since its credential is rejected': 'R2b',
   'its request was approved long ago and never issued': 'R0',
 };

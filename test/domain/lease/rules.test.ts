@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type Lease, leaseTargets } from '../../../domain/lease/lease.ts';
-import { leaseAnnotation } from '../../../domain/lease/note.ts';
-import { judgeRestore, judgeSet, readLeaseIn } from '../../../domain/lease/rules.ts';
+import { type Override, overrideTargets } from '../../../domain/lease/lease.ts';
+import { overrideAnnotation } from '../../../domain/lease/note.ts';
+import { decideRevert, decideSet, readOverrideIn } from '../../../domain/lease/rules.ts';
 import { patched } from '../../../simulator/json-patch.ts';
 import { seeded } from '../../support/seeded.ts';
 
-const { key } = leaseTargets['etcd-unsafe-override'];
-const lease: Lease = {
+const { key } = overrideTargets['etcd-unsafe-override'];
+const lease: Override = {
   target: 'etcd-unsafe-override',
   id: 'lease-1',
   owner: { workflow: 'recovery/lab', run: 'run-1' },
@@ -27,7 +27,7 @@ function etcd(...overrides: unknown[]): Etcd {
 }
 
 function set(object: Etcd, by = lease): Etcd {
-  const judged = judgeSet(object, by);
+  const judged = decideSet(object, by);
   assert.ok(judged.may === 'set', JSON.stringify(judged));
   const after = patched(object, judged.patch);
   assert.ok(after, 'the patch applies to the object that it was made from');
@@ -35,7 +35,7 @@ function set(object: Etcd, by = lease): Etcd {
 }
 
 function restore(object: Etcd, by = lease): Etcd {
-  const judged = judgeRestore(object, by);
+  const judged = decideRevert(object, by);
   assert.ok(judged.is === 'ours', JSON.stringify(judged));
   const after = patched(object, judged.patch);
   assert.ok(after);
@@ -75,8 +75,8 @@ describe('A lease', () => {
     it(`on ${name}: sets its key, and puts back exactly what was there`, () => {
       const held = set(found);
       assert.equal((overridesOf(held) as Record<string, unknown>)[key], true);
-      const { sentence: back } = judgeRestore(held, lease) as { sentence: string };
-      assert.deepEqual(readLeaseIn(held, lease.target), { state: 'held', lease, back });
+      const { sentence: back } = decideRevert(held, lease) as { sentence: string };
+      assert.deepEqual(readOverrideIn(held, lease.target), { state: 'held', lease, back });
       assert.equal(text(restore(held)), text(found));
     });
   }
@@ -114,7 +114,7 @@ describe('A lease', () => {
   });
 
   it('that stands already is not set again', () => {
-    assert.deepEqual(judgeSet(set(etcd()), lease), { may: 'held' });
+    assert.deepEqual(decideSet(set(etcd()), lease), { may: 'held' });
   });
 
   const foreign: [string, Etcd][] = [
@@ -124,7 +124,7 @@ describe('A lease', () => {
     ['another lease', set(etcd(), { ...lease, id: 'lease-0' })],
     [
       'a note that nobody can read',
-      { ...etcd(), metadata: { ...etcd().metadata, annotations: { [leaseAnnotation]: '{' } } },
+      { ...etcd(), metadata: { ...etcd().metadata, annotations: { [overrideAnnotation]: '{' } } },
     ],
     ['its own note without the key', withoutKey(set(etcd({ theirs: 1 })))],
     ['a list where an object belongs', etcd([])],
@@ -134,7 +134,7 @@ describe('A lease', () => {
   ];
   for (const [name, object] of foreign) {
     it(`is refused on ${name}`, () => {
-      const judged = judgeSet(object, lease);
+      const judged = decideSet(object, lease);
       assert.ok(judged.may === 'foreign');
       assert.ok(judged.evidence.length > 0);
     });
@@ -142,19 +142,19 @@ describe('A lease', () => {
 
   it('cannot be set by a request that was made before it was put back', () => {
     for (const [name, found] of shapes) {
-      const early = judgeSet(found, lease);
+      const early = decideSet(found, lease);
       assert.ok(early.may === 'set');
       assert.equal(patched(restore(set(found)), early.patch), undefined, name);
     }
   });
 
   it('cannot be set over what somebody else wrote meanwhile', () => {
-    const early = judgeSet(etcd(null), lease);
+    const early = decideSet(etcd(null), lease);
     assert.ok(early.may === 'set');
     assert.equal(patched(written(etcd({ theirs: 1 })), early.patch), undefined);
     const annotated = etcd();
     delete annotated.metadata.annotations;
-    const before = judgeSet(annotated, lease);
+    const before = decideSet(annotated, lease);
     assert.ok(before.may === 'set');
     assert.equal(patched(written(etcd()), before.patch), undefined);
   });
@@ -162,9 +162,9 @@ describe('A lease', () => {
 
 describe('Putting back', () => {
   it('finds nothing to do where nothing is', () => {
-    assert.equal(judgeRestore(etcd(), lease).is, 'gone');
-    assert.equal(judgeRestore(etcd({ theirs: 1 }), lease).is, 'gone');
-    assert.equal(judgeRestore({}, lease).is, 'gone');
+    assert.equal(decideRevert(etcd(), lease).is, 'gone');
+    assert.equal(decideRevert(etcd({ theirs: 1 }), lease).is, 'gone');
+    assert.equal(decideRevert({}, lease).is, 'gone');
   });
 
   const held = set(etcd({ theirs: 1 }));
@@ -178,7 +178,7 @@ describe('Putting back', () => {
   ];
   for (const [name, object, keyRemains] of foreign) {
     it(`touches nothing when ${name}, and says what it saw`, () => {
-      const judged = judgeRestore(object, lease);
+      const judged = decideRevert(object, lease);
       assert.ok(judged.is === 'foreign');
       assert.equal(judged.patch, undefined);
       assert.equal(judged.keyRemains, keyRemains);
@@ -188,7 +188,7 @@ describe('Putting back', () => {
 
   it('takes only its own note off when somebody else removed the key, and tells of the empty field that was left', () => {
     const object = withoutKey(set(etcd()));
-    const judged = judgeRestore(object, lease);
+    const judged = decideRevert(object, lease);
     assert.ok(judged.is === 'foreign' && judged.patch);
     assert.match(judged.evidence.join('; '), /an empty field was left/);
     const after = patched(object, judged.patch);
@@ -197,7 +197,7 @@ describe('Putting back', () => {
   });
 
   it('is void when anything that it rests on changed meanwhile', () => {
-    const alone = judgeRestore(set(etcd()), lease);
+    const alone = decideRevert(set(etcd()), lease);
     assert.ok(alone.is === 'ours');
     assert.equal(patched(set(etcd({ theirs: 1 })), alone.patch), undefined, 'another key came');
     assert.equal(patched(changedKey(set(etcd()), false), alone.patch), undefined, 'the key changed');
@@ -208,11 +208,11 @@ describe('Putting back', () => {
     const secret = 'do-not-tell';
     const object = set(etcd({ theirs: secret }));
     const said = [
-      judgeRestore(changedKey(object, 1), lease),
-      readLeaseIn(changedKey(object, 1), lease.target),
+      decideRevert(changedKey(object, 1), lease),
+      readOverrideIn(changedKey(object, 1), lease.target),
     ];
     assert.doesNotMatch(JSON.stringify(said), new RegExp(secret));
-    const { sentence } = judgeRestore(object, lease) as { sentence: string };
+    const { sentence } = decideRevert(object, lease) as { sentence: string };
     assert.match(sentence, /theirs stay/);
     assert.doesNotMatch(sentence, new RegExp(secret));
   });
@@ -220,10 +220,10 @@ describe('Putting back', () => {
 
 describe('Reading a lease', () => {
   it('tells free, held and foreign apart, whatever stands in the note', () => {
-    assert.deepEqual(readLeaseIn(etcd(), lease.target), { state: 'free' });
-    const byHand = readLeaseIn(etcd({ [key]: true }), lease.target);
+    assert.deepEqual(readOverrideIn(etcd(), lease.target), { state: 'free' });
+    const byHand = readOverrideIn(etcd({ [key]: true }), lease.target);
     assert.deepEqual([byHand.state, 'noted' in byHand], ['foreign', false]);
-    const changed = readLeaseIn(changedKey(set(etcd()), false), lease.target);
+    const changed = readOverrideIn(changedKey(set(etcd()), false), lease.target);
     assert.deepEqual([changed.state, 'noted' in changed], ['foreign', true]);
     for (const note of [
       '',
@@ -233,11 +233,11 @@ describe('Reading a lease', () => {
       '{"target":"__proto__"}',
       '{"target":"etcd-unsafe-override","id":1}',
     ]) {
-      const object = { metadata: { annotations: { [leaseAnnotation]: note } }, spec: {} };
-      assert.equal(readLeaseIn(object, lease.target).state, 'foreign', note);
+      const object = { metadata: { annotations: { [overrideAnnotation]: note } }, spec: {} };
+      assert.equal(readOverrideIn(object, lease.target).state, 'foreign', note);
     }
     for (const object of [undefined, null, 1, 'x', []])
-      assert.equal(readLeaseIn(object, lease.target).state, 'free');
+      assert.equal(readOverrideIn(object, lease.target).state, 'free');
   });
 });
 

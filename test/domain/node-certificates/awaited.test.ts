@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClientCsr } from '../../../domain/cluster/observation.ts';
-import { awaitedBy } from '../../../domain/node-certificates/awaited.ts';
-import type { KnownNode, KubeletRequest } from '../../../domain/node-certificates/predicate.ts';
+import { summarizePendingCsrs } from '../../../domain/node-certificates/awaited.ts';
+import type { KnownNode, KubeletCsr } from '../../../domain/node-certificates/predicate.ts';
 import { servingCsr } from '../../../simulator/waiting-requests.ts';
 import { kubeletCsr } from '../../support/observations.ts';
 
@@ -16,22 +16,22 @@ const nodes = names.map((name): KnownNode => ({
 }));
 
 const minutesAgo = (minutes: number) => new Date(now - minutes * 60_000);
-const client = (minutes: number, change: Partial<ClientCsr> = {}): KubeletRequest => ({
+const client = (minutes: number, change: Partial<ClientCsr> = {}): KubeletCsr => ({
   ...kubeletCsr('master-1', { createdAt: minutesAgo(minutes).toISOString(), ...change }),
   names: { dnsNames: [], addresses: [], others: 0 },
 });
-const serving = (minutes: number, change: Partial<ClientCsr> = {}): KubeletRequest => ({
+const serving = (minutes: number, change: Partial<ClientCsr> = {}): KubeletCsr => ({
   ...servingCsr('worker-0', minutesAgo(minutes)),
   ...change,
   names: { dnsNames: ['worker-0'], addresses: [], others: 0 },
 });
 
-const pendingOf = (requests: KubeletRequest[], name: string) =>
-  awaitedBy(nodes, requests, now).nodes.find((node) => node.name === name)?.pending;
+const pendingOf = (requests: KubeletCsr[], name: string) =>
+  summarizePendingCsrs(nodes, requests, now).nodes.find((node) => node.name === name)?.pending;
 
 test('every Node is listed, masters first, also those that wait for nothing', () => {
   assert.deepEqual(
-    awaitedBy(nodes, [], now).nodes.map(({ name, pending }) => [name, pending.client + pending.serving]),
+    summarizePendingCsrs(nodes, [], now).nodes.map(({ name, pending }) => [name, pending.client + pending.serving]),
     [...names].toSorted().map((name) => [name, 0]),
   );
 });
@@ -57,7 +57,7 @@ test('of thousands of requests that fit nothing there are a few lines', () => {
   );
   const requesters = Array.from({ length: 500 }, (_, index) => client(1, { requester: `mallory-${index}` }));
   const closed = [client(1, { commonName: 'system:node:gone', state: 'Denied' })];
-  const { nodes: waiting, strangers } = awaitedBy(nodes, [...unknownNodes, ...requesters, ...closed], now);
+  const { nodes: waiting, strangers } = summarizePendingCsrs(nodes, [...unknownNodes, ...requesters, ...closed], now);
   assert.ok(waiting.every(({ pending }) => pending.client === 0));
   assert.deepEqual(strangers[0], {
     because: 'for no Node of this cluster',

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClientCsr } from '../../../domain/cluster/observation.ts';
 import {
-  type Choice,
-  chooseClientRequest,
-  chooseServingRequest,
+  type CsrChoice,
+  chooseClientCsr,
+  chooseServingCsr,
 } from '../../../domain/node-certificates/choice.ts';
 import { kubeletCsr } from '../../support/observations.ts';
 import { seeded } from '../../support/seeded.ts';
@@ -17,7 +17,7 @@ function request(uid: string, second: number, change: Partial<ClientCsr> = {}): 
 
 const own = { requester: 'system:node:master-1', requesterGroups: ['system:nodes'] };
 const isYounger = ({ createdAt }: ClientCsr) => Date.parse(createdAt) >= started * 1000;
-const said = (found: Choice) => (found.choice === 'one' ? found.request.uid : found.choice);
+const said = (found: CsrChoice) => (found.choice === 'one' ? found.request.uid : found.choice);
 
 const cases: [string, string, ClientCsr[]][] = [
   ['none there', 'none', []],
@@ -37,8 +37,8 @@ const cases: [string, string, ClientCsr[]][] = [
 
 for (const [name, expected, requests] of cases) {
   test(`for a client certificate, ${name}: ${expected}`, () => {
-    assert.equal(said(chooseClientRequest(requests, isYounger)), expected);
-    assert.equal(said(chooseClientRequest(requests.toReversed(), isYounger)), expected, 'in any order');
+    assert.equal(said(chooseClientCsr(requests, isYounger)), expected);
+    assert.equal(said(chooseClientCsr(requests.toReversed(), isYounger)), expected, 'in any order');
   });
 }
 
@@ -51,15 +51,15 @@ test('whatever a rival files with the bootstrap credential, it is approved only 
   for (let round = 0; round < 5000; round++) {
     const kubelets = request('kubelet', started + Math.floor(random() * 900));
     const requests = [...some('rival'), kubelets, ...some('rival-denied', { state: 'Denied' })];
-    assert.match(said(chooseClientRequest(requests, isYounger)), /^(kubelet|several)$/);
+    assert.match(said(chooseClientCsr(requests, isYounger)), /^(kubelet|several)$/);
   }
 });
 
 test('for a serving certificate the newest, which is approved already if its answer was lost', () => {
   const [first, second, third] = [request('a', 1, own), request('b', 2, own), request('c', 3, own)];
-  assert.equal(said(chooseServingRequest([first, third, second])), 'c');
-  assert.equal(said(chooseServingRequest([first, { ...third, state: 'Failed' }, second])), 'b');
-  const found = chooseServingRequest([first, { ...third, state: 'Approved' }]);
+  assert.equal(said(chooseServingCsr([first, third, second])), 'c');
+  assert.equal(said(chooseServingCsr([first, { ...third, state: 'Failed' }, second])), 'b');
+  const found = chooseServingCsr([first, { ...third, state: 'Approved' }]);
   assert.equal(found.choice === 'one' && found.request.state, 'Approved');
-  assert.equal(said(chooseServingRequest([])), 'none');
+  assert.equal(said(chooseServingCsr([])), 'none');
 });

@@ -6,7 +6,7 @@ import {
   type CertificateQuestion,
   decideNodeCertificates,
 } from '../../../domain/node-certificates/decide.ts';
-import type { AwaitingNode } from '../../../domain/node-certificates/look.ts';
+import type { NodeCsrStatus } from '../../../domain/node-certificates/look.ts';
 import { certificateRefusals } from '../../../domain/node-certificates/refusals.ts';
 import { defaultPolicy } from '../../../domain/run/policy.ts';
 import { activitiesOn } from '../../../simulator/activities.ts';
@@ -15,7 +15,7 @@ import { kubeletCsr } from '../../support/observations.ts';
 import { ownRefusals } from '../../support/refusals.ts';
 
 /** All kubelets of a cluster wait that was off for weeks, and one thing is changed. */
-async function ask(change: (question: CertificateQuestion, nodes: AwaitingNode[]) => unknown = () => {}) {
+async function ask(change: (question: CertificateQuestion, nodes: NodeCsrStatus[]) => unknown = () => {}) {
   const cluster = startedAgain('lab');
   const looks = activitiesOn(cluster);
   const observation = await looks.observeControlPlane({ cluster: 'lab' });
@@ -39,7 +39,7 @@ async function plan(change?: Parameters<typeof ask>[0]) {
   return verdict;
 }
 
-const nobody = (nodes: AwaitingNode[]) => {
+const nobody = (nodes: NodeCsrStatus[]) => {
   for (const node of nodes) node.pending = { client: 0, serving: 0 };
 };
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  judgeFor,
+  createCsrMatcher,
   type KnownNode,
-  type KubeletRequest,
+  type KubeletCsr,
 } from '../../../domain/node-certificates/predicate.ts';
 import { servingCsr } from '../../../simulator/waiting-requests.ts';
 import { kubeletCsr } from '../../support/observations.ts';
@@ -26,14 +26,14 @@ function node(name: string, ip: string, change: Partial<KnownNode> = {}): KnownN
 }
 
 const noNames = { dnsNames: [], addresses: [], others: 0 };
-const client: KubeletRequest = { ...kubeletCsr('master-1'), names: noNames };
-const serving: KubeletRequest = {
+const client: KubeletCsr = { ...kubeletCsr('master-1'), names: noNames };
+const serving: KubeletCsr = {
   ...servingCsr('worker-0', new Date(0)),
   names: { dnsNames: ['worker-0'], addresses: ['10.0.0.20'], others: 0 },
 };
-const named = (names: Partial<KubeletRequest['names']>) => ({ names: { ...serving.names, ...names } });
+const named = (names: Partial<KubeletCsr['names']>) => ({ names: { ...serving.names, ...names } });
 
-const fitting: [string, KubeletRequest][] = [
+const fitting: [string, KubeletCsr][] = [
   ['a silent kubelet’s with the bootstrap credential', client],
   ['with key encipherment', { ...client, usages: [...client.usages, 'key encipherment'] }],
   ['a node’s own renewal', renewalOf('master-0')],
@@ -50,14 +50,14 @@ const fitting: [string, KubeletRequest][] = [
   ],
 ];
 
-function renewalOf(name: string): KubeletRequest {
+function renewalOf(name: string): KubeletCsr {
   const requester = `system:node:${name}`;
   return { ...client, ...kubeletCsr(name, { requester, requesterGroups: ['system:nodes'] }) };
 }
 
 for (const [name, request] of fitting) {
   test(`a request fits: ${name}`, () => {
-    const judgement = judgeFor(nodes)(request);
+    const judgement = createCsrMatcher(nodes)(request);
     assert.ok(judgement.fits, judgement.fits ? '' : judgement.because);
     assert.equal(`system:node:${judgement.node}`, request.commonName);
     assert.equal(judgement.kind, request.usages.includes('server auth') ? 'serving' : 'client');
@@ -67,7 +67,7 @@ for (const [name, request] of fitting) {
 const another = 'for what no kubelet asks for';
 const notOwn = 'with names or addresses that are not the node’s own';
 
-const strange: [string, RegExp | string, KubeletRequest][] = [
+const strange: [string, RegExp | string, KubeletCsr][] = [
   ['for no Node', /no Node/, { ...client, commonName: 'system:node:master-9' }],
   ['for a name in capitals', /no Node/, { ...client, commonName: 'system:node:MASTER-1' }],
   ['for a name with an invisible letter', /no Node/, { ...client, commonName: 'system:node:master-1\u200B' }],
@@ -107,7 +107,7 @@ const strange: [string, RegExp | string, KubeletRequest][] = [
 
 for (const [name, because, request] of strange) {
   test(`a request does not fit: ${name}`, () => {
-    const judgement = judgeFor(nodes)(request);
+    const judgement = createCsrMatcher(nodes)(request);
     assert.ok(!judgement.fits);
     assert.match(judgement.because, typeof because === 'string' ? new RegExp(`^${because}$`) : because);
   });
@@ -115,7 +115,7 @@ for (const [name, because, request] of strange) {
 
 test('of two Nodes that claim one address neither gets a certificate for it, and each still gets one for its name', () => {
   const thief = node('worker-9', '10.0.0.20', { isMaster: false });
-  const judge = judgeFor([...nodes, thief]);
+  const judge = createCsrMatcher([...nodes, thief]);
   const stolen = { ...servingCsr('worker-9', new Date(0)), names: { ...serving.names, dnsNames: [] } };
   for (const request of [serving, stolen]) {
     const judgement = judge(request);
@@ -131,13 +131,13 @@ test('whatever is mixed into a request, it fits only with the subject, the reque
   const models = [...fitting, ...strange.map(([name, , request]) => [name, request] as const)].map(
     ([, request]) => request,
   );
-  const judge = judgeFor(nodes);
+  const judge = createCsrMatcher(nodes);
   let fits = 0;
   for (let round = 0; round < 20_000; round++) {
     const request = { ...pick(models) };
     // Two fields of other requests.
     for (const field of [pick(Object.keys(request)), pick(Object.keys(request))])
-      Object.assign(request, { [field]: pick(models)[field as keyof KubeletRequest] });
+      Object.assign(request, { [field]: pick(models)[field as keyof KubeletCsr] });
     const judgement = judge(request);
     if (!judgement.fits) continue;
     fits += 1;

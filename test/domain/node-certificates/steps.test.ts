@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { known } from '../../../domain/cluster/reading.ts';
-import { newMemory, type NodeCertificateStage } from '../../../domain/node-certificates/stage.ts';
+import { newMemory, type NodeCertificateContext } from '../../../domain/node-certificates/stage.ts';
 import { certificateSteps } from '../../../domain/node-certificates/steps/index.ts';
 
 /** One master, which waits until an act has helped it, and then fails. */
@@ -29,10 +29,10 @@ function waitingMaster() {
       },
     },
     // Steps that verify, or approve, use nothing else of a stage.
-  } as unknown as NodeCertificateStage;
+  } as unknown as NodeCertificateContext;
   const act = (id: string) => {
     const step = certificateSteps.find((one) => one.id === id) ?? assert.fail(`no step ${id}`);
-    return step.act(stage, '');
+    return step.run(stage, '');
   };
   return { on, act };
 }

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { it } from 'node:test';
 import { renderNotifiers } from '../../../client/commands/notify/render.ts';
-import { forms } from '../../../domain/notices/forms/forms.ts';
-import { type Happening, type Message, notifierKinds } from '../../../domain/notices/notice.ts';
-import { momentOf, noticeOf } from '../../../domain/notices/words.ts';
+import { payloadBuilders } from '../../../domain/notices/forms/forms.ts';
+import { type NotificationEvent, type Message, notifierKinds } from '../../../domain/notices/notice.ts';
+import { formatUtc, notificationFor } from '../../../domain/notices/words.ts';
 import { runLink } from '../../../domain/pages/run-link.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { observedAt, secondsAfter } from '../../support/observations.ts';
@@ -15,9 +15,9 @@ const cluster = 'prod-eu-1';
 const workflow = `recovery/${cluster}`;
 const at = secondsAfter(observedAt, 2);
 
-function told(run: RunState, event: Happening): Message {
+function told(run: RunState, event: NotificationEvent): Message {
   const state = { ...run, cluster, workflow };
-  const notice = noticeOf(state, { event, reminder: false, at, runId: state.firstRun });
+  const notice = notificationFor(state, { event, reminder: false, at, runId: state.firstRun });
   const place = { webUi: 'https://temporal.example.net', namespace: 'default' };
   return { ...notice, page: runLink(place, { workflowId: workflow, runId: state.firstRun }) };
 }
@@ -26,7 +26,7 @@ it('docs/notifications.md shows the JSON as it is sent', () => {
   const [, shown = ''] = /```json\n([^`]*)```/.exec(page) ?? [];
   assert.deepEqual(
     JSON.parse(shown),
-    JSON.parse(JSON.stringify(forms.json(told(waitingRun(), 'approval-needed'), ''))),
+    JSON.parse(JSON.stringify(payloadBuilders.json(told(waitingRun(), 'approval-needed'), ''))),
   );
 });
 
@@ -36,7 +36,7 @@ it('it explains every field of the JSON, and no other', () => {
     [...names.matchAll(/`(\w+)`/g)].map(([, name]) => name),
   );
   const sent = [told(waitingRun(), 'approval-needed'), told(healedRun(), 'ended')].flatMap((message) =>
-    Object.keys(JSON.parse(JSON.stringify(forms.json({ ...message, reminder: true }, ''))) as object),
+    Object.keys(JSON.parse(JSON.stringify(payloadBuilders.json({ ...message, reminder: true }, ''))) as object),
   );
   assert.deepEqual(new Set(explained), new Set(sent));
 });
@@ -47,7 +47,7 @@ it('it shows the messages word for word, and has a row for each kind and event',
     told(waitingRun(), 'approval-needed'),
     told(blockedRun(), 'decision-needed'),
   ]) {
-    const lines = [sentence, ...details, command, ...(until === undefined ? [] : [momentOf(until)])];
+    const lines = [sentence, ...details, command, ...(until === undefined ? [] : [formatUtc(until)])];
     for (const line of lines) assert.ok(words.includes(line), line);
   }
   const rows = [...page.matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name);

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { forms } from '../../../domain/notices/forms/forms.ts';
+import { payloadBuilders } from '../../../domain/notices/forms/forms.ts';
 import {
-  type Happening,
+  type NotificationEvent,
   type Message,
   type NotifierKind,
   notifierKinds,
 } from '../../../domain/notices/notice.ts';
-import { noticeOf, testNotice } from '../../../domain/notices/words.ts';
+import { notificationFor, testNotification } from '../../../domain/notices/words.ts';
 import type { Plan } from '../../../domain/run/plan.ts';
 import type { Outcome, OutcomeStatus, RunState } from '../../../domain/run/run.ts';
 import { observedAt, secondsAfter } from '../../support/observations.ts';
 import { blockedRun, healedRun, runState, waitingRun } from '../../support/run-state.ts';
 
 const at = secondsAfter(observedAt, 3);
-const told = (state: RunState, event: Happening, reminder = false) =>
-  noticeOf(state, { event, reminder, at, runId: 'run-2' });
+const told = (state: RunState, event: NotificationEvent, reminder = false) =>
+  notificationFor(state, { event, reminder, at, runId: 'run-2' });
 const ended = (status: OutcomeStatus, more: Partial<Outcome> = {}) =>
   told(
     waitingRun({
@@ -97,10 +97,10 @@ describe('what a run tells others', () => {
 
   it('has another id for each event, and the same one for the same event', () => {
     const occasion = { event: 'approval-needed', reminder: false, at, runId: 'x' } as const;
-    const { id } = noticeOf(waitingRun(), occasion);
-    assert.equal(noticeOf(waitingRun(), occasion).id, id);
-    assert.notEqual(noticeOf(waitingRun(), { ...occasion, event: 'ended' }).id, id);
-    assert.notEqual(noticeOf(waitingRun(), { ...occasion, at: secondsAfter(at, 1) }).id, id);
+    const { id } = notificationFor(waitingRun(), occasion);
+    assert.equal(notificationFor(waitingRun(), occasion).id, id);
+    assert.notEqual(notificationFor(waitingRun(), { ...occasion, event: 'ended' }).id, id);
+    assert.notEqual(notificationFor(waitingRun(), { ...occasion, at: secondsAfter(at, 1) }).id, id);
   });
 
   it('is short, and one line each, whatever the cluster says', () => {
@@ -126,7 +126,7 @@ interface Sent {
 }
 
 function sentTo(kind: NotifierKind, message: Message): Sent {
-  return forms[kind](message, 'R0UTINGKEY') as Sent;
+  return payloadBuilders[kind](message, 'R0UTINGKEY') as Sent;
 }
 
 describe('its forms', () => {
@@ -172,7 +172,7 @@ describe('its forms', () => {
   });
 
   it('PagerDuty keeps the alert open if nobody approved in time', () => {
-    assert.equal(forms.pagerduty(ended('expired'), 'R0UTINGKEY'), undefined);
+    assert.equal(payloadBuilders.pagerduty(ended('expired'), 'R0UTINGKEY'), undefined);
   });
 
   it('any other webhook gets flat fields, with an id by which it knows a repeated message', () => {
@@ -192,7 +192,7 @@ describe('its forms', () => {
   });
 
   it('a test says that it is one', () => {
-    const notice = testNotice('lab', 'anna', at, 'x');
+    const notice = testNotification('lab', 'anna', at, 'x');
     assert.match(sentTo('slack', notice).text, /^This is a test: /);
     assert.equal(sentTo('pagerduty', notice).payload.severity, 'info');
   });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { renderDetails, renderPlan } from '../../../domain/pages/run-page.ts';
-import { judgeResolve } from '../../../domain/people/judge-command.ts';
-import { judgeVote } from '../../../domain/people/judge-vote.ts';
+import { validateResolve } from '../../../domain/people/judge-command.ts';
+import { validateResponse } from '../../../domain/people/judge-vote.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { observedAt, secondsAfter } from '../../support/observations.ts';
 import { blockedRun, healedRun, runState, waitingRun } from '../../support/run-state.ts';
@@ -46,14 +46,14 @@ test('a waiting run shows the evidence before the plan; a run that acts shows it
 test('what a waiting run shows to paste is a vote that counts', () => {
   const state = waitingRun();
   assert.ok(
-    'counts' in judgeVote(pastedFrom(renderDetails(state)), state.gate, secondsAfter(observedAt, 10)),
+    'counts' in validateResponse(pastedFrom(renderDetails(state)), state.gate, secondsAfter(observedAt, 10)),
   );
 });
 
 test('what a blocked run shows to paste is a decision that counts', () => {
   const state = blockedRun();
   const page = renderDetails(state);
-  assert.ok('counts' in judgeResolve(pastedFrom(page), state, observedAt));
+  assert.ok('counts' in validateResolve(pastedFrom(page), state, observedAt));
   for (const wanted of [
     'no space left on device',
     'NodeScriptFailed',

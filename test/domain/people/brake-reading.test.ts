@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type BrakeSource, findBrake } from '../../../domain/people/brake-reading.ts';
-import type { DescribedBrake } from '../../../domain/people/brake.ts';
+import { type PauseSource, findPause } from '../../../domain/people/brake-reading.ts';
+import type { PauseDescription } from '../../../domain/people/brake.ts';
 
 const brake = { by: 'olga', reason: 'the switch', since: '2026-11-22T03:01:00.000Z' };
 
 /** Runs of one brake, oldest first: `unverified` ones never counted, `foreign` ones are no brake. The list may not know all of them yet. */
-function temporal(statuses: readonly string[], listed = statuses.length): BrakeSource {
-  const runs = statuses.map((name, index): DescribedBrake => {
+function temporal(statuses: readonly string[], listed = statuses.length): PauseSource {
+  const runs = statuses.map((name, index): PauseDescription => {
     const [status = '', wrong] = name.split(' ');
     const type = wrong === 'foreign' ? 'HealthCheck' : 'Brake';
     const run = { runId: `run-${index}`, type, status: { name: status }, startTime: new Date(index * 1000) };
@@ -28,7 +28,7 @@ function temporal(statuses: readonly string[], listed = statuses.length): BrakeS
 }
 
 const stateOf = async (...given: Parameters<typeof temporal>) =>
-  (await findBrake(temporal(...given), 'brake/lab')).state;
+  (await findPause(temporal(...given), 'brake/lab')).state;
 
 describe('the brake that is read from Temporal', () => {
   it('is the newest one', async () => {
@@ -57,10 +57,10 @@ describe('the brake that is read from Temporal', () => {
   });
 
   it('passes on what Temporal refuses', async () => {
-    const refusing: BrakeSource = {
+    const refusing: PauseSource = {
       ...temporal([]),
       getHandle: () => ({ describe: () => Promise.reject(new Error('permission denied')) }),
     };
-    await assert.rejects(findBrake(refusing, 'brake/lab'), /permission denied/);
+    await assert.rejects(findPause(refusing, 'brake/lab'), /permission denied/);
   });
 });

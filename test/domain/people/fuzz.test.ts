@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { renderReport } from '../../../domain/pages/report.ts';
 import { renderDetails } from '../../../domain/pages/run-page.ts';
-import type { Gate } from '../../../domain/people/gate.ts';
-import { judgeAbort, judgeResolve, judgeSupersede } from '../../../domain/people/judge-command.ts';
-import { judgeVote } from '../../../domain/people/judge-vote.ts';
-import { commandRefusals, voteRefusals } from '../../../domain/people/refusals.ts';
+import type { ApprovalRequest } from '../../../domain/people/gate.ts';
+import { validateAbort, validateResolve, validateSupersede } from '../../../domain/people/judge-command.ts';
+import { validateResponse } from '../../../domain/people/judge-vote.ts';
+import { commandRefusals, approvalRefusals } from '../../../domain/people/refusals.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { blockedRun, waitingRun } from '../../support/run-state.ts';
 import { seeded } from '../../support/seeded.ts';
@@ -101,22 +101,22 @@ test('2,000 random inputs are each judged, and only what is wholly right counts'
 });
 
 test('in mode signed nothing random ever counts: there is no signature that could be checked', () => {
-  const signed: Gate = { ...gate, mode: 'signed' };
+  const signed: ApprovalRequest = { ...gate, mode: 'signed' };
   const acting: RunState = { ...state, approvals: 'signed' };
   for (let round = 0; round < 1_000; round++) {
     const sent = input();
     const hasSignature = typeof sent === 'object' && sent !== null && 'signature' in sent;
     if (hasSignature) continue;
-    assert.ok('refused' in judgeVote(sent, signed, now));
-    assert.ok('refused' in judgeAbort(sent, acting, now));
-    assert.ok('refused' in judgeSupersede(sent, acting, now));
+    assert.ok('refused' in validateResponse(sent, signed, now));
+    assert.ok('refused' in validateAbort(sent, acting, now));
+    assert.ok('refused' in validateSupersede(sent, acting, now));
   }
 });
 
-function checkVote(sent: unknown, at: Gate): number {
-  const judged = judgeVote(sent, at, now);
+function checkVote(sent: unknown, at: ApprovalRequest): number {
+  const judged = validateResponse(sent, at, now);
   if ('refused' in judged) {
-    assert.ok(voteRefusals.includes(judged.refused));
+    assert.ok(approvalRefusals.includes(judged.refused));
     assert.ok(judged.sentence.length < 250 && isOneLine(judged.sentence), judged.sentence);
     return 0;
   }
@@ -139,9 +139,9 @@ function checkVote(sent: unknown, at: Gate): number {
 
 function checkCommands(sent: unknown): void {
   for (const judged of [
-    judgeResolve(sent, blocked, now),
-    judgeAbort(sent, state, now),
-    judgeSupersede(sent, state, now),
+    validateResolve(sent, blocked, now),
+    validateAbort(sent, state, now),
+    validateSupersede(sent, state, now),
   ]) {
     if ('counts' in judged) assert.ok(judged.counts.by !== '' && judged.counts.reason !== '');
     else assert.ok(commandRefusals.includes(judged.refused) && isOneLine(judged.sentence), judged.sentence);

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  type CastVote,
-  gateStateAt,
+  type RecordedResponse,
+  approvalRequestStateAt,
   remember,
   rulesChanged,
-  votesAtMost,
-  votesMissing,
-  votesNeededFor,
+  maxResponses,
+  missingApprovals,
+  requiredApprovals,
 } from '../../../domain/people/gate.ts';
-import { judgeVote } from '../../../domain/people/judge-vote.ts';
+import { validateResponse } from '../../../domain/people/judge-vote.ts';
 import { defaultPolicy } from '../../../domain/run/policy.ts';
 import { decide } from '../../support/decisions.ts';
 import { cast, gate, now, vote, withdrawn } from '../../support/gates.ts';
@@ -23,20 +23,20 @@ test('two approvals by the requester alone are not enough, should the second eve
       { ...cast, by: 'ada\u200B' },
     ],
   });
-  assert.deepEqual([votesMissing(two), gateStateAt(two, now)], [1, 'open']);
-  const second = judgeVote({ ...vote, by: 'ada' }, { ...two, votes: two.votes.slice(0, 1) }, now);
+  assert.deepEqual([missingApprovals(two), approvalRequestStateAt(two, now)], [1, 'open']);
+  const second = validateResponse({ ...vote, by: 'ada' }, { ...two, votes: two.votes.slice(0, 1) }, now);
   assert.equal('refused' in second && second.refused, 'DuplicateVote');
-  assert.equal(gateStateAt({ ...two, votes: [{ ...cast, by: 'Ada' }, cast] }, now), 'approved');
+  assert.equal(approvalRequestStateAt({ ...two, votes: [{ ...cast, by: 'Ada' }, cast] }, now), 'approved');
   assert.equal(
-    gateStateAt(gate({ votes: [{ ...cast, by: 'Ada' }] }), now),
+    approvalRequestStateAt(gate({ votes: [{ ...cast, by: 'Ada' }] }), now),
     'approved',
     'one vote may be theirs',
   );
 });
 
 test('a withdrawn vote does not count', () => {
-  assert.equal(votesMissing(gate({ votes: withdrawn })), 1);
-  assert.equal(gateStateAt(gate({ votes: withdrawn }), now), 'open');
+  assert.equal(missingApprovals(gate({ votes: withdrawn })), 1);
+  assert.equal(approvalRequestStateAt(gate({ votes: withdrawn }), now), 'open');
 });
 
 test('votes that were given under other rules allow nothing', () => {
@@ -54,40 +54,40 @@ test('votes that were given under other rules allow nothing', () => {
 
 test('a gate waits until it has its votes, a rejection, or its deadline; it is never approved by time', () => {
   const two = gate({ votesNeeded: 2 });
-  assert.deepEqual([votesMissing(two), gateStateAt(two, now)], [2, 'open']);
-  assert.equal(gateStateAt({ ...two, votes: [cast] }, now), 'open');
-  assert.equal(gateStateAt({ ...two, votes: [cast, { ...cast, by: 'Ben' }] }, now), 'approved');
+  assert.deepEqual([missingApprovals(two), approvalRequestStateAt(two, now)], [2, 'open']);
+  assert.equal(approvalRequestStateAt({ ...two, votes: [cast] }, now), 'open');
+  assert.equal(approvalRequestStateAt({ ...two, votes: [cast, { ...cast, by: 'Ben' }] }, now), 'approved');
   assert.equal(
-    gateStateAt({ ...two, votes: [cast, { ...cast, by: 'Ben', decision: 'reject' }] }, now),
+    approvalRequestStateAt({ ...two, votes: [cast, { ...cast, by: 'Ben', decision: 'reject' }] }, now),
     'rejected',
   );
-  assert.equal(gateStateAt({ ...two, votes: [cast] }, two.deadline), 'expired');
+  assert.equal(approvalRequestStateAt({ ...two, votes: [cast] }, two.deadline), 'expired');
   assert.equal(
-    gateStateAt(gate({ deadline: 'never' }), now),
+    approvalRequestStateAt(gate({ deadline: 'never' }), now),
     'expired',
     'a deadline that is no time is past',
   );
 });
 
 test('a policy that asks for no votes still needs one', () => {
-  assert.equal(votesMissing(gate({ votesNeeded: 0 })), 1);
-  assert.equal(gateStateAt(gate({ votesNeeded: 0 }), now), 'open');
+  assert.equal(missingApprovals(gate({ votesNeeded: 0 })), 1);
+  assert.equal(approvalRequestStateAt(gate({ votesNeeded: 0 }), now), 'open');
 });
 
 test('the riskiest step says how many votes a plan needs', () => {
   const verdict = decide(incidentOn('master-1'));
   assert.ok(verdict.kind === 'proceed');
   const policy = { ...defaultPolicy, votes: { reversible: 1, irreversible: 3, breakGlass: 5 } };
-  assert.equal(votesNeededFor(verdict.plan, policy), 3);
+  assert.equal(requiredApprovals(verdict.plan, policy), 3);
   const safe = { ...verdict.plan, steps: verdict.plan.steps.filter(({ risk }) => risk === 'reversible') };
-  assert.equal(votesNeededFor(safe, policy), 1);
+  assert.equal(requiredApprovals(safe, policy), 1);
   const severe = structuredClone(verdict.plan);
   for (const step of severe.steps) step.risk = 'break-glass';
-  assert.equal(votesNeededFor(severe, policy), 5);
+  assert.equal(requiredApprovals(severe, policy), 5);
 });
 
 /** Who votes again and again, each time withdrawing before. */
-function fickle(count: number): CastVote[] {
+function fickle(count: number): RecordedResponse[] {
   return Array.from({ length: count }, (_, index) => ({
     ...cast,
     reason: `seen ${index}`,
@@ -95,13 +95,13 @@ function fickle(count: number): CastVote[] {
   }));
 }
 
-function refusal(decision: string, votes: CastVote[], by = 'Ben'): string {
-  const judged = judgeVote({ ...vote, by, decision }, gate({ votesNeeded: 2, votes }), now);
+function refusal(decision: string, votes: RecordedResponse[], by = 'Ben'): string {
+  const judged = validateResponse({ ...vote, by, decision }, gate({ votesNeeded: 2, votes }), now);
   return 'refused' in judged ? judged.refused : 'counts';
 }
 
 test('a gate with too many votes accepts no more approvals, but still a withdrawal and a rejection', () => {
-  const full = [...fickle(votesAtMost - 1), cast];
+  const full = [...fickle(maxResponses - 1), cast];
   assert.equal(refusal('approve', full.slice(1)), 'counts');
   assert.equal(refusal('approve', full), 'TooManyVotes');
   assert.equal(refusal('reject', full), 'counts');
@@ -109,7 +109,7 @@ test('a gate with too many votes accepts no more approvals, but still a withdraw
 });
 
 test('the report keeps a limited number of votes, and drops withdrawn ones first', () => {
-  const votes: CastVote[] = [];
+  const votes: RecordedResponse[] = [];
   remember(votes, cast);
   for (const each of fickle(1_000)) remember(votes, each);
   assert.equal(votes.length, 200);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judgePause, signedPauseRefusal } from '../../../domain/people/judge-brake.ts';
+import { validatePause, signedPauseRefusal } from '../../../domain/people/judge-brake.ts';
 import type { Subject } from '../../../domain/people/signed-fields.ts';
 
 const subject: Subject = {
@@ -22,7 +22,7 @@ const pause = {
 };
 
 test('a pause does not expire while it waits for a worker', () => {
-  assert.ok('counts' in judgePause(pause));
+  assert.ok('counts' in validatePause(pause));
   assert.equal(signedPauseRefusal(pause, subject, '2026-12-18T02:00:01Z'), undefined);
 });
 

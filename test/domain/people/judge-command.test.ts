@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   abortPayload,
-  judgeAbort,
-  judgeResolve,
-  judgeSupersede,
+  validateAbort,
+  validateResolve,
+  validateSupersede,
   payloadFor,
   resolvePayload,
 } from '../../../domain/people/judge-command.ts';
@@ -58,33 +58,33 @@ const skip: Intent = { kind: 'resolveStep', action: 'skip' };
 const stop = { kind: 'abort' } as const;
 
 test('a retry, a skip where it is a choice, and an abort of the blocked step count', () => {
-  assert.deepEqual(judgeResolve(retry, stuck, now), { counts: retry });
+  assert.deepEqual(validateResolve(retry, stuck, now), { counts: retry });
   for (const action of ['skip', 'abort'] as const)
-    assert.deepEqual(judgeResolve({ ...retry, action }, skippable, now), {
+    assert.deepEqual(validateResolve({ ...retry, action }, skippable, now), {
       counts: { ...retry, action },
     });
 });
 
 test('every command counts in both modes', () => {
   for (const state of [skippable, signed(skippable)]) {
-    assert.ok('counts' in judgeResolve(said(state, skip), state, now));
-    assert.ok('counts' in judgeAbort(said(state, stop), state, now));
+    assert.ok('counts' in validateResolve(said(state, skip), state, now));
+    assert.ok('counts' in validateAbort(said(state, stop), state, now));
   }
   for (const state of [waiting, signed(waiting)])
-    assert.ok('counts' in judgeSupersede(said(state, { kind: 'supersede' }), state, now));
+    assert.ok('counts' in validateSupersede(said(state, { kind: 'supersede' }), state, now));
 });
 
 test('where signatures are needed a retry needs none', () => {
-  assert.deepEqual(judgeResolve(retry, signed(stuck), now), { counts: retry });
+  assert.deepEqual(validateResolve(retry, signed(stuck), now), { counts: retry });
 });
 
 test('before the inventory has been read an abort needs no signature, because nothing has been done yet', () => {
-  assert.ok('counts' in judgeAbort(abort, runState({ phase: 'observing', approvals: 'none' }), now));
+  assert.ok('counts' in validateAbort(abort, runState({ phase: 'observing', approvals: 'none' }), now));
 });
 
 test('an abort is about the run, even if its plan has changed since', () => {
   const state = signed(waiting);
-  assert.ok('counts' in judgeAbort(said(state, stop, { plan: 'e'.repeat(64) }), state, now));
+  assert.ok('counts' in validateAbort(said(state, stop, { plan: 'e'.repeat(64) }), state, now));
 });
 
 const proper = signed(skippable);
@@ -119,7 +119,7 @@ const resolves: [string, CommandRefusal, unknown, RunState][] = [
 
 for (const [name, refusal, input, state] of resolves) {
   test(`a decision is refused as ${refusal} when ${name}`, () => {
-    const judged = judgeResolve(input, state, now);
+    const judged = validateResolve(input, state, now);
     assert.equal('refused' in judged && judged.refused, refusal);
     assert.ok('refused' in judged && judged.expected !== '');
   });
@@ -157,7 +157,7 @@ const aborts: [string, CommandRefusal, unknown, RunState][] = [
 
 for (const [name, refusal, input, state] of aborts) {
   test(`an abort is refused as ${refusal} when ${name}`, () => {
-    const judged = judgeAbort(input, state, now);
+    const judged = validateAbort(input, state, now);
     assert.equal('refused' in judged && judged.refused, refusal);
     assert.ok('refused' in judged && judged.expected !== '');
   });
@@ -182,18 +182,18 @@ const supersedes: [string, CommandRefusal, unknown, RunState][] = [
 
 for (const [name, refusal, input, state] of supersedes) {
   test(`superseding is refused as ${refusal} when ${name}`, () => {
-    const judged = judgeSupersede(input, state, now);
+    const judged = validateSupersede(input, state, now);
     assert.equal('refused' in judged && judged.refused, refusal);
   });
 }
 
 test('an abort before the restart counts', () => {
-  assert.deepEqual(judgeAbort(abort, running, now), { counts: abort });
+  assert.deepEqual(validateAbort(abort, running, now), { counts: abort });
 });
 
 test('an abort after the restart is told what to do instead, ready to paste when a step is blocked', () => {
   const state = { ...restarted, node: 'master-1', blocked: forward };
-  const judged = judgeAbort(abort, state, now);
+  const judged = validateAbort(abort, state, now);
   assert.ok('refused' in judged);
   assert.match(judged.sentence, /kubelet of master-1 has been restarted.*retry/s);
   assert.equal(judged.expected, resolvePayload(forward));
@@ -210,8 +210,8 @@ test('every refusal is reached by a case above', () => {
 test('the example in a refusal counts once its blanks are filled', () => {
   const filled = { by: 'Anna', reason: 'seen it' };
   const parsed = (json: string) => ({ ...(JSON.parse(json) as object), ...filled });
-  assert.ok('counts' in judgeResolve(parsed(resolvePayload(blocked)), stuck, now));
-  assert.ok('counts' in judgeAbort(parsed(abortPayload), running, now));
+  assert.ok('counts' in validateResolve(parsed(resolvePayload(blocked)), stuck, now));
+  assert.ok('counts' in validateAbort(parsed(abortPayload), running, now));
   const times = { issued: now, expires: '2026-11-22T13:00:00Z', signature: 'to be checked' };
-  assert.ok('counts' in judgeAbort({ ...parsed(payloadFor(signedRun, stop)), ...times }, signedRun, now));
+  assert.ok('counts' in validateAbort({ ...parsed(payloadFor(signedRun, stop)), ...times }, signedRun, now));
 });

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Gate, Vote } from '../../../domain/people/gate.ts';
+import type { ApprovalRequest, ApprovalResponse } from '../../../domain/people/gate.ts';
 import { unreadable } from '../../../domain/people/input.ts';
-import { judgeVote, votePayload } from '../../../domain/people/judge-vote.ts';
-import { type VoteRefusal, voteRefusals } from '../../../domain/people/refusals.ts';
+import { validateResponse, approvalPayload } from '../../../domain/people/judge-vote.ts';
+import { type ApprovalRefusal, approvalRefusals } from '../../../domain/people/refusals.ts';
 import { cast, gate, now, vote, withdrawn } from '../../support/gates.ts';
 
-function refusalOf(input: unknown, at: Gate | undefined = gate()): VoteRefusal | 'counts' {
-  const judged = judgeVote(input, at, now);
+function refusalOf(input: unknown, at: ApprovalRequest | undefined = gate()): ApprovalRefusal | 'counts' {
+  const judged = validateResponse(input, at, now);
   return 'counts' in judged ? 'counts' : judged.refused;
 }
 
-const counted: [string, unknown, Gate][] = [
+const counted: [string, unknown, ApprovalRequest][] = [
   ['an approval', vote, gate()],
   ['a rejection', { ...vote, decision: 'reject' }, gate()],
   ['one that has not expired', { ...vote, issued: now, expires: '2026-11-22T12:00:01Z' }, gate()],
@@ -55,17 +55,17 @@ for (const [name, input, at] of counted) {
 }
 
 test('a vote that counts has only the known fields, trimmed', () => {
-  const judged = judgeVote({ ...vote, by: '  Anna ', signature: 'x' }, gate(), now);
+  const judged = validateResponse({ ...vote, by: '  Anna ', signature: 'x' }, gate(), now);
   assert.deepEqual(judged, { counts: vote });
 });
 
 test('a vote that a codec has encoded is refused with that cause', () => {
-  const judged = judgeVote(unreadable, gate(), now);
+  const judged = validateResponse(unreadable, gate(), now);
   assert.ok('refused' in judged);
   assert.match(judged.sentence, /cannot be decoded.*its profile has a codec/);
 });
 
-const refused: [string, VoteRefusal, unknown, Gate?][] = [
+const refused: [string, ApprovalRefusal, unknown, ApprovalRequest?][] = [
   ['nothing was sent', 'MalformedVote', undefined],
   ['null', 'MalformedVote', null],
   ['the JSON was sent as text', 'MalformedVote', JSON.stringify(vote)],
@@ -160,38 +160,38 @@ for (const [name, refusal, input, at] of refused) {
   test(`a vote is refused as ${refusal}: ${name}`, () => {
     const withoutUndefined =
       typeof input === 'object' && input !== null && !Array.isArray(input) ? clean(input) : input;
-    const judged = judgeVote(withoutUndefined, at ?? gate(), now);
+    const judged = validateResponse(withoutUndefined, at ?? gate(), now);
     assert.equal('counts' in judged ? 'counts' : judged.refused, refusal);
     assert.ok('refused' in judged && judged.sentence.length < 200, 'short enough for a small box');
     assert.ok(
-      'refused' in judged && judged.expected === votePayload(at ?? gate()),
+      'refused' in judged && judged.expected === approvalPayload(at ?? gate()),
       'what was expected can be pasted',
     );
   });
 }
 
 test('without a gate there is nothing to vote on', () => {
-  const judged = judgeVote(vote, undefined, now);
+  const judged = validateResponse(vote, undefined, now);
   assert.equal('refused' in judged && judged.refused, 'NoGateOpen');
 });
 
 test('every refusal is reached by a case above', () => {
   // NoSignature has its cases in signed-vote.test.ts.
-  const beside: VoteRefusal[] = ['NoGateOpen', 'NoSignature'];
+  const beside: ApprovalRefusal[] = ['NoGateOpen', 'NoSignature'];
   const reached = new Set([...refused.map(([, refusal]) => refusal), ...beside]);
   assert.deepEqual(
-    voteRefusals.filter((refusal) => !reached.has(refusal)),
+    approvalRefusals.filter((refusal) => !reached.has(refusal)),
     [],
   );
 });
 
 test('the example in a refusal counts once its two blanks are filled', () => {
-  const filled = { ...(JSON.parse(votePayload(gate())) as Vote), by: 'Anna', reason: 'seen it' };
+  const filled = { ...(JSON.parse(approvalPayload(gate())) as ApprovalResponse), by: 'Anna', reason: 'seen it' };
   assert.equal(refusalOf(filled), 'counts');
-  const rejection = { ...(JSON.parse(votePayload(gate(), 'reject')) as Vote), by: 'Anna', reason: 'not now' };
-  assert.deepEqual(judgeVote(rejection, gate(), now), { counts: rejection });
+  const rejection = { ...(JSON.parse(approvalPayload(gate(), 'reject')) as ApprovalResponse), by: 'Anna', reason: 'not now' };
+  assert.deepEqual(validateResponse(rejection, gate(), now), { counts: rejection });
   const severe = gate({ risk: 'irreversible' });
-  const unfilled = { ...(JSON.parse(votePayload(severe)) as Vote), by: 'Anna', reason: 'seen it' };
+  const unfilled = { ...(JSON.parse(approvalPayload(severe)) as ApprovalResponse), by: 'Anna', reason: 'seen it' };
   assert.equal(refusalOf(unfilled, severe), 'ClusterNotTyped');
   assert.equal(refusalOf({ ...unfilled, cluster: 'lab' }, severe), 'counts');
 });

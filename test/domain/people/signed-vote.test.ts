@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judgeVote, judgeVoter, votePayload } from '../../../domain/people/judge-vote.ts';
-import type { VoteRefusal } from '../../../domain/people/refusals.ts';
+import { validateResponse, validateApprover, approvalPayload } from '../../../domain/people/judge-vote.ts';
+import type { ApprovalRefusal } from '../../../domain/people/refusals.ts';
 import { cast, gate, now, vote } from '../../support/gates.ts';
 
 /** The same gate where only signatures count, and a vote that lacks nothing but the check of its own. */
@@ -14,7 +14,7 @@ const signedVote = {
   signature: '-----BEGIN SSH SIGNATURE-----',
 };
 
-const refusedUnchecked: [string, VoteRefusal, unknown][] = [
+const refusedUnchecked: [string, ApprovalRefusal, unknown][] = [
   ['no signature', 'NoSignature', vote],
   ['the placeholder for a signature', 'NoSignature', { ...signedVote, signature: '<what ssh-keygen wrote>' }],
   ['a kind left open', 'WrongKind', { ...signedVote, kind: '' }],
@@ -27,17 +27,17 @@ const refusedUnchecked: [string, VoteRefusal, unknown][] = [
 
 for (const [name, refusal, input] of refusedUnchecked) {
   test(`where votes are signed one is refused as ${refusal}, unchecked: ${name}`, () => {
-    const judged = judgeVote(JSON.parse(JSON.stringify(input)), signedGate, now);
+    const judged = validateResponse(JSON.parse(JSON.stringify(input)), signedGate, now);
     assert.equal('counts' in judged ? 'counts' : judged.refused, refusal);
     assert.match('refused' in judged ? judged.expected : '', /cpr approve lab/);
   });
 }
 
 test('where votes are signed, a complete one goes on to the signature check, and the page shows every field to sign', () => {
-  assert.ok('counts' in judgeVote(signedVote, signedGate, now));
-  const shown = JSON.parse(votePayload(signedGate)) as Record<string, string>;
+  assert.ok('counts' in validateResponse(signedVote, signedGate, now));
+  const shown = JSON.parse(approvalPayload(signedGate)) as Record<string, string>;
   const filled = { ...shown, by: 'Anna', reason: 'seen', issued: now, expires: now, signature: 'x' };
-  assert.ok('counts' in judgeVote(filled, signedGate, now));
+  assert.ok('counts' in validateResponse(filled, signedGate, now));
   assert.ok(Object.values(shown).every((value) => typeof value === 'string'));
 });
 
@@ -48,7 +48,7 @@ test('two names with one key are one person, who may still reject and withdraw',
     votesNeeded: 2,
     votes: [{ ...cast, proof: { principal: 'anna', key: 'SHA256:same' } }],
   });
-  assert.equal(judgeVoter({ ...vote, by: 'Ben' }, proof, at)?.[0], 'DuplicateVote');
-  assert.equal(judgeVoter({ ...vote, by: 'Ben' }, { ...proof, key: 'SHA256:other' }, at), undefined);
-  assert.equal(judgeVoter({ ...vote, by: 'Ben', decision: 'reject' }, proof, at), undefined);
+  assert.equal(validateApprover({ ...vote, by: 'Ben' }, proof, at)?.[0], 'DuplicateVote');
+  assert.equal(validateApprover({ ...vote, by: 'Ben' }, { ...proof, key: 'SHA256:other' }, at), undefined);
+  assert.equal(validateApprover({ ...vote, by: 'Ben', decision: 'reject' }, proof, at), undefined);
 });

@@ -4,8 +4,8 @@ import { digestOf } from '../../../activities/decide/index.ts';
 import {
   asProposal,
   type ClosedRecovery,
-  dampedBecause,
-  dampedBeforePlan,
+  dampingReason,
+  dampingReasonBeforePlan,
 } from '../../../domain/run/damping.ts';
 import { decide } from '../../support/decisions.ts';
 import { incidentOn } from '../../support/observations.ts';
@@ -89,12 +89,12 @@ const table: [string, ClosedRecovery[], { now?: string; damped: boolean }][] = [
 describe('a recovery is not proposed again', () => {
   for (const [what, runs, { now = at(1, 5), damped }] of table) {
     it(`${damped ? 'when' : 'is wrong to say when'} the last one ${what}`, () => {
-      assert.equal(dampedBecause(runs, { runbook, digest }, policy, now) !== undefined, damped);
+      assert.equal(dampingReason(runs, { runbook, digest }, policy, now) !== undefined, damped);
     });
   }
 
   it('before a time that it names', () => {
-    const why = dampedBecause([closed('rejected')], { runbook, digest }, policy, at(1, 5));
+    const why = dampingReason([closed('rejected')], { runbook, digest }, policy, at(1, 5));
     assert.match(why ?? '', /not proposed again before 2026-11-22T05:00:00/);
   });
 });
@@ -112,9 +112,9 @@ describe('a recovery that has to wait before it can make its plan', () => {
   for (const [statuses, damped] of cases) {
     it(`is ${damped ? 'not ' : ''}started again after one that ended ${statuses.join(', after ') || 'never'}`, () => {
       const runs = statuses.map((status) => closed(status));
-      assert.equal(dampedBeforePlan(runs, runbook, policy, at(1, 5)) !== undefined, damped);
-      assert.equal(dampedBeforePlan(runs, 'EtcdRecovery', policy, at(1, 5)), undefined);
-      assert.equal(dampedBeforePlan(runs, runbook, policy, at(9)), undefined);
+      assert.equal(dampingReasonBeforePlan(runs, runbook, policy, at(1, 5)) !== undefined, damped);
+      assert.equal(dampingReasonBeforePlan(runs, 'EtcdRecovery', policy, at(1, 5)), undefined);
+      assert.equal(dampingReasonBeforePlan(runs, runbook, policy, at(9)), undefined);
     });
   }
 });

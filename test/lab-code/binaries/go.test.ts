@@ -8,7 +8,7 @@ import {
   downloadedModule,
   requiredVersion,
   spaceFor,
-  unreachable,
+  networkErrorOf,
 } from '../../../lab/binaries/go.ts';
 
 describe('the output of go build -v', () => {
@@ -41,9 +41,9 @@ describe('a build without a network', () => {
     const offline = new Error(
       'go list … ended with exit code 1\ngo: downloading a.test/b v1\na.test/b@v1: Get "https://proxy.test/a.test/b/@v/v1.zip": dial tcp: lookup proxy.test: no such host',
     );
-    assert.equal(unreachable(offline), 'dial tcp: lookup proxy.test: no such host');
+    assert.equal(networkErrorOf(offline), 'dial tcp: lookup proxy.test: no such host');
     assert.equal(
-      unreachable(new Error('go build … ended with exit code 1\nx.go:3:1: undefined: y')),
+      networkErrorOf(new Error('go build … ended with exit code 1\nx.go:3:1: undefined: y')),
       undefined,
     );
   });

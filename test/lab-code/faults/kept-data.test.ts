@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { forgetData, isDataKept, keepData, putDataBack } from '../../../lab/faults/shared/kept-data.ts';
+import { deleteDataBackup, hasDataBackup, backUpData, restoreData } from '../../../lab/faults/shared/kept-data.ts';
 import type { Lab } from '../../../lab/lab.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'kept-data-'));
@@ -15,14 +15,14 @@ const database = join(data, 'member/snap/db');
 test('the first copy of the data stays, whatever becomes of the data, until it is forgotten', async () => {
   mkdirSync(join(data, 'member/snap'), { recursive: true });
   writeFileSync(database, 'good');
-  await keepData(lab, 'a-fault', 'master-1');
+  await backUpData(lab, 'a-fault', 'master-1');
   writeFileSync(database, 'bad');
   writeFileSync(join(data, 'left'), '');
-  await keepData(lab, 'a-fault', 'master-1');
-  await putDataBack(lab, 'a-fault', 'master-1');
+  await backUpData(lab, 'a-fault', 'master-1');
+  await restoreData(lab, 'a-fault', 'master-1');
   assert.equal(readFileSync(database, 'utf8'), 'good');
   assert.deepEqual(readdirSync(data), ['member']);
-  assert.ok(isDataKept(lab, 'a-fault', 'master-1'));
-  forgetData(lab, 'a-fault', 'master-1');
-  assert.ok(!isDataKept(lab, 'a-fault', 'master-1'));
+  assert.ok(hasDataBackup(lab, 'a-fault', 'master-1'));
+  deleteDataBackup(lab, 'a-fault', 'master-1');
+  assert.ok(!hasDataBackup(lab, 'a-fault', 'master-1'));
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openDue, type Operator } from '../../../lab/operator/context.ts';
+import { createDebouncer, type Operator } from '../../../lab/operator/context.ts';
 import { syncEndpoints } from '../../../lab/operator/controllers/endpoints.ts';
 import { memberController } from '../../../lab/operator/controllers/membership.ts';
 import { syncStatus } from '../../../lab/operator/controllers/status.ts';
@@ -32,7 +32,7 @@ function operatorWith(more: Partial<Operator>): { operator: Operator; written: s
     profile: PROFILES.main,
     ownStatus: openStatus({}, PROFILES.main),
     delays: () => DEFAULT_DELAYS,
-    due: openDue(),
+    due: createDebouncer(),
     log: () => {},
     record: () => {},
     ...more,

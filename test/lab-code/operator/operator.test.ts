@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Api } from '../../../lab/cluster/api/client.ts';
-import { openDue } from '../../../lab/operator/context.ts';
+import { createDebouncer } from '../../../lab/operator/context.ts';
 import { operandOf, type PodObject } from '../../../lab/operator/operand.ts';
 import { openStatus } from '../../../lab/operator/own-status.ts';
 import { missingPodCondition, staticPodsCondition } from '../../../lab/operator/rules/conditions.ts';
@@ -39,12 +39,12 @@ test('only a mirror pod of etcd is an operand', () => {
 });
 
 test('a container that waits for init containers is not reported, one that crashes is', () => {
-  assert.deepEqual(operandOf(mirrorPod(waiting('PodInitializing')))?.troubles, []);
-  assert.deepEqual(operandOf(mirrorPod(waiting('CrashLoopBackOff')))?.troubles, [
+  assert.deepEqual(operandOf(mirrorPod(waiting('PodInitializing')))?.failures, []);
+  assert.deepEqual(operandOf(mirrorPod(waiting('CrashLoopBackOff')))?.failures, [
     'pod/etcd-master-2 container "etcd" is waiting: CrashLoopBackOff: ',
   ]);
-  assert.equal(operandOf(mirrorPod(ended(1)))?.troubles.length, 1);
-  assert.equal(operandOf(mirrorPod(ended(0)))?.troubles.length, 0);
+  assert.equal(operandOf(mirrorPod(ended(1)))?.failures.length, 1);
+  assert.equal(operandOf(mirrorPod(ended(0)))?.failures.length, 0);
 });
 
 test('a container that starts is reported, and degrades nothing', () => {
@@ -57,7 +57,7 @@ test('a container that starts is reported, and degrades nothing', () => {
     reason: 'Error',
     message: 'pod/etcd-master-2 container "etcd" started at 2026-11-22 17:39:16 +0000 UTC is still not ready',
   });
-  assert.equal(staticPodsCondition([seen, { ...operand(1), troubles: ['it crashes'] }]).status, 'True');
+  assert.equal(staticPodsCondition([seen, { ...operand(1), failures: ['it crashes'] }]).status, 'True');
 });
 
 test('an etcd that runs and is not ready waits to be added', () => {
@@ -84,7 +84,7 @@ test('an installed pod that is missing is reported after three minutes', () => {
 });
 
 test('a need is due once it has lasted long enough, and starts again after it has ended', () => {
-  const due = openDue();
+  const due = createDebouncer();
   assert.equal(due('pod', 'a', 0), true);
   assert.equal(due('pod', 'b', 60_000), false);
   assert.equal(due('pod', undefined, 0), false);

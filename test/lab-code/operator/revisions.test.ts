@@ -4,7 +4,7 @@ import {
   allCertsKeysOf,
   hostnamesOf,
   mayRenew,
-  staleBecause,
+  renewalReason,
 } from '../../../lab/operator/rules/certificates.ts';
 import {
   type Content,
@@ -29,14 +29,14 @@ test('a certificate is renewed because of its annotations, never because of its 
     annotations['auth.openshift.io/certificate-hostnames'],
     '10.77.0.12,127.0.0.1,::1,etcd.kube-system.svc,etcd.kube-system.svc.cluster.local,etcd.openshift-etcd.svc,etcd.openshift-etcd.svc.cluster.local,localhost',
   );
-  assert.equal(staleBecause(annotations, hostnamesOf('10.77.0.12'), now), undefined);
+  assert.equal(renewalReason(annotations, hostnamesOf('10.77.0.12'), now), undefined);
   assert.equal(
-    staleBecause(annotations, hostnamesOf('10.77.0.22'), now),
+    renewalReason(annotations, hostnamesOf('10.77.0.22'), now),
     '"10.77.0.12" are existing and not required, "10.77.0.22" are required and not existing',
   );
-  assert.equal(staleBecause(undefined, [], now), "secret doesn't exist");
+  assert.equal(renewalReason(undefined, [], now), "secret doesn't exist");
   assert.equal(
-    staleBecause(annotations, hostnamesOf('10.77.0.12'), new Date('2032-01-01')),
+    renewalReason(annotations, hostnamesOf('10.77.0.12'), new Date('2032-01-01')),
     'already expired',
   );
 });

@@ -41,7 +41,7 @@ export function machine(index: number): Machine {
 
 export function operand(index: number): Operand {
   const where = { node: `master-${index}`, podIp: address(index) };
-  return { ...where, revision: 2, ready: true, etcdRunsNotReady: false, troubles: [], starting: [] };
+  return { ...where, revision: 2, ready: true, etcdRunsNotReady: false, failures: [], starting: [] };
 }
 
 export function status(index: number, currentRevision: number, targetRevision = 0): NodeStatus {

@@ -3,7 +3,7 @@ import { before, test } from 'node:test';
 import 'reflect-metadata';
 import { Pkcs10CertificateRequestGenerator, SubjectAlternativeNameExtension } from '@peculiar/x509';
 import type { Csr } from '../../../lab/cluster/api/signing-requests.ts';
-import { whyNot } from '../../../lab/platform/approver.ts';
+import { reasonNotToApprove } from '../../../lab/platform/approver.ts';
 import type { MachineObject } from '../../../lab/platform/machines.ts';
 
 const ADDRESS = '10.78.0.23';
@@ -61,28 +61,28 @@ function csr(changed: Partial<Csr> = {}, asked = request): Csr {
 }
 
 test('a kubelet gets its serving certificate when its Machine has every name in the request', () => {
-  assert.equal(whyNot(csr(), [machine]), undefined);
+  assert.equal(reasonNotToApprove(csr(), [machine]), undefined);
 });
 
 test('a request for an address that the Machine does not have stays pending', () => {
   const old = { ...machine.status, addresses: [{ type: 'InternalIP', address: '10.78.0.13' }] };
-  assert.match(whyNot(csr(), [{ ...machine, status: old }]) ?? '', /does not have 10\.78\.0\.23, master-2/);
+  assert.match(reasonNotToApprove(csr(), [{ ...machine, status: old }]) ?? '', /does not have 10\.78\.0\.23, master-2/);
 });
 
 test('a name that is not the node’s own stays pending', async () => {
   const asked = await requestFor(ADDRESS, 'master-2', 'api-int.lab.test');
-  assert.match(whyNot(csr({}, asked), [machine]) ?? '', /does not have api-int/);
+  assert.match(reasonNotToApprove(csr({}, asked), [machine]) ?? '', /does not have api-int/);
 });
 
 test('a request in the name of another node is refused', () => {
   assert.match(
-    whyNot(csr({ requester: 'system:node:master-1' }), [machine]) ?? '',
+    reasonNotToApprove(csr({ requester: 'system:node:master-1' }), [machine]) ?? '',
     /in the name of master-2/,
   );
 });
 
 test('a node without a Machine, and one whose Machine is being deleted, is refused', () => {
-  assert.match(whyNot(csr(), []) ?? '', /no Machine/);
+  assert.match(reasonNotToApprove(csr(), []) ?? '', /no Machine/);
   const metadata = { ...machine.metadata, deletionTimestamp: '2026-11-22T20:00:00Z' };
-  assert.match(whyNot(csr(), [{ ...machine, metadata }]) ?? '', /being deleted/);
+  assert.match(reasonNotToApprove(csr(), [{ ...machine, metadata }]) ?? '', /being deleted/);
 });

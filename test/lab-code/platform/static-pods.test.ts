@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MirrorPod } from '../../../lab/cluster/api/health.ts';
 import type { Master } from '../../../lab/operator/rules/types.ts';
-import { verdicts } from '../../../lab/platform/static-pods.ts';
+import { operatorConditions } from '../../../lab/platform/static-pods.ts';
 
 const NAMES = ['master-0', 'master-1', 'master-2'];
 
@@ -29,14 +29,14 @@ function operands(names = NAMES): MirrorPod[] {
   }));
 }
 
-function statusOf(type: string, ...args: Parameters<typeof verdicts>) {
-  const found = verdicts(...args).find((each) => each.type === type);
+function statusOf(type: string, ...args: Parameters<typeof operatorConditions>) {
+  const found = operatorConditions(...args).find((each) => each.type === type);
   assert.ok(found, type);
   return found;
 }
 
 test('with every master Ready and every operand there, nothing is degraded', () => {
-  const bad = verdicts(masters(), operands()).filter(
+  const bad = operatorConditions(masters(), operands()).filter(
     ({ type, status }) => type.endsWith('Degraded') && status !== 'False',
   );
   assert.deepEqual(bad, []);

@@ -3,8 +3,8 @@ import { afterEach, beforeEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { API_POD } from '../../../lab/cluster/node-files/paths.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
-import { switchOff, switchOn } from '../../../lab/faults/shared/power.ts';
-import { beginRollOut } from '../../../lab/faults/shared/roll-out.ts';
+import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
+import { startRollout } from '../../../lab/faults/shared/roll-out.ts';
 import { changeDelays, readDelays, resetDelays } from '../../../lab/platform/delays.ts';
 import { runCpr } from '../../lab/support/cpr.ts';
 import { startWriter } from '../../lab/support/writer.ts';
@@ -66,14 +66,14 @@ test('an encrypted backup, taken under NOSPACE one rollout before a power cut', 
   await lab.etcdctl('master-0', ['snapshot', 'save', backup]);
   await night.heal('etcd-full', 'master-0');
   await untilThreeVoters(lab, 'master-0');
-  await beginRollOut(lab, 'after the backup');
+  await startRollout(lab, 'after the backup');
   await untilSettled(lab, revision + 1);
   const quick = readDelays(lab.settings);
   t.after(() => changeDelays(lab.settings, quick));
   resetDelays(lab.settings, 'etcdWaitsForClosedConnections', 'operatorLeaseSeconds');
   await night.break('etcd-all-corrupt', 'master-0');
-  await switchOff(lab, lab.masters);
-  await switchOn(lab, lab.masters);
+  await powerOff(lab, lab.masters);
+  await powerOn(lab, lab.masters);
 
   await setEncryptionKey('2');
   await night.recover('--runbook=EtcdQuorumRestore');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { proveQuorumServes } from '../../../activities/etcd-quorum/prove.ts';
-import { laneTo } from '../../../activities/index.ts';
+import { verifyQuorumServes } from '../../../activities/etcd-quorum/prove.ts';
+import { transportTo } from '../../../activities/index.ts';
 import { peerUrlOf, untilEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
@@ -27,8 +27,8 @@ const pins = {
   asTheyAre: lab.masters.map((node) => ({ node, path: '' })),
 };
 const prove = (timeoutMs: number) =>
-  proveQuorumServes(
-    { cluster, lane: laneTo(cluster), signal: new AbortController().signal, pins },
+  verifyQuorumServes(
+    { cluster, transport: transportTo(cluster), signal: new AbortController().signal, pins },
     { soakMs: 0, timeoutMs },
   );
 const onAll = (script: string) => Promise.all(lab.masters.map((node) => on(lab, node, 'sh', '-ec', script)));

@@ -3,7 +3,7 @@ import { afterEach, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { untilEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
-import { switchOff, switchOn } from '../../../lab/faults/shared/power.ts';
+import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { whileAlso } from '../../lab/support/broken.ts';
 import { checkHealth } from '../../temporal/support/people/health-checks.ts';
 import { untilEtcdGate } from '../support/etcd-recoveries.ts';
@@ -66,12 +66,12 @@ test('two masters serve behind a partition: refused, also if people say that the
 });
 
 test('all masters reboot, and one is up before the others', async (t) => {
-  await switchOff(lab, lab.masters);
+  await powerOff(lab, lab.masters);
   try {
     await assertStartsNothing(t, 'MastersSilent');
-    await switchOn(lab, ['master-0']);
+    await powerOn(lab, ['master-0']);
     await assertStartsNothing(t, 'MastersSilent');
   } finally {
-    await switchOn(lab, lab.masters);
+    await powerOn(lab, lab.masters);
   }
 });

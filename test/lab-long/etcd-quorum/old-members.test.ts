@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { guardWorkflowId } from '../../../domain/etcd-quorum-restore/plan/pins.ts';
 import { eraseData } from '../../../lab/faults/shared/kept-data.ts';
-import { switchOff, switchOn } from '../../../lab/faults/shared/power.ts';
+import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { assertWhole } from '../support/etcd-health.ts';
@@ -22,7 +22,7 @@ async function restoreWithout(t: TestContext, silent: string[]): Promise<void> {
   using clusters = watchClusters(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
-  await switchOn(lab, silent);
+  await powerOn(lab, silent);
   const told = await stage.temporal.client.workflow.getHandle(guardWorkflowId(lab.name, pins.runId)).result();
   t.diagnostic(told.join(' '));
   // The operator restarts the members meanwhile.
@@ -37,7 +37,7 @@ test(
   'two masters that were said to be off come back with their old data, and do no harm',
   { timeout },
   async (t) => {
-    await switchOff(lab, ['master-1', 'master-2']);
+    await powerOff(lab, ['master-1', 'master-2']);
     await night.recover();
     await night.ends(t, 'MastersSilent');
     await night.recover('--off=master-1,master-2');
@@ -46,9 +46,9 @@ test(
 );
 
 test('one silent master comes back with its old data, and does no harm', { timeout }, async (t) => {
-  await switchOff(lab, ['master-1', 'master-2']);
+  await powerOff(lab, ['master-1', 'master-2']);
   await eraseData(lab, 'master-2');
-  await switchOn(lab, ['master-2']);
+  await powerOn(lab, ['master-2']);
   await night.recover();
   await restoreWithout(t, ['master-1']);
 });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { Decrypter } from 'age-encryption';
-import { createNodeLane } from '../../../activities/connections/node/node-lane.ts';
+import { createSshTransport } from '../../../activities/connections/node/node-lane.ts';
 import { renewCertificates } from '../../../activities/etcd/act/certificates.ts';
 import { removeMember } from '../../../activities/etcd/act/change-member.ts';
 import { copySnapshot } from '../../../activities/etcd/act/copy.ts';
@@ -17,7 +17,7 @@ import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { pauseRemediators, resumeRemediators } from '../../../activities/platform/remediators.ts';
 import { memberId } from '../../../domain/cluster/etcd/member-id.ts';
 import { certificateSecrets } from '../../../domain/cluster/etcd/names.ts';
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { labDown, labUp } from '../../../lab/lab.ts';
@@ -33,9 +33,9 @@ after(() => labDown({ progress }));
 
 const clusters = realClusters(await loadInventory(lab.inventory));
 const connection = clusters[lab.name] ?? assert.fail('the lab is in its inventory');
-const lane = createNodeLane(connection);
+const transport = createSshTransport(connection);
 const { signal } = new AbortController();
-const reach = { cluster: connection, lane, signal };
+const reach = { cluster: connection, transport, signal };
 const copies = mkdtempSync(join(tmpdir(), 'cpr-copies-'));
 after(() => rmSync(copies, { recursive: true }));
 
@@ -49,7 +49,7 @@ interface ListedMember {
   peerUrls: string[];
 }
 
-async function pinsOf(node: string): Promise<EtcdPins> {
+async function pinsOf(node: string): Promise<EtcdParameters> {
   const lines = await memberLines(lab, 'master-0');
   const members = new Map(lines.map((line) => line.split(', ')).map((parts) => [parts[2] ?? '', parts]));
   const of = (name: string): ListedMember => {
@@ -81,16 +81,16 @@ async function pinsOf(node: string): Promise<EtcdPins> {
 }
 
 test('a snapshot is taken, verified, and copied in a form that only the private key opens', async () => {
-  const snapshot = await takeSnapshot(lane, pins, signal);
+  const snapshot = await takeSnapshot(transport, pins, signal);
   assert.equal(snapshot.changed, true);
   const { stdout } = await lab.sh('master-0', ['stat', '-c', '%a %s', snapshot.path]);
   assert.equal(stdout.trim(), `600 ${snapshot.bytes}`);
-  assert.equal((await takeSnapshot(lane, pins, signal)).changed, false);
+  assert.equal((await takeSnapshot(transport, pins, signal)).changed, false);
   const left = await lab.sh('master-0', ['sh', '-c', 'ls -A /var/lib/etcd']);
   assert.doesNotMatch(left.stdout, /cpr-snapshot/, 'nothing is left beside the data');
 
   const here = { ...connection, snapshots: { directory: copies, recipient, keep: { copies: 1 } } };
-  const copying = { cluster: here, lane, signal };
+  const copying = { cluster: here, transport, signal };
   const { path, changed } = await copySnapshot(copying, pins, snapshot);
   assert.equal(changed, true);
   const encrypted = readFileSync(path);
@@ -123,11 +123,11 @@ test('fresh certificates are left alone', async () => {
 });
 
 test('data goes into quarantine, and comes back as long as its member is listed', async () => {
-  const { directory, changed } = await quarantineEtcd(lane, pins, signal);
+  const { directory, changed } = await quarantineEtcd(transport, pins, signal);
   assert.equal(changed, true);
   const { stdout } = await lab.sh(NODE, ['ls', directory]);
   assert.match(stdout, /^member$/m);
-  assert.equal((await restoreEtcd(lane, pins, signal)).changed, true);
+  assert.equal((await restoreEtcd(transport, pins, signal)).changed, true);
   await untilThreeVoters(lab, 'master-0');
   const left = await lab.sh(NODE, ['ls', '-A', '/var/lib/etcd']);
   assert.doesNotMatch(left.stdout, /quarantine/);
@@ -137,12 +137,12 @@ test('exactly the broken member is removed, its data never comes back, and its s
   await untilSettled(lab, 2);
   const fresh = { ...(await pinsOf(NODE)), runId: 'er-acts-2' };
   await faultNamed('etcd-data-lost').break(lab, NODE, { progress });
-  const removed = await removeMember(lane, fresh, signal);
+  const removed = await removeMember(transport, fresh, signal);
   assert.equal(removed.changed, true);
-  assert.equal((await removeMember(lane, fresh, signal)).changed, false);
-  await assert.rejects(restoreEtcd(lane, fresh, signal), (error) => isFailure(error, 'MemberRemoved'));
+  assert.equal((await removeMember(transport, fresh, signal)).changed, false);
+  await assert.rejects(restoreEtcd(transport, fresh, signal), (error) => isFailure(error, 'MemberRemoved'));
   await untilThreeVoters(lab, 'master-0', 15);
-  assert.equal((await removeMember(lane, fresh, signal)).changed, false);
+  assert.equal((await removeMember(transport, fresh, signal)).changed, false);
   const members = await memberLines(lab, 'master-0');
   assert.equal(members.length, 3);
   assert.ok(members.every((line) => !line.startsWith(fresh.target.member?.id ?? 'none')));

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { after, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createNodeLane } from '../../../activities/connections/node/node-lane.ts';
+import { createSshTransport } from '../../../activities/connections/node/node-lane.ts';
 import { awaitEtcd } from '../../../activities/etcd/observe/await-etcd.ts';
-import { readEtcdGate } from '../../../activities/etcd/observe/gate.ts';
+import { readQuorumGuard } from '../../../activities/etcd/observe/gate.ts';
 import { observeEtcd } from '../../../activities/etcd/observe/observe-etcd.ts';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { sightingOf } from '../../../domain/cluster/etcd/assessment/assess.ts';
 import type { FaultKind } from '../../../domain/cluster/etcd/assessment/fault.ts';
-import { surveyOf } from '../../../domain/cluster/etcd/assessment/survey.ts';
+import { clusterViewOf } from '../../../domain/cluster/etcd/assessment/survey.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import { decideEtcdRecovery, type EtcdVerdict } from '../../../domain/etcd-recovery/decide.ts';
-import type { EtcdPins } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
 import { defaultEtcdPolicy } from '../../../domain/etcd-recovery/policy.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
@@ -31,7 +31,7 @@ const NODE = 'master-2';
 const { signal } = new AbortController();
 const clusters = realClusters(await loadInventory(lab.inventory));
 const cluster = clusters[lab.name] ?? assert.fail('the lab is not in its inventory');
-const lane = createNodeLane(cluster);
+const transport = createSshTransport(cluster);
 /** Nobody waits here for the operator to mend it alone. */
 const policy = { ...defaultEtcdPolicy, operatorGraceMs: 0 };
 
@@ -60,7 +60,7 @@ async function untilPlanned(t: TestContext): Promise<{ verdict: EtcdVerdict; sig
   let before: Sighting | undefined;
   let said = '';
   for (;;) {
-    const observation = await observeEtcd(cluster, lane, { before, signal });
+    const observation = await observeEtcd(cluster, transport, { before, signal });
     const verdict = decide(observation);
     before = sightingOf(observation);
     if (saying(verdict) !== said)
@@ -74,15 +74,15 @@ async function untilPlanned(t: TestContext): Promise<{ verdict: EtcdVerdict; sig
 
 test('a healthy cluster is read whole, and nothing is to be recovered', async (t) => {
   await untilSettled(lab, 2);
-  const observation = await observeEtcd(cluster, lane, { signal });
+  const observation = await observeEtcd(cluster, transport, { signal });
   t.diagnostic(`three masters in ${observation.cost.milliseconds} ms, ${observation.cost.apiCalls} calls`);
   const verdict = decide(observation);
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EtcdHealthy', saying(verdict));
-  assert.equal((await readEtcdGate(cluster, lane, signal)).gate, 'open');
+  assert.equal((await readQuorumGuard(cluster, transport, signal)).gate, 'open');
 });
 
 test('what has not failed is proved whole, the data of all members being equal at one revision', async () => {
-  const { clusterId, survivors, members } = surveyOf(await observeEtcd(cluster, lane, { signal }));
+  const { clusterId, survivors, members } = clusterViewOf(await observeEtcd(cluster, transport, { signal }));
   const all = survivors.map(({ master, memberId }) => ({
     node: master.name,
     memberId,
@@ -90,7 +90,7 @@ test('what has not failed is proved whole, the data of all members being equal a
   }));
   const [executor] = all;
   assert.ok(executor);
-  const pins: EtcdPins = {
+  const pins: EtcdParameters = {
     runId: 'run-1',
     scripts: {},
     clusterId,
@@ -107,7 +107,7 @@ test('what has not failed is proved whole, the data of all members being equal a
   };
   const input = { cluster: lab.name, pins, soakMs: 5_000, timeoutMs: 5 * 60_000 };
   for (const goal of ['rolled-out', 'voter', 'recovered'] as const)
-    await awaitEtcd(cluster, lane, { ...input, goal }, signal);
+    await awaitEtcd(cluster, transport, { ...input, goal }, signal);
 });
 
 const cases: [fault: string, cause: FaultKind][] = [

@@ -20,7 +20,7 @@ interface Csr {
 
 /**
  * Kubelets without machines. Each files its requests with a real API server as a real one does: the first with the bootstrap credential,
- * the next in the name of its node once it has a certificate. What our scripts would see of them is what the lane answers.
+ * the next in the name of its node once it has a certificate. What our scripts would see of them is what the transport answers.
  */
 export async function hollowKubelets(lab: Lab) {
   const { pki, settings } = lab;
@@ -98,7 +98,7 @@ export async function hollowKubelets(lab: Lab) {
 
   return {
     start,
-    lane: stubLane(run),
+    transport: stubLane(run),
     restarts: () => [...kubelets.values()].filter(({ invocation }) => invocation > 1).length,
   };
 }

@@ -96,9 +96,9 @@ export async function assertNothingLeft(lab: Lab, before: Surroundings, report: 
   }
 }
 
-/** Those of the pod lane stay for ten seconds after their last script, for the next one. */
+/** Those of the pod transport stay for ten seconds after their last script, for the next one. */
 async function untilNoNodePods({ api }: Lab): Promise<void> {
-  await until('no pod of the pod lane is left', 1, async () => {
+  await until('no pod of the pod transport is left', 1, async () => {
     const { items } = await api.get<{ items: Item[] }>(`/api/v1/namespaces/${nodePodNamespace}/pods`);
     return items.length === 0 || items.map(({ metadata }) => metadata.name).join(', ');
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { surveyMaster } from '../../../activities/etcd-quorum/survey.ts';
-import { laneTo } from '../../../activities/index.ts';
+import { inspectMaster } from '../../../activities/etcd-quorum/survey.ts';
+import { transportTo } from '../../../activities/index.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
@@ -32,8 +32,8 @@ export function testPrepareRestore(lab: Lab): void {
     );
     await withEtcd(directory, `etcdctl put kept yes\n${script}\netcdctl snapshot save ${snapshot}`);
     const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
-    const lane = laneTo(cluster);
-    const seen = await surveyMaster({ cluster, lane, signal: t.signal }, node, {
+    const transport = transportTo(cluster);
+    const seen = await inspectMaster({ cluster, transport, signal: t.signal }, node, {
       scope: 'all',
       runId: 'observe',
       snapshot,
@@ -50,7 +50,7 @@ export function testPrepareRestore(lab: Lab): void {
         'http://127.0.0.1:12380',
         ...more,
       ];
-      return lane.run({ node, script: 'prepare-restore.sh', runId: 'sample', args, timeoutMs: 180_000 });
+      return transport.run({ node, script: 'prepare-restore.sh', runId: 'sample', args, timeoutMs: 180_000 });
     };
     return { file, data: seen.directories.find(({ path }) => path.startsWith(directory))!, prepare };
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseHost } from '../../../activities/etcd/parse/host.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { signsIn } from '../../../must-gather/read/etcd-log.ts';
+import { countSignatures } from '../../../must-gather/read/etcd-log.ts';
 import { etcdNode } from '../../activities/support/etcd-node.ts';
 import { dataCorrupt } from '../../support/etcd/faults.ts';
 import { healthyLook, inDirectory, look, standardFiles } from '../support/archives.ts';
@@ -32,7 +32,7 @@ describe("the end of a member's log in a must-gather", () => {
     const node = await etcdNode(t);
     node.write('fake/logs/etcd-0', `${lines.join('\n')}\n`);
     const seen = parseHost(
-      await node.lane.run({
+      await node.transport.run({
         node: 'master-1',
         script: 'observe-etcd.sh',
         runId: 'observe',
@@ -40,7 +40,7 @@ describe("the end of a member's log in a must-gather", () => {
         timeoutMs: 60_000,
       }),
     );
-    assert.deepEqual(signsIn([lines], 3), seen.log);
+    assert.deepEqual(countSignatures([lines], 3), seen.log);
   });
 
   it('names the member that cannot read its data', async (t) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { lookAtNode } from '../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import { countLine, factsOf, type KubeletLog } from '../../../must-gather/read/kubelet-log.ts';
 import { timeNear } from '../../../must-gather/read/minutes.ts';
 import { fakeNode } from '../../activities/support/fakes/node.ts';
@@ -45,7 +45,7 @@ describe('the log of a kubelet in a must-gather', () => {
   it('is counted as the look at a node counts it', async (t) => {
     const node = fakeNode(t);
     node.write('fake/journal', `${lines.map(klog).join('\n')}\n`);
-    const { journal, apiFaults } = (await lookAtNode(node.lane, 'master-1', {})).kubelet;
+    const { journal, apiFaults } = (await observeNode(node.transport, 'master-1', {})).kubelet;
     const logs = logsOf(
       lines.map((line) => `Nov 10 14:17:44.067767 master-1 kubenswrapper[2296]: ${klog(line)}`),
     );

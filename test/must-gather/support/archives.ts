@@ -5,22 +5,22 @@ import type { TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { known } from '../../../domain/cluster/reading.ts';
-import { type GatheredLook, lookFile } from '../../../must-gather/gathered-look.ts';
-import { lookAtMustGather, type MustGatherLook } from '../../../must-gather/look.ts';
+import { type GatheredObservation, observationFile } from '../../../must-gather/gathered-look.ts';
+import { readMustGather, type MustGatherResult } from '../../../must-gather/look.ts';
 import { filesOf } from '../../../must-gather/write/write.ts';
 import { healthyCluster } from '../../support/etcd/observations.ts';
 import { healthyObservation } from '../../support/observations.ts';
 
 export type Files = [path: string, text: string | Buffer][];
 
-export function healthyLook(): GatheredLook {
+export function healthyLook(): GatheredObservation {
   const observation = healthyObservation();
   return { observation, open: known({ runs: [], leaseWatched: false }, 'Temporal'), etcd: healthyCluster() };
 }
 
 /** As another tool would have written it: without the look itself. */
 export function standardFiles(seen = healthyLook()): Files {
-  return filesOf(seen).filter(([path]) => path !== lookFile);
+  return filesOf(seen).filter(([path]) => path !== observationFile);
 }
 
 export function temporaryDirectory(t: TestContext): string {
@@ -57,12 +57,12 @@ export function fileOf(t: TestContext, bytes: Buffer, name = 'must-gather.tar.gz
   return path;
 }
 
-export function look(path: string, signal = new AbortController().signal): Promise<MustGatherLook> {
-  return lookAtMustGather(path, { signal, progress: () => {} });
+export function look(path: string, signal = new AbortController().signal): Promise<MustGatherResult> {
+  return readMustGather(path, { signal, progress: () => {} });
 }
 
 /** What a must-gather shows of the masters and of etcd, in one line each: enough to see that it was understood. */
-export function summaryOf({ observation, etcd }: MustGatherLook): string[] {
+export function summaryOf({ observation, etcd }: MustGatherResult): string[] {
   return [
     ...observation.masters.map(({ name, node, member }) => {
       const ready = node.known ? node.value.ready : 'not known';

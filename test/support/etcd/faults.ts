@@ -6,7 +6,7 @@ import {
   crashLooping,
   etcdMaster,
   healthyCluster,
-  inside,
+  knownValue,
   podOf,
   replaceCondition,
 } from './observations.ts';
@@ -18,7 +18,7 @@ export { crashLooping } from './observations.ts';
 /** Its member does not answer, and nobody reaches it. */
 export function memberDown(observation: EtcdObservation, name: string): EtcdObservation {
   const master = etcdMaster(observation, name);
-  const id = inside(master.view.self).memberId;
+  const id = knownValue(master.view.self).memberId;
   const source = `etcdctl on ${name}`;
   const why = 'context deadline exceeded';
   master.view = {
@@ -41,7 +41,7 @@ export function memberDown(observation: EtcdObservation, name: string): EtcdObse
 
 /** As the operator of 4.18 and later shows it. */
 function closeGate(observation: EtcdObservation): void {
-  const operator = inside(observation.operator);
+  const operator = knownValue(observation.operator);
   const message =
     'CheckSafeToScaleCluster found 2 healthy member(s) out of the 3 required by the HAScalingStrategy';
   replaceCondition(operator, condition('RevisionControllerDegraded', 'True', 'SyncError', message));
@@ -55,8 +55,8 @@ export function addressChanged(
 ): EtcdObservation {
   const master = etcdMaster(observation, name);
   memberDown(observation, name);
-  inside(master.node).internalIps = [to];
-  const machine = inside(master.machine);
+  knownValue(master.node).internalIps = [to];
+  const machine = knownValue(master.machine);
   if (machine.state === 'present') machine.addresses = [to];
   podOf(observation, name).podIps = [to];
   // Without a roll-out the main-like operator has renewed them within 22 s.
@@ -102,7 +102,7 @@ export function certificateBroken(
 function failing(name: string, observation: EtcdObservation): EtcdHost {
   memberDown(observation, name);
   crashLooping(observation, name);
-  return inside(etcdMaster(observation, name).host);
+  return knownValue(etcdMaster(observation, name).host);
 }
 
 /** The operator, a person or this run has removed it. */

@@ -1,9 +1,9 @@
-import { surveyOf } from '../../../domain/cluster/etcd/assessment/survey.ts';
+import { clusterViewOf } from '../../../domain/cluster/etcd/assessment/survey.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import type { EtcdPlan } from '../../../domain/etcd-recovery/plan/pins.ts';
 import type { DataHash } from '../../../domain/etcd-recovery/proof.ts';
-import { certificatesFor, etcdMaster, healthyCluster, inside, podOf } from './observations.ts';
+import { certificatesFor, etcdMaster, healthyCluster, knownValue, podOf } from './observations.ts';
 
 const newMemberId = 'a3f1c2d4e5b60718';
 
@@ -12,16 +12,16 @@ export function replaced({ pins }: Pick<EtcdPlan, 'pins'>): EtcdObservation {
   const { node, addresses, member } = pins.target;
   const [address = ''] = addresses;
   const observation = healthyCluster();
-  const old = inside(etcdMaster(observation, node).view.self).memberId;
+  const old = knownValue(etcdMaster(observation, node).view.self).memberId;
   const id = member && pins.strategy !== 'replace' ? member.id : newMemberId;
-  const wasAt = inside(etcdMaster(observation, node).node).internalIps[0] ?? '';
+  const wasAt = knownValue(etcdMaster(observation, node).node).internalIps[0] ?? '';
   const text = JSON.stringify(observation.masters).replaceAll(old, id).replaceAll(wasAt, address);
   observation.masters = JSON.parse(text);
   etcdMaster(observation, node).certificates = known(
     { secrets: certificatesFor(node, addresses), inAllCerts: certificatesFor(node, addresses) },
     '',
   );
-  const operator = inside(observation.operator);
+  const operator = knownValue(observation.operator);
   operator.latestAvailableRevision = 5;
   for (const one of operator.nodeStatuses) one.currentRevision = 5;
   for (const { name } of observation.masters) podOf(observation, name).revision = 5;
@@ -30,7 +30,7 @@ export function replaced({ pins }: Pick<EtcdPlan, 'pins'>): EtcdObservation {
 
 /** As `hashkv` answers at one revision when all hold the same. */
 export function sameHashes(observation: EtcdObservation): DataHash[] {
-  return surveyOf(observation).members.map(({ id }) => ({
+  return clusterViewOf(observation).members.map(({ id }) => ({
     memberId: id,
     revision: 80_100,
     compactRevision: 79_000,

@@ -3,11 +3,11 @@ import { digestOf } from '../../../activities/decide/index.ts';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import type { RestoreChoices } from '../../../domain/etcd-quorum-restore/choices.ts';
 import { decideQuorumRestore, type QuorumDecision } from '../../../domain/etcd-quorum-restore/decide.ts';
-import type { SnapshotFile, Survey } from '../../../domain/etcd-quorum-restore/survey.ts';
+import type { SnapshotFile, Inspection } from '../../../domain/etcd-quorum-restore/survey.ts';
 import { defaultEtcdPolicy } from '../../../domain/etcd-recovery/policy.ts';
 import { defaultPolicy } from '../../../domain/run/policy.ts';
-import { surveyOf } from '../../../simulator/etcd/survey.ts';
-import { inside } from '../../../simulator/looks/etcd.ts';
+import { inspectionOf } from '../../../simulator/etcd/survey.ts';
+import { knownValue } from '../../../simulator/looks/etcd.ts';
 import { etcdMasterIn, healthyEtcd } from '../../simulator/etcd/state.ts';
 
 export const fates = {
@@ -33,12 +33,12 @@ export function afterOutage(name: string, ...each: Fate[]) {
 /** An hour after the last write. */
 export const now = '2026-11-22T09:00:00.000Z';
 
-export function surveyed(...each: Fate[]): Survey {
-  return surveyOf(afterOutage('prod', ...each), new Date(now));
+export function surveyed(...each: Fate[]): Inspection {
+  return inspectionOf(afterOutage('prod', ...each), new Date(now));
 }
 
-export function on(survey: Survey, master: number) {
-  return inside(survey.masters[master]!.seen);
+export function on(survey: Inspection, master: number) {
+  return knownValue(survey.masters[master]!.seen);
 }
 
 export function snapshotFile(more: Partial<SnapshotFile> = {}): SnapshotFile {
@@ -47,7 +47,7 @@ export function snapshotFile(more: Partial<SnapshotFile> = {}): SnapshotFile {
 }
 
 export function decideQuorum(
-  observation: Survey,
+  observation: Inspection,
   restore: RestoreChoices = {},
   more: Partial<QuorumDecision> = {},
 ) {

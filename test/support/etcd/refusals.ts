@@ -3,15 +3,15 @@ import { known, unknown } from '../../../domain/cluster/reading.ts';
 import type { EtcdDecision } from '../../../domain/etcd-recovery/decide.ts';
 import { secondsAfter } from '../observations.ts';
 import { memberDown } from './faults.ts';
-import { etcdMaster, inside, lookedAt, memberOf, podOf } from './observations.ts';
+import { etcdMaster, knownValue, etcdObservedAt, memberOf, podOf } from './observations.ts';
 
 type Change = (observation: EtcdObservation) => unknown;
 
 /** Each is the address change on master-2 and one thing more. */
 export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] = [
   ['the API answers through nobody', 'ApiUnreachable', (seen) => (seen.api = unknown('ECONNREFUSED', ''))],
-  ['the look is eleven minutes old', 'EvidenceIncomplete', () => {}, { now: secondsAfter(lookedAt, 660) }],
-  ['the look comes from the future', 'EvidenceIncomplete', () => {}, { now: secondsAfter(lookedAt, -660) }],
+  ['the look is eleven minutes old', 'EvidenceIncomplete', () => {}, { now: secondsAfter(etcdObservedAt, 660) }],
+  ['the look comes from the future', 'EvidenceIncomplete', () => {}, { now: secondsAfter(etcdObservedAt, -660) }],
   ['only two masters are known', 'EvidenceIncomplete', (seen) => seen.masters.shift()],
   [
     'the named node is not in the inventory',
@@ -46,17 +46,17 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
   [
     'the survivors list different members',
     'SurvivorsDisagree',
-    (seen) => inside(etcdMaster(seen, 'master-1').view.members).pop(),
+    (seen) => knownValue(etcdMaster(seen, 'master-1').view.members).pop(),
   ],
   [
     'a survivor is of another cluster',
     'SurvivorsDisagree',
-    (seen) => (inside(etcdMaster(seen, 'master-1').view.self).clusterId = 'deadbeef'),
+    (seen) => (knownValue(etcdMaster(seen, 'master-1').view.self).clusterId = 'deadbeef'),
   ],
   [
     'one survivor still reaches the member',
     'SurvivorsDisagree',
-    (seen) => inside(etcdMaster(seen, 'master-1').view.reach).forEach((one) => (one.healthy = true)),
+    (seen) => knownValue(etcdMaster(seen, 'master-1').view.reach).forEach((one) => (one.healthy = true)),
   ],
   [
     'another master’s pod contradicts its Node',
@@ -94,55 +94,55 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
   [
     'the database is nearly full',
     'EtcdOutOfSpace',
-    (seen) => (inside(etcdMaster(seen, 'master-0').view.status).dbQuotaBytes = 120_000_000),
+    (seen) => (knownValue(etcdMaster(seen, 'master-0').view.status).dbQuotaBytes = 120_000_000),
   ],
   [
     'the survivors have no leader',
     'LeaderUnclear',
-    (seen) => [0, 1].forEach((index) => (inside(seen.masters[index]!.view.status).leader = '0')),
+    (seen) => [0, 1].forEach((index) => (knownValue(seen.masters[index]!.view.status).leader = '0')),
   ],
   [
     'the survivors are in different terms',
     'LeaderUnclear',
-    (seen) => (inside(etcdMaster(seen, 'master-1').view.status).raftTerm = 8),
+    (seen) => (knownValue(etcdMaster(seen, 'master-1').view.status).raftTerm = 8),
   ],
   [
     'the dead member is still called leader',
     'LeaderUnclear',
     (seen) =>
-      [0, 1].forEach((index) => (inside(seen.masters[index]!.view.status).leader = '8e9e05c52164694f')),
+      [0, 1].forEach((index) => (knownValue(seen.masters[index]!.view.status).leader = '8e9e05c52164694f')),
   ],
   [
     'a survivor lags',
     'SurvivorLagging',
-    (seen) => (inside(etcdMaster(seen, 'master-1').view.status).raftAppliedIndex -= 2_000),
+    (seen) => (knownValue(etcdMaster(seen, 'master-1').view.status).raftAppliedIndex -= 2_000),
   ],
   [
     'a survivor reports an error',
     'SurvivorLagging',
-    (seen) => inside(etcdMaster(seen, 'master-1').view.status).errors.push('something'),
+    (seen) => knownValue(etcdMaster(seen, 'master-1').view.status).errors.push('something'),
   ],
   [
     'a survivor’s Node is not Ready',
     'OtherMasterUnhealthy',
-    (seen) => (inside(etcdMaster(seen, 'master-0').node).ready = 'Unknown'),
+    (seen) => (knownValue(etcdMaster(seen, 'master-0').node).ready = 'Unknown'),
   ],
   [
     'the operator is unmanaged',
     'OperatorUnmanaged',
-    (seen) => (inside(seen.operator).managementState = 'Unmanaged'),
+    (seen) => (knownValue(seen.operator).managementState = 'Unmanaged'),
   ],
   [
     'somebody else has set the override',
     'ForeignOverride',
-    (seen) => (inside(seen.operator).lease = { state: 'foreign', evidence: ['it is true'] }),
+    (seen) => (knownValue(seen.operator).lease = { state: 'foreign', evidence: ['it is true'] }),
   ],
   ['another run holds the override', 'ForeignOverride', (seen) => lease(seen, 'another-run')],
   [
     'it is a single node',
     'TopologyNotSupported',
     (seen) => {
-      inside(seen.topology).controlPlane = 'SingleReplica';
+      knownValue(seen.topology).controlPlane = 'SingleReplica';
       seen.masters.splice(1);
     },
   ],
@@ -150,7 +150,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     'Pacemaker runs etcd on two nodes, outside of the pods that are looked at',
     'TopologyNotSupported',
     (seen) => {
-      inside(seen.topology).controlPlane = 'DualReplica';
+      knownValue(seen.topology).controlPlane = 'DualReplica';
       seen.masters.pop();
       for (const { name } of seen.masters) memberDown(seen, name);
     },
@@ -159,7 +159,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     'it has an arbiter, which the inventory does not name',
     'TopologyNotSupported',
     (seen) => {
-      inside(seen.topology).controlPlane = 'HighlyAvailableArbiter';
+      knownValue(seen.topology).controlPlane = 'HighlyAvailableArbiter';
       seen.masters.shift();
     },
   ],
@@ -167,37 +167,37 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     'it has an arbiter, and no quorum',
     'QuorumLost',
     (seen) => {
-      inside(seen.topology).controlPlane = 'HighlyAvailableArbiter';
+      knownValue(seen.topology).controlPlane = 'HighlyAvailableArbiter';
       memberDown(seen, 'master-1');
     },
   ],
-  ['the release is 4.13', 'UnsupportedRelease', (seen) => (inside(seen.version).version = '4.13.3')],
+  ['the release is 4.13', 'UnsupportedRelease', (seen) => (knownValue(seen.version).version = '4.13.3')],
   [
     'the operator behaves otherwise than its release',
     'UnsupportedRelease',
-    (seen) => (inside(seen.version).version = '4.16.21'),
+    (seen) => (knownValue(seen.version).version = '4.16.21'),
   ],
-  ['an upgrade does not end', 'UpgradeInProgress', (seen) => (inside(seen.version).state = 'Partial')],
+  ['an upgrade does not end', 'UpgradeInProgress', (seen) => (knownValue(seen.version).state = 'Partial')],
   [
     'a machine configuration is rolled out without end',
     'MachineConfigRollOut',
-    (seen) => (inside(seen.pools)[0]!.updating = true),
+    (seen) => (knownValue(seen.pools)[0]!.updating = true),
   ],
   [
     'a roll-out at another master does not end',
     'RollOutInProgress',
     (seen) =>
-      Object.assign(inside(seen.operator).nodeStatuses[0]!, { currentRevision: 1, targetRevision: 2 }),
+      Object.assign(knownValue(seen.operator).nodeStatuses[0]!, { currentRevision: 1, targetRevision: 2 }),
   ],
   [
     'its Node is not Ready',
     'NodeNotReady',
-    (seen) => (inside(etcdMaster(seen, 'master-2').node).ready = 'Unknown'),
+    (seen) => (knownValue(etcdMaster(seen, 'master-2').node).ready = 'Unknown'),
   ],
   [
     'its kubelet does not authenticate',
     'KubeletNotAuthenticated',
-    (seen) => (inside(etcdMaster(seen, 'master-2').kubelet).authenticates = false),
+    (seen) => (knownValue(etcdMaster(seen, 'master-2').kubelet).authenticates = false),
   ],
   [
     'nobody knows whether its kubelet authenticates',
@@ -213,7 +213,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
   [
     'the Machine of another master is being deleted',
     'OtherMasterUnhealthy',
-    (seen) => Object.assign(inside(etcdMaster(seen, 'master-0').machine), { deleting: true }),
+    (seen) => Object.assign(knownValue(etcdMaster(seen, 'master-0').machine), { deleting: true }),
   ],
   ['the Machine has lost its hook', 'MachineUnfit', (seen) => machine(seen, { quorumHook: false })],
   [
@@ -224,17 +224,17 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
   [
     'no survivor has room',
     'NoRoomForSnapshot',
-    (seen) => seen.masters.forEach(({ room }) => (inside(room).freeBytes = 100_000_000)),
+    (seen) => seen.masters.forEach(({ room }) => (knownValue(room).freeBytes = 100_000_000)),
   ],
   [
     'there is no room for the copy',
     'NoRoomForSnapshot',
-    (seen) => (inside(seen.copies).freeBytes = 100_000_000),
+    (seen) => (knownValue(seen.copies).freeBytes = 100_000_000),
   ],
   [
     'no key for the copy is named',
     'SnapshotRecipientMissing',
-    (seen) => (inside(seen.copies).recipient = ''),
+    (seen) => (knownValue(seen.copies).recipient = ''),
   ],
   ['the run id would not be safe in a path', 'EvidenceIncomplete', () => {}, { runId: '../etc' }],
 ];
@@ -248,11 +248,11 @@ export function listed(observation: EtcdObservation, member: ReturnType<typeof m
 
 function alarm(observation: EtcdObservation, type: 'NOSPACE' | 'CORRUPT' | 'OTHER'): void {
   for (const name of ['master-0', 'master-1'])
-    inside(etcdMaster(observation, name).view.alarms).push({ memberId: '8e9e05c52164694d', type });
+    knownValue(etcdMaster(observation, name).view.alarms).push({ memberId: '8e9e05c52164694d', type });
 }
 
 function machine(observation: EtcdObservation, change: object): void {
-  Object.assign(inside(etcdMaster(observation, 'master-2').machine), change);
+  Object.assign(knownValue(etcdMaster(observation, 'master-2').machine), change);
 }
 
 /** The operator's override is lent to this run. */
@@ -264,9 +264,9 @@ export function lease(observation: EtcdObservation, run: string): void {
       target: 'etcd-unsafe-override' as const,
       id: 'l1',
       owner,
-      deadline: secondsAfter(lookedAt, 60),
+      deadline: secondsAfter(etcdObservedAt, 60),
     },
     back: 'the key goes',
   };
-  inside(observation.operator).lease = held;
+  knownValue(observation.operator).lease = held;
 }

@@ -2,7 +2,7 @@ import { parseClusterOperator } from '../../../activities/platform/parse-operato
 import type { EtcdAlarm } from '../../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
-import { inside } from '../etcd/observations.ts';
+import { knownValue } from '../etcd/observations.ts';
 import {
   apiUnreachable,
   masterOf,
@@ -49,7 +49,7 @@ export const etcdFaults: Fault[] = [
     (observation) => {
       const { self } = viewOf(observation, 'master-0');
       formsOwnCluster(observation);
-      inside(viewOf(observation, 'master-1').self).clusterId = inside(self).clusterId;
+      knownValue(viewOf(observation, 'master-1').self).clusterId = knownValue(self).clusterId;
     },
   ],
   [
@@ -114,7 +114,7 @@ export const etcdFaults: Fault[] = [
     'the database is at 90 % of its quota',
     ['EtcdDatabaseLarge'],
     (observation) =>
-      Object.assign(inside(viewOf(observation, 'master-1').status), {
+      Object.assign(knownValue(viewOf(observation, 'master-1').status), {
         dbSizeBytes: 1_933_000_000,
         dbQuotaBytes: 2_147_483_648,
       }),
@@ -122,15 +122,15 @@ export const etcdFaults: Fault[] = [
 ];
 
 function raise(observation: Observation, type: EtcdAlarm['type']): void {
-  const { memberId } = inside(viewOf(observation, 'master-1').self);
-  for (const name of masters) inside(viewOf(observation, name).alarms).push({ memberId, type });
+  const { memberId } = knownValue(viewOf(observation, 'master-1').self);
+  for (const name of masters) knownValue(viewOf(observation, name).alarms).push({ memberId, type });
 }
 
 /** Nodes stay Ready: nobody can write that they are not. */
 function nothingIsWritten(observation: Observation): void {
   const leaseRenewedAt = secondsAfter(observedAt, -600);
-  for (const { node } of observation.masters) inside(node).leaseRenewedAt = leaseRenewedAt;
-  Object.assign(inside(observation.signer), { leaseRenewedAt, alive: false });
+  for (const { node } of observation.masters) knownValue(node).leaseRenewedAt = leaseRenewedAt;
+  Object.assign(knownValue(observation.signer), { leaseRenewedAt, alive: false });
 }
 
 /** As measured: the survivor answers for itself, and the API goes too. */
@@ -177,13 +177,13 @@ function leaderless(observation: Observation, name: string): void {
   const view = viewOf(observation, name);
   view.read = known({ healthy: false, detail: why }, `etcdctl on ${name}`);
   view.members = view.alarms = unknown(why, `etcdctl on ${name}`);
-  Object.assign(inside(view.status), { leader: '0', errors: ['etcdserver: no leader'] });
+  Object.assign(knownValue(view.status), { leader: '0', errors: ['etcdserver: no leader'] });
 }
 
 function formsOwnCluster(observation: Observation): void {
   const { self, members } = viewOf(observation, 'master-1');
-  inside(self).clusterId = 'f00d';
-  inside(members).splice(0, 3, inside(members)[1]!);
+  knownValue(self).clusterId = 'f00d';
+  knownValue(members).splice(0, 3, knownValue(members)[1]!);
 }
 
 function viewOf(observation: Observation, name: string) {

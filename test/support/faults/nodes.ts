@@ -11,7 +11,7 @@ import {
   nodeOf,
   observedAt,
   secondsAfter,
-  silentNode,
+  unresponsiveNode,
   unreachableBySsh,
 } from '../observations.ts';
 import type { Fault } from './faults.ts';
@@ -94,7 +94,7 @@ export const nodeFaults: Fault[] = [
     'the node is dead, and the etcd operator finds no route to it',
     ['NodeUnreachable on master-1'],
     (observation) => {
-      masterOf(unreachableBySsh(observation, 'master-1'), 'master-1').node = known(silentNode(), '');
+      masterOf(unreachableBySsh(observation, 'master-1'), 'master-1').node = known(unresponsiveNode(), '');
       const unreached = { address: '10.78.0.12', because: 'connect: no route to host', times: 40 };
       observation.platform.unreached = known([unreached], 'log of the etcd operator');
     },
@@ -205,7 +205,7 @@ export const nodeFaults: Fault[] = [
 
 function goesSilent(observation: Observation, name = 'master-1'): void {
   const readySince = secondsAfter(observedAt, -300);
-  masterOf(observation, name).node = known({ ...silentNode(), readySince }, `GET nodes/${name}`);
+  masterOf(observation, name).node = known({ ...unresponsiveNode(), readySince }, `GET nodes/${name}`);
 }
 
 export function throughMaster(observation: Observation): Observation {

@@ -1,4 +1,4 @@
-import type { Observation, WaitingRequest } from '../../../domain/cluster/observation.ts';
+import type { Observation, PendingKubeletCsr } from '../../../domain/cluster/observation.ts';
 import type { ClusterOperator } from '../../../domain/cluster/platform-view.ts';
 import { known } from '../../../domain/cluster/reading.ts';
 import {
@@ -8,7 +8,7 @@ import {
   nodeOf,
   observedAt,
   secondsAfter,
-  silentNode,
+  unresponsiveNode,
   unreachableBySsh,
 } from '../observations.ts';
 import type { Fault } from './faults.ts';
@@ -22,7 +22,7 @@ export const platformFaults: Fault[] = [
     (observation) => {
       updating(observation);
       configures(observation);
-      masterOf(observation, 'master-1').node = known({ ...silentNode(), readySince: ago(200) }, 'GET nodes');
+      masterOf(observation, 'master-1').node = known({ ...unresponsiveNode(), readySince: ago(200) }, 'GET nodes');
     },
   ],
   [
@@ -202,7 +202,7 @@ function complains({ platform }: Observation, operator: Pick<ClusterOperator, 'n
 
 function waits(
   observation: Observation,
-  request: Pick<WaitingRequest, 'kind' | 'requester'>,
+  request: Pick<PendingKubeletCsr, 'kind' | 'requester'>,
   seconds = 600,
 ): void {
   observation.waitingRequests = known(

@@ -4,7 +4,7 @@ import type { CleanupPlan } from '../../../domain/cleanup/pins.ts';
 import { watchdogId } from '../../../domain/lease/lease.ts';
 import { planOf } from '../../../domain/run/plan.ts';
 import { recoveryWorkflowId } from '../../../domain/run/run.ts';
-import { lendIn } from '../../../simulator/leases.ts';
+import { setAbandonedOverride } from '../../../simulator/leases.ts';
 import { nodeIn } from '../../../simulator/state.ts';
 import type { Simulator } from '../../simulator/simulator.ts';
 import { healthyCluster } from '../../simulator/state.ts';
@@ -29,7 +29,7 @@ describe('A lent setting that was never put back', { concurrency: 4, timeout: 54
       workflow.start(type, { workflowId, taskQueue: 'nobody', args: [] });
     const owner = await begin('EtcdRecovery', recoveryWorkflowId(cluster));
     const watchdog = await begin('OverrideLease', watchdogId(cluster));
-    lendIn(simulator.cluster, {
+    setAbandonedOverride(simulator.cluster, {
       target: 'etcd-unsafe-override',
       id: watchdog.firstExecutionRunId,
       owner: { workflow: owner.workflowId, run: owner.firstExecutionRunId },

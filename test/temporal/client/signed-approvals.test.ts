@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Vote } from '../../../domain/people/gate.ts';
-import { votePayload } from '../../../domain/people/judge-vote.ts';
+import type { ApprovalResponse } from '../../../domain/people/gate.ts';
+import { approvalPayload } from '../../../domain/people/judge-vote.ts';
 import type { Ran } from '../../client/support/console.ts';
 import { typeCommand } from '../support/people/command-line.ts';
 import { castVote } from '../support/people/commands.ts';
@@ -38,10 +38,10 @@ describe('cpr where approvals are signed', { timeout: 540_000 }, () => {
     assert.match(again.out, /1 more needed/, again.err);
 
     assert.ok(gate);
-    const page = approvers.keys.write('page.json', votePayload(gate));
+    const page = approvers.keys.write('page.json', approvalPayload(gate));
     const printed = await types('ben', `${approve} --reason 'read it too' --print --from ${page}`);
     assert.equal(printed.code, 0, printed.err);
-    await castVote(recovery, JSON.parse(printed.out) as Vote);
+    await castVote(recovery, JSON.parse(printed.out) as ApprovalResponse);
     const { outcome } = await ended(recovery);
     assert.equal(outcome.status, 'healed');
     const proved = outcome.votes.flatMap(({ proof }) => proof?.principal ?? []);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { heartbeating } from '../../../activities/heartbeat.ts';
-import { untilHeld } from '../../../activities/until-held.ts';
+import { waitUntilStable } from '../../../activities/until-held.ts';
 import { waitingIn } from '../../../client/temporal/waiting.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { fillsUp, healthyEtcd } from '../../simulator/etcd/state.ts';
@@ -20,7 +20,7 @@ describe('a step that waits', () => {
   const recoveries = serveClusters(['full'], {
     proveSpace: () =>
       heartbeating((signal) =>
-        untilHeld(
+        waitUntilStable(
           async () => look,
           (missing) => new Error(missing),
           { soakMs: 0, timeoutMs: Infinity, pollMs: 50, signal },

@@ -8,7 +8,7 @@ import { recoveryWorkflowId } from '../../../domain/run/run.ts';
 import { nodeIn } from '../../../simulator/state.ts';
 import type { KubeletAuthRecovery } from '../../../workflows/kubelet-auth-recovery.ts';
 import type { KubeletFollowUp } from '../../../workflows/kubelet-follow-up.ts';
-import { debtQuery, type FollowUpState, runbookQueue } from '../../../workflows/messages.ts';
+import { followUpStateQuery, type FollowUpState, runbookQueue } from '../../../workflows/messages.ts';
 import { brokenCluster, type TestCluster } from '../../simulator/state.ts';
 import { approve } from '../support/people/commands.ts';
 import { recordHistory } from '../support/record-history.ts';
@@ -39,7 +39,7 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
   ): Promise<FollowUpState> {
     const patience = AbortSignal.timeout(120_000);
     for (;;) {
-      const state = await handleOf(cluster).query(debtQuery);
+      const state = await handleOf(cluster).query(followUpStateQuery);
       if (holds(state)) return state;
       await sleep(200, undefined, { signal: patience });
     }

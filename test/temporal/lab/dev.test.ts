@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Connection } from '@temporalio/client';
 import { isHeld } from '../../../lab/host/lock.ts';
-import { devServerAt } from '../../../lab/temporal/dev-place.ts';
+import { devServerLockName } from '../../../lab/temporal/dev-place.ts';
 import { isAlive, serversNaming, until } from '../support/processes.ts';
 import { launch, spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 
@@ -37,13 +37,13 @@ describe('The dev server and its worker', () => {
     const dev = await start();
     await dev.untilLogged(({ msg }) => msg?.startsWith('Inventory') ?? false);
     const [, address = ''] = /^Temporal +(\S+)$/m.exec(dev.lines.map(({ msg }) => msg).join('\n')) ?? [];
-    assert.ok(await isHeld(devServerAt(address.replace('127.0.0.1', 'localhost'))));
+    assert.ok(await isHeld(devServerLockName(address.replace('127.0.0.1', 'localhost'))));
     const connection = await Connection.connect({ address });
     const { config } = await connection.workflowService.describeNamespace({ namespace: 'default' });
     await connection.close();
     assert.equal(Number(config?.workflowExecutionRetentionTtl?.seconds), 90 * 86_400);
     await dev.stop();
-    assert.ok(!(await isHeld(devServerAt(address))));
+    assert.ok(!(await isHeld(devServerLockName(address))));
   });
 
   it('end together when the server dies, and the error says so', async () => {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/client';
 import { watchdogId } from '../../../domain/lease/lease.ts';
-import { type JsonPatch, judgeSet } from '../../../domain/lease/rules.ts';
-import type { LeaseRequest, LeaseState } from '../../../domain/lease/state.ts';
+import { type JsonPatch, decideSet } from '../../../domain/lease/rules.ts';
+import type { OverrideRequest, OverrideState } from '../../../domain/lease/state.ts';
 import { patched } from '../../../simulator/json-patch.ts';
 import { leaseStateQuery, releasedSignal } from '../../../workflows/messages.ts';
 import type { OverrideLease } from '../../../workflows/override-lease.ts';
@@ -33,7 +33,7 @@ describe(
     after(() => leases.close());
 
     /** What an attempt to set the lease says that comes now. */
-    async function lateAttempt({ cluster: name, target, id, owner, deadline }: LeaseState) {
+    async function lateAttempt({ cluster: name, target, id, owner, deadline }: OverrideState) {
       const run = await temporal.client.workflow.start<typeof LateAttempt>('LateAttempt', {
         taskQueue: 'runbooks',
         workflowId: `late/${name}`,
@@ -155,7 +155,7 @@ describe(
       assert.equal((await run.result()).end.outcome, 'already-gone');
     });
 
-    const openByHand = (input: LeaseRequest) =>
+    const openByHand = (input: OverrideRequest) =>
       temporal.client.workflow.start<typeof OverrideLease>('OverrideLease', {
         taskQueue: 'runbooks',
         workflowId: watchdogId(input.cluster),
@@ -178,7 +178,7 @@ describe(
       assert.equal(object.patches().length, 0);
       object.interfere = () => ({ status: 403, body: { message: 'not before the lease stands there' } });
       const continued = await openByHand({ ...request, because: 'deadline' });
-      const judged = judgeSet(object.read(), { ...request, id: continued.firstExecutionRunId });
+      const judged = decideSet(object.read(), { ...request, id: continued.firstExecutionRunId });
       assert.ok(judged.may === 'set');
       object.change((fields) => Object.assign(fields, patched(fields, judged.patch)));
       object.interfere = () => undefined;

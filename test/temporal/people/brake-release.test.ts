@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BrakeReading } from '../../../domain/people/brake.ts';
+import type { PauseReading } from '../../../domain/people/brake.ts';
 import {
   brakeStateQuery,
   brakeWorkflowId,
@@ -108,7 +108,7 @@ describe('Putting the brake on and releasing it', { concurrency: 4, timeout: 540
 });
 
 /** The reading of the brake, once Temporal lists the pause that failed. */
-async function known(recoveries: Recoveries, cluster: string): Promise<BrakeReading> {
+async function known(recoveries: Recoveries, cluster: string): Promise<PauseReading> {
   for (let tries = 0; tries < 1200; tries++) {
     const reading = await readIn(recoveries, cluster);
     if (reading.state !== 'unknown') return reading;

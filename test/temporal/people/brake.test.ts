@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
 import { readBrake as readRealBrake } from '../../../activities/temporal/brake.ts';
-import type { BrakeReading } from '../../../domain/people/brake.ts';
+import type { PauseReading } from '../../../domain/people/brake.ts';
 import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
 import { pause, resume } from '../support/people/brakes.ts';
 import { abort, approve } from '../support/people/commands.ts';
@@ -194,7 +194,7 @@ describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
   });
 });
 
-async function reading(workflowId: string): Promise<BrakeReading> {
+async function reading(workflowId: string): Promise<PauseReading> {
   if (unreadable.has(workflowId.replace('brake/', '')))
     return { state: 'unknown', because: 'permission denied' };
   return await readRealBrake({ workflowId });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { WorkflowHandle } from '@temporalio/client';
 import { awaitBrake, readBrake as readRealBrake } from '../../../activities/temporal/brake.ts';
-import type { BrakeReading } from '../../../domain/people/brake.ts';
+import type { PauseReading } from '../../../domain/people/brake.ts';
 import type { Simulator } from '../../simulator/simulator.ts';
 import { brokenCluster, nodeIn } from '../../simulator/state.ts';
 import { pause, resume } from '../support/people/brakes.ts';
@@ -168,7 +168,7 @@ async function vote(recovery: Recovery, decision: 'reject' | 'withdraw', by: str
   await castVote(recovery, voteAt(gate!, by, decision));
 }
 
-async function reading(workflowId: string): Promise<BrakeReading> {
+async function reading(workflowId: string): Promise<PauseReading> {
   const name = workflowId.replace('brake/', '');
   const left = blind.get(name) ?? 0;
   if (left === 0) return await readRealBrake({ workflowId });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Vote } from '../../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../../domain/people/gate.ts';
 import { statementFor } from '../../../domain/people/statement.ts';
 import { stateQuery, voteSignal } from '../../../workflows/messages.ts';
 import { brokenCluster } from '../../simulator/state.ts';
@@ -73,8 +73,8 @@ async function fire(barrage: Barrage): Promise<void> {
   ]);
 }
 
-function goodVote(state: Awaited<ReturnType<typeof untilGate>>): Vote {
+function goodVote(state: Awaited<ReturnType<typeof untilGate>>): ApprovalResponse {
   const expires = new Date(Date.now() + 3_600_000).toISOString();
   const said = { by: 'grace', reason: 'reviewed', issued: new Date().toISOString(), expires };
-  return statementFor(state, { kind: 'vote', decision: 'approve' }, said) as Record<string, string> & Vote;
+  return statementFor(state, { kind: 'vote', decision: 'approve' }, said) as Record<string, string> & ApprovalResponse;
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import type { Vote } from '../../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../../domain/people/gate.ts';
 import type { Statement } from '../../../domain/people/signed-fields.ts';
 import type { AbortRequest } from '../../../domain/run/run.ts';
 import { voteSignal } from '../../../workflows/messages.ts';
@@ -45,7 +45,7 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
     const handle = recoveries.temporal.client.workflow.getHandle('recovery/bad-votes');
     const early: string[] = [];
     simulator.intercept('observeControlPlane', async (perform, call) => {
-      if (call === 1) early.push((await refusalOf(castVote(handle, {} as Vote))).type);
+      if (call === 1) early.push((await refusalOf(castVote(handle, {} as ApprovalResponse))).type);
       return await perform();
     });
     const recovery = await recoveries.start(cluster);
@@ -55,7 +55,7 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
     await castVote(recovery, good);
     const { signature: _, ...unsigned } = good;
     const ben = (change: Record<string, string>) => signedVote(state, as('ben', { change }));
-    const bad: [string, Vote][] = [
+    const bad: [string, ApprovalResponse][] = [
       ['DuplicateVote', signedVote(state, as('anna'))],
       ['NoSignature', { ...unsigned, by: 'ben' }],
       ['ForeignCluster', ben({ cluster: 'two-people' })],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { describe, it } from 'node:test';
-import type { Vote } from '../../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../../domain/people/gate.ts';
 import { voteSignal } from '../../../workflows/messages.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { abort, approve, castVote, votesNeeded } from '../support/people/commands.ts';
@@ -35,10 +35,10 @@ describe('Unsigned votes', { concurrency: 2, timeout: 540_000 }, () => {
       ['VoteExpired', { ...good, expires: '2001-01-01T00:00:00Z' }],
     ];
     for (const [type, vote] of wrong) {
-      const refusal = await refusalOf(castVote(recovery, vote as Vote));
+      const refusal = await refusalOf(castVote(recovery, vote as ApprovalResponse));
       assert.equal(refusal.type, type, refusal.message);
       assert.ok(refusal.message.startsWith('Expected {"gate":"plan-1"'), `${type}: ${refusal.message}`);
-      await recovery.signal(voteSignal, vote as Vote);
+      await recovery.signal(voteSignal, vote as ApprovalResponse);
     }
     const state = await untilState(recovery, ({ refusedCount }) => refusedCount === wrong.length);
     assert.deepEqual(
@@ -48,7 +48,7 @@ describe('Unsigned votes', { concurrency: 2, timeout: 540_000 }, () => {
     assert.deepEqual(state.gate?.votes, []);
     assert.deepEqual(cluster.effects, []);
 
-    await recovery.signal(voteSignal, good as Vote);
+    await recovery.signal(voteSignal, good as ApprovalResponse);
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 

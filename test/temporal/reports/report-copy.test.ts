@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { KeptReport } from '../../../domain/run/kept-report.ts';
+import type { ArchivedReport } from '../../../domain/run/kept-report.ts';
 import { typeCommand } from '../support/people/command-line.ts';
 import { until } from '../support/processes.ts';
 import { ended, startRecovery } from '../support/recoveries.ts';
@@ -81,7 +81,7 @@ describe('The report of a recovery', { timeout: 300_000 }, () => {
     }, 120);
     for (const [index, run] of runs.entries()) {
       const file = there().find((name) => name.startsWith(`${clusters[index]}/`) && name.endsWith('.json'));
-      const kept = JSON.parse(readFileSync(join(reports, file ?? ''), 'utf8')) as KeptReport;
+      const kept = JSON.parse(readFileSync(join(reports, file ?? ''), 'utf8')) as ArchivedReport;
       const { outcome, state, report } = await run.result();
       assert.deepEqual(kept, {
         cluster: clusters[index],

@@ -39,7 +39,7 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
     const { client, server } = recoveries.temporal;
     const gateway = gatewayOf({ client, place: { address: server.address, namespace: 'default' } });
     const test = { after: (end: () => unknown) => void ends.push(end) };
-    const many = { atOnce: 10_000, eachSecond: 10_000 };
+    const many = { burst: 10_000, perSecond: 10_000 };
     const options = { apis: [azureApi], clusters, gateway, limits: { address: many, caller: many } };
     fromHere = await serve(test, { ...options, triggers: { fromThisHost: true } });
     strict = await serve(test, options);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Gateway } from '../../../client/gateway.ts';
 import { gatewayOf } from '../../../client/temporal/gateway.ts';
-import { calledCheckId, type HealthCheckResult } from '../../../workflows/messages.ts';
+import { triggeredCheckId, type HealthCheckResult } from '../../../workflows/messages.ts';
 import { dataGoes, healthyEtcd } from '../../simulator/etcd/state.ts';
 import { brokenCluster, healthyCluster, nodeIn } from '../../simulator/state.ts';
 import { castVote, voteAt } from '../support/people/commands.ts';
@@ -23,13 +23,13 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
 
   /** Its result, once it has ended. */
   async function call(cluster: string): Promise<HealthCheckResult> {
-    await gateway().callForCheck(cluster, 'alertmanager (10.0.0.5)');
+    await gateway().requestHealthCheck(cluster, 'alertmanager (10.0.0.5)');
     return await resultOf(cluster);
   }
 
   function resultOf(cluster: string): Promise<HealthCheckResult> {
     return recoveries.temporal.client.workflow
-      .getHandle<() => Promise<HealthCheckResult>>(calledCheckId(cluster))
+      .getHandle<() => Promise<HealthCheckResult>>(triggeredCheckId(cluster))
       .result();
   }
 
@@ -61,7 +61,7 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
     // `cpr status` says why nothing waits at a gate. Temporal's list may lag by a second.
     await until(async () => {
       const checks = (await gateway().checks()).get('turned-down');
-      const look = checks && (await gateway().newestLook(checks));
+      const look = checks && (await gateway().latestCheckResult(checks));
       return /was rejected at/.test(look?.notProposed ?? '');
     });
   });
@@ -82,11 +82,11 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
       return seen;
     });
     const temporal = gateway();
-    assert.deepEqual(await temporal.callForCheck('called-again', 'one'), { started: true });
+    assert.deepEqual(await temporal.requestHealthCheck('called-again', 'one'), { started: true });
     await looks.promise;
     Object.assign(cluster.nodes, brokenCluster('called-again').nodes);
-    assert.deepEqual(await temporal.callForCheck('called-again', 'two'), { started: false });
-    assert.deepEqual(await temporal.callForCheck('called-again', 'three'), { started: false });
+    assert.deepEqual(await temporal.requestHealthCheck('called-again', 'two'), { started: false });
+    assert.deepEqual(await temporal.requestHealthCheck('called-again', 'three'), { started: false });
     goOn.resolve();
     assert.equal((await resultOf('called-again')).recovery?.started, true);
     await turnDown(latestRun(recoveries, 'called-again'));
@@ -99,11 +99,11 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
     await untilGate(recovery);
     Object.assign(cluster.nodes, healthyCluster('over').nodes);
     const run = await gateway().newestRun('over');
-    await gateway().tellResolved(run!, ['KubeNodeNotReady', 'KubeNodeNotReady']);
+    await gateway().notifyAlertsResolved(run!, ['KubeNodeNotReady', 'KubeNodeNotReady']);
     const { outcome, report } = await ended(recovery);
     assert.equal(outcome.status, 'resolved');
     assert.match(report, /The monitoring says that .*KubeNodeNotReady.* is resolved/);
-    await gateway().tellResolved(run!, ['too late']);
+    await gateway().notifyAlertsResolved(run!, ['too late']);
   });
 
   it('a run that is told so again and again, whatever is sent, looks once', async () => {

@@ -43,7 +43,7 @@ describe('when it starts, a worker says what the Temporal namespace lacks', { ti
     const connection = { workflowService, operatorService: isCloud ? operatorService : own };
     const inventory = testInventory(['lab']);
     Object.assign(inventory.clusters['lab']!, { policy: { ...defaultPolicy, dampingMs } });
-    return checkNamespace({ connection, namespace, keepsRunsForMs: 3 * day } as never, inventory);
+    return checkNamespace({ connection, namespace, retentionMs: 3 * day } as never, inventory);
   }
 
   it('updates, which are off by default before server 1.25', async () => {

@@ -7,7 +7,7 @@ import { NativeConnection } from '@temporalio/worker';
 import { workflowBundle } from '../../../worker/bundle.ts';
 import { createLogger } from '../../../worker/logger.ts';
 import { replayOpenRuns } from '../../../worker/replay-open-runs.ts';
-import { startInTurn } from '../../../worker/start-in-turn.ts';
+import { startWithHandover } from '../../../worker/start-in-turn.ts';
 import { simulate, type Simulator } from '../../simulator/simulator.ts';
 import { brokenCluster } from '../../simulator/state.ts';
 import { approve } from '../support/people/commands.ts';
@@ -40,7 +40,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
     const log = join(directory, `${cluster.name}-${codePath === ours ? 'ours' : 'others'}.log`);
     // Two workers of one queue cannot share a connection.
     const connection = await NativeConnection.connect({ address: temporal.server.address });
-    const workers = await startInTurn(
+    const workers = await startWithHandover(
       {
         activities: { ...activities, ...temporalActivities },
         inventory: testInventory([cluster.name]),
@@ -51,7 +51,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
         shutdownGraceMs: 0,
         logger: createLogger({ destination: log }),
       },
-      { askEveryMs: 200, silentMs, waitingMs: 1_000 },
+      { checkIntervalMs: 200, pollerTimeoutMs: silentMs, maxBacklogAgeMs: 1_000 },
     );
     let stopped: Promise<void> | undefined;
     const stop = () => (stopped ??= workers.stop().then(() => connection.close()));

@@ -6,7 +6,7 @@ import {
   upsertSearchAttributes,
 } from '@temporalio/workflow';
 import type { DecideActivities } from '../../../activities/contract.ts';
-import type { KubeletActs } from '../../../domain/kubelet-auth-recovery/acts.ts';
+import type { KubeletActivities } from '../../../domain/kubelet-auth-recovery/acts.ts';
 import { clusterQueue } from '../../../workflows/messages.ts';
 
 /** A workflow that uses only what the worker itself provides: queues, heartbeats, search attributes and signals. */
@@ -30,7 +30,7 @@ export async function Probe({ queue, cluster, wait = false }: ProbeInput): Promi
   const { diagnoseObservation } = proxyActivities<DecideActivities>({ startToCloseTimeout: '5s' });
   const findings = await diagnoseObservation({ observation: {} as never, open: {} as never });
   await condition(() => going);
-  const { restartKubelet } = proxyActivities<KubeletActs>({
+  const { restartKubelet } = proxyActivities<KubeletActivities>({
     taskQueue: clusterQueue(queue),
     startToCloseTimeout: '60s',
     heartbeatTimeout: '5s',

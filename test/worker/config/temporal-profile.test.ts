@@ -92,7 +92,7 @@ describe('a profile of temporal.toml', () => {
       ours.replace('default', name).replace('recovery', name),
     );
     writeFileSync(file, toml.join(''));
-    const search = { ofInventory: 'site', env: { TEMPORAL_CONFIG_FILE: file } };
+    const search = { inventoryProfile: 'site', env: { TEMPORAL_CONFIG_FILE: file } };
     const chosen = { ...search, env: { ...search.env, TEMPORAL_PROFILE: 'shell' } };
     const all = [search, chosen, { ...chosen, profile: 'default' }].map(readTemporalProfile);
     assert.deepEqual(
@@ -109,10 +109,10 @@ describe('a profile of temporal.toml', () => {
     writeFileSync(file, ours);
     const env = { TEMPORAL_CONFIG_FILE: file };
     assert.throws(
-      () => readTemporalProfile({ ofInventory: 'site', env }),
+      () => readTemporalProfile({ inventoryProfile: 'site', env }),
       /it is not in .*which has default/,
     );
-    const { label } = readTemporalProfile({ ofInventory: 'site', address: 'named.test:7233', env });
+    const { label } = readTemporalProfile({ inventoryProfile: 'site', address: 'named.test:7233', env });
     assert.equal(label, 'no profile');
   });
 

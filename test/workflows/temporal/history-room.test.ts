@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { pauseFor } from '../../../workflows/temporal/history-room.ts';
+import { intervalForHistory } from '../../../workflows/temporal/history-room.ts';
 
 const secondMs = 1000;
 const dayMs = 86_400 * secondMs;
@@ -13,7 +13,7 @@ const reminder = { events: 14, bytes: 3_200 };
 /** The part of the history that is used after so much waiting. */
 function usedAfter(waitMs: number, everyMs: number, { events, bytes }: typeof look): number {
   const history = { historyLength: 500, historySize: 1e6 };
-  for (let waited = 0; waited < waitMs; waited += pauseFor(everyMs, history)) {
+  for (let waited = 0; waited < waitMs; waited += intervalForHistory(everyMs, history)) {
     history.historyLength += events;
     history.historySize += bytes;
   }
@@ -31,12 +31,12 @@ describe('A run that waits keeps room in its history for its acts', () => {
 
   it('and looks as often as asked during a wait of the usual length', () => {
     const { historyLength, historySize } = { historyLength: 22 * 40, historySize: 40 * 100_000 };
-    assert.equal(pauseFor(30 * secondMs, { historyLength, historySize }), 30 * secondMs);
+    assert.equal(intervalForHistory(30 * secondMs, { historyLength, historySize }), 30 * secondMs);
   });
 
   it('and never shortens a pause that is longer than a day', () => {
     const full = { historyLength: 51_000, historySize: 0 };
-    assert.equal(pauseFor(30 * dayMs, full), 30 * dayMs);
-    assert.equal(pauseFor(secondMs, full), dayMs);
+    assert.equal(intervalForHistory(30 * dayMs, full), 30 * dayMs);
+    assert.equal(intervalForHistory(secondMs, full), dayMs);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fitting } from '../../../workflows/temporal/payload-room.ts';
+import { truncateToFit } from '../../../workflows/temporal/payload-room.ts';
 
 const bytesOf = (value: object) => Buffer.byteLength(JSON.stringify(value));
 
@@ -9,7 +9,7 @@ test('a result of the usual size stays as it is', () => {
     state: { timeline: Array.from({ length: 400 }, () => 'é'.repeat(600)) },
     report: 'x'.repeat(500_000),
   };
-  assert.deepEqual(fitting(usual), usual);
+  assert.deepEqual(truncateToFit(usual), usual);
 });
 
 test('one that Temporal would refuse loses only the ends of its longest lists and texts', () => {
@@ -18,7 +18,7 @@ test('one that Temporal would refuse loses only the ends of its longest lists an
     evidence: Array.from({ length: 30_000 }, (_, index) => `${index}: ${'é'.repeat(50)}`),
     report: '# Incident\n'.repeat(200_000),
   };
-  const cut = fitting(large);
+  const cut = truncateToFit(large);
   assert.ok(bytesOf(large) > 2 ** 21 && bytesOf(cut) < 2 ** 21);
   assert.equal(cut.status, 'healed');
   assert.deepEqual(cut.evidence, large.evidence.slice(0, 1_000));
@@ -27,5 +27,5 @@ test('one that Temporal would refuse loses only the ends of its longest lists an
 
 test('even one that is large in every part fits', () => {
   const part = Array.from({ length: 900 }, () => '\u{1F9EF}'.repeat(9_000));
-  assert.ok(bytesOf(fitting({ one: part, other: part })) < 2 ** 21);
+  assert.ok(bytesOf(truncateToFit({ one: part, other: part })) < 2 ** 21);
 });

@@ -9,7 +9,7 @@ import { mustStop } from '../stop.ts';
  * for hours, so it first rechecks for an accepted abort or a reset (which needs new approvals) and postpones the step
  * in either case. `abortMeans` describes what an abort still does afterward; if absent, an abort is refused.
  */
-export async function beyondReturn<T>(
+export async function pastPointOfNoReturn<T>(
   run: Run,
   stepId: string,
   act: () => Promise<T>,
@@ -49,4 +49,4 @@ export function isPostponed({ type }: Failure): boolean {
 }
 
 /** If the worker keeps seeing a pause that the run does not see, a person must investigate. */
-export const postponedAtMost = 3;
+export const maxPostponements = 3;

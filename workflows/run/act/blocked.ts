@@ -2,9 +2,9 @@ import { condition, uuid4 } from '@temporalio/workflow';
 import type { PlanStep } from '../../../domain/run/plan.ts';
 import { type BlockedStep, isAbortable, type ResolveAction } from '../../../domain/run/run.ts';
 import type { Failure } from '../../temporal/failures.ts';
-import { unhurried } from '../../temporal/history-room.ts';
-import { announce } from '../announce.ts';
-import { enter, now, type Run, tell } from '../run.ts';
+import { throttledInterval } from '../../temporal/history-room.ts';
+import { sendNotification } from '../announce.ts';
+import { enterPhase, now, type Run, logEvent } from '../run.ts';
 import { mustStop } from '../stop.ts';
 
 export type Decision = NonNullable<Run['resolution']>;
@@ -19,26 +19,26 @@ export async function awaitDecision(
   const choices: ResolveAction[] = ['retry'];
   if (step.skipMeans !== undefined) choices.push('skip');
   if (isAbortable(run.state)) choices.push('abort');
-  const said = `Step ${step.id} failed and is waiting for a decision`;
-  return await wait(run, { step, failure, choices, advice, said, untilAborted: true });
+  const headline = `Step ${step.id} failed and is waiting for a decision`;
+  return await wait(run, { step, failure, choices, advice, headline, untilAborted: true });
 }
 
 /**
  * A failed rollback is never ignored: a person fixes the cause or decides to leave the changes in place. Without that
  * choice, a permanently lost node would hold the run and the cluster's lock indefinitely.
  */
-export async function awaitDecisionOnUndo(
+export async function awaitRollbackDecision(
   run: Run,
   step: PlanStep,
   failure: Failure,
 ): Promise<Decision | undefined> {
   const advice =
     "The run is aborting, but this step's changes could not be rolled back. Fix the reported error, then retry.";
-  const said = `Rollback of ${step.id} failed and is waiting for a decision`;
+  const headline = `Rollback of ${step.id} failed and is waiting for a decision`;
   const skipMeans = "this step's changes stay in place and are listed in the report.";
-  const undoing = { id: step.id, skipMeans };
+  const rollbackStep = { id: step.id, skipMeans };
   const choices: ResolveAction[] = ['retry', 'skip'];
-  return await wait(run, { step: undoing, failure, choices, advice, said, untilAborted: false });
+  return await wait(run, { step: rollbackStep, failure, choices, advice, headline, untilAborted: false });
 }
 
 interface Block {
@@ -46,12 +46,12 @@ interface Block {
   failure: Failure;
   choices: ResolveAction[];
   advice: string;
-  said: string;
+  headline: string;
   untilAborted: boolean;
 }
 
 async function wait(run: Run, block: Block): Promise<Decision | undefined> {
-  const { step, failure, choices, advice, said } = block;
+  const { step, failure, choices, advice, headline } = block;
   const blocked: BlockedStep = {
     stepId: step.id,
     error: failure.message,
@@ -64,13 +64,13 @@ async function wait(run: Run, block: Block): Promise<Decision | undefined> {
   if (choices.includes('skip') && step.skipMeans !== undefined) blocked.skipMeans = step.skipMeans;
   run.state.blocked = blocked;
   delete run.resolution;
-  enter(run, 'blocked', `${said}: ${failure.type}: ${failure.message}`);
-  announce(run, 'decision-needed');
+  enterPhase(run, 'blocked', `${headline}: ${failure.type}: ${failure.message}`);
+  sendNotification(run, 'decision-needed');
   const isDecided = () => run.resolution !== undefined || (block.untilAborted && mustStop(run));
   const summary = `Waiting for a decision on ${step.id}`;
-  while (!(await condition(isDecided, unhurried(run.policy.remindEveryMs), { summary }))) {
-    tell(run, `${said} since ${blocked.since}; no changes are made in the meantime`);
-    announce(run, 'decision-needed', true);
+  while (!(await condition(isDecided, throttledInterval(run.policy.remindEveryMs), { summary }))) {
+    logEvent(run, `${headline} since ${blocked.since}; no changes are made in the meantime`);
+    sendNotification(run, 'decision-needed', true);
   }
   delete run.state.blocked;
   return decisionOf(run);

@@ -1,15 +1,15 @@
 import { ApplicationFailure, condition } from '@temporalio/workflow';
-import { type Run, tell } from '../run.ts';
+import { type Run, logEvent } from '../run.ts';
 import { isAborted } from '../stop.ts';
 
 /** Maximum age of an observation, measured from its start because the first reading is the oldest. */
-export const lookValidMs = 3 * 60_000;
+export const maxObservationAgeMs = 3 * 60_000;
 
-const looksAtMost = 3;
+const maxChecks = 3;
 
-export interface FreshLook {
+export interface FreshObservationOptions {
   /** Observes until all of the action's preconditions hold. Returns that observation's start time, in ms. */
-  prove: () => Promise<number>;
+  verify: () => Promise<number>;
   /** Waits while recoveries are paused. Returns whether it waited. */
   hold: () => Promise<boolean>;
   now: () => number;
@@ -20,37 +20,37 @@ export interface FreshLook {
  * older one. Observes again if a pause or worker outage made it stale. Throws `PreconditionFailed` after three stale
  * observations.
  */
-export async function lookFreshly({ prove, hold, now }: FreshLook): Promise<void> {
-  for (let stale = 0; stale < looksAtMost;) {
-    const began = await prove();
+export async function ensureFreshObservation({ verify, hold, now }: FreshObservationOptions): Promise<void> {
+  for (let stale = 0; stale < maxChecks;) {
+    const began = await verify();
     // A deliberate pause does not count toward the limit.
     if (await hold()) stale = 0;
-    else if (now() - began <= lookValidMs) return;
+    else if (now() - began <= maxObservationAgeMs) return;
     else stale += 1;
   }
   throw ApplicationFailure.nonRetryable(
-    `${looksAtMost} consecutive observations were more than ${lookValidMs / 60_000} minutes old before the action could start`,
+    `${maxChecks} consecutive observations were more than ${maxObservationAgeMs / 60_000} minutes old before the action could start`,
     'PreconditionFailed',
   );
 }
 
 /** A condition that clears within a minute or two should not page anyone. */
-const passingLooksAtMost = 12;
+const maxTransientChecks = 12;
 
 /**
  * Repeats a preflight check until it passes, up to three times, and returns the last result. `what` prefixes the log
  * line: "Not restarting master-1". `passes` marks a transient failure, which gets more attempts.
  */
-export async function askAgain<Answer extends { because?: string; passes?: true }>(
+export async function retryPreflight<Result extends { because?: string; passes?: true }>(
   run: Run,
   what: string,
-  ask: () => Promise<Answer>,
-): Promise<Answer> {
-  for (let asked = 1; ; asked++) {
-    const answer = await ask();
-    const atMost = answer.passes ? passingLooksAtMost : looksAtMost;
-    if (answer.because === undefined || asked >= atMost) return answer;
-    tell(run, `${what} yet: ${answer.because}`);
+  check: () => Promise<Result>,
+): Promise<Result> {
+  for (let attempts = 1; ; attempts++) {
+    const result = await check();
+    const maxAttempts = result.passes ? maxTransientChecks : maxChecks;
+    if (result.because === undefined || attempts >= maxAttempts) return result;
+    logEvent(run, `${what} yet: ${result.because}`);
     const pause = Math.min(run.policy.reobserveEveryMs, 10_000);
     await condition(() => isAborted(run), pause, { summary: 'Waiting to recheck' });
   }

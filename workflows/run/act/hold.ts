@@ -1,12 +1,12 @@
-import { type BrakeReading, pausedBy } from '../../../domain/people/brake.ts';
+import { type PauseReading, pausedBy } from '../../../domain/people/brake.ts';
 import { brakeWorkflowId } from '../../messages.ts';
-import { brakeWatch, labelled, readBrakeOf } from '../../temporal/activities.ts';
+import { pauseWatch, labelled, readBrakeOf } from '../../temporal/activities.ts';
 import { describeFailure } from '../../temporal/failures.ts';
-import { unhurried } from '../../temporal/history-room.ts';
+import { throttledInterval } from '../../temporal/history-room.ts';
 import { unless } from '../../temporal/looking.ts';
-import { announce } from '../announce.ts';
+import { sendNotification } from '../announce.ts';
 import { hasApproval } from '../gate/approval.ts';
-import { now, type Run, tell } from '../run.ts';
+import { now, type Run, logEvent } from '../run.ts';
 import { isAborted } from '../stop.ts';
 
 /**
@@ -22,7 +22,7 @@ export function holdWhilePaused(run: Run): Promise<Held> {
 }
 
 /** A rollback also changes the cluster, so it always waits until recoveries are resumed. */
-export function holdUndoWhilePaused(run: Run): Promise<Held> {
+export function holdRollbackWhilePaused(run: Run): Promise<Held> {
   return hold(run, () => false);
 }
 
@@ -35,8 +35,8 @@ async function hold(run: Run, isNotNeeded: () => boolean): Promise<Held> {
     reading = (await nextReading(run, reading, isNotNeeded)) ?? reading;
   }
   delete run.state.paused;
-  if (reading.state === 'off') tell(run, 'Recoveries were resumed: continuing');
-  else tell(run, isAborted(run) ? 'Aborted while paused' : 'The plan is no longer approved');
+  if (reading.state === 'off') logEvent(run, 'Recoveries were resumed: continuing');
+  else logEvent(run, isAborted(run) ? 'Aborted while paused' : 'The plan is no longer approved');
   return reading.state === 'off' ? 'released' : 'not-needed';
 }
 
@@ -46,22 +46,22 @@ interface Shown {
   remindAt: number;
 }
 
-function show(run: Run, reading: Exclude<BrakeReading, { state: 'off' }>, before?: Shown): Shown {
+function show(run: Run, reading: Exclude<PauseReading, { state: 'off' }>, before?: Shown): Shown {
   const brake = pausedBy(reading, run.state.paused?.since ?? now());
   const text = `Paused by ${brake.by}: ${brake.reason}. No action starts until recoveries are resumed`;
   run.state.paused = brake;
   if (text !== before?.text) {
-    tell(run, text);
+    logEvent(run, text);
     // The person who paused already knows. Notify others only if the pause is still active at the next reading.
     return { text, remindAt: Date.now() };
   }
-  const isDue = Date.now() >= before.remindAt;
-  if (isDue) announce(run, 'paused', true);
-  tell(run, `Still ${text.charAt(0).toLowerCase()}${text.slice(1)}`);
-  return isDue ? { text, remindAt: Date.now() + unhurried(run.policy.remindEveryMs) } : before;
+  const isReminderDue = Date.now() >= before.remindAt;
+  if (isReminderDue) sendNotification(run, 'paused', true);
+  logEvent(run, `Still ${text.charAt(0).toLowerCase()}${text.slice(1)}`);
+  return isReminderDue ? { text, remindAt: Date.now() + throttledInterval(run.policy.remindEveryMs) } : before;
 }
 
-export async function readBrake(cluster: string): Promise<BrakeReading> {
+export async function readBrake(cluster: string): Promise<PauseReading> {
   const workflowId = brakeWorkflowId(cluster);
   try {
     return await readBrakeOf(workflowId);
@@ -73,13 +73,13 @@ export async function readBrake(cluster: string): Promise<BrakeReading> {
 /** Returns when the pause state changes or a reminder is due. Returns undefined if waiting is no longer needed. */
 async function nextReading(
   run: Run,
-  unlike: BrakeReading,
+  unlike: PauseReading,
   isNotNeeded: () => boolean,
-): Promise<BrakeReading | undefined> {
+): Promise<PauseReading | undefined> {
   const workflowId = brakeWorkflowId(run.state.cluster);
-  const forMs = Math.min(unhurried(run.policy.remindEveryMs), 30 * 60_000);
+  const forMs = Math.min(throttledInterval(run.policy.remindEveryMs), 30 * 60_000);
   const watch = () =>
-    brakeWatch.awaitBrake.executeWithOptions(labelled('Paused: wait for resume'), [
+    pauseWatch.awaitBrake.executeWithOptions(labelled('Paused: wait for resume'), [
       { workflowId, unlike, forMs },
     ]);
   try {

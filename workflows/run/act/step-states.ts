@@ -5,7 +5,7 @@ export function stateOf(run: Run, stepId: string): StepState | undefined {
   return run.state.steps.find((each) => each.id === stepId);
 }
 
-export function begin(run: Run, stepId: string): StepState {
+export function markRunning(run: Run, stepId: string): StepState {
   const state = stateOf(run, stepId)!;
   state.state = 'running';
   state.startedAt = now();
@@ -15,7 +15,7 @@ export function begin(run: Run, stepId: string): StepState {
 }
 
 /** The step did not start this time. Keeps an earlier start time, so that an abort still rolls the step back. */
-export function takeBack(state: StepState, before: string | undefined, note: string): void {
+export function markNotStarted(state: StepState, before: string | undefined, note: string): void {
   state.state = 'pending';
   state.note = note;
   if (before === undefined) delete state.startedAt;

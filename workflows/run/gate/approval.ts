@@ -1,5 +1,5 @@
-import { gateStateAt, votesMissing } from '../../../domain/people/gate.ts';
-import { noticeReset } from '../reset.ts';
+import { approvalRequestStateAt, missingApprovals } from '../../../domain/people/gate.ts';
+import { handleReset } from '../reset.ts';
 import { now, type Run } from '../run.ts';
 
 /**
@@ -7,7 +7,7 @@ import { now, type Run } from '../run.ts';
  * approval request. Returns false if an approval was withdrawn before that, or after a reset.
  */
 export function mayAct(run: Run): boolean {
-  noticeReset(run);
+  handleReset(run);
   const { gate } = run.state;
   if (!gate || !hasApproval(run)) return false;
   gate.closed ??= 'its plan is being executed';
@@ -15,10 +15,10 @@ export function mayAct(run: Run): boolean {
 }
 
 export function hasApproval({ state: { gate } }: Run): boolean {
-  return gate !== undefined && votesMissing(gate) === 0 && gateStateAt(gate, now()) === 'approved';
+  return gate !== undefined && missingApprovals(gate) === 0 && approvalRequestStateAt(gate, now()) === 'approved';
 }
 
 /** No action has run yet and the cluster will be rechecked, so approvals can still be withdrawn. */
-export function reopenGate(run: Run): void {
+export function reopenApprovalRequest(run: Run): void {
   if (run.state.gate) delete run.state.gate.closed;
 }

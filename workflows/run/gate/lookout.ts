@@ -1,19 +1,19 @@
 import { workflowInfo } from '@temporalio/workflow';
-import { type Gate, rulesChanged } from '../../../domain/people/gate.ts';
+import { type ApprovalRequest, rulesChanged } from '../../../domain/people/gate.ts';
 import type { Policy } from '../../../domain/run/policy.ts';
 import type { Proceed, Verdict } from '../../../domain/run/verdict.ts';
 import { describeFailure } from '../../temporal/failures.ts';
-import { beginLook, type Looking } from '../../temporal/looking.ts';
+import { startInBackground, type BackgroundTask } from '../../temporal/looking.ts';
 import { type AskOrEnd, end, resolved } from '../endings.ts';
-import { type Run, tell } from '../run.ts';
-import type { Story } from '../story.ts';
+import { type Run, logEvent } from '../run.ts';
+import type { WorkflowDefinition } from '../story.ts';
 
-interface Lookout {
+interface ClusterMonitor {
   /** When the next check is due, in milliseconds since the epoch. Infinity while one is running. */
   dueAt: () => number;
-  hasNews: () => boolean;
+  hasUpdate: () => boolean;
   /** Processes the latest result, starts the next check if due, and returns a value if the wait should end. */
-  news: () => AskOrEnd | undefined;
+  poll: () => AskOrEnd | undefined;
   stop: () => void;
 }
 
@@ -21,30 +21,30 @@ interface Lookout {
  * Rechecks the cluster periodically while waiting for approval. Checks run in the background, so that an unresponsive
  * cluster delays neither an approval nor the deadline.
  */
-export function keepLookout(story: Story, run: Run, { digest }: Proceed, gate: Gate): Lookout {
-  let dueAt = nextLook(run.policy);
-  let looking: Looking<Verdict> | undefined;
-  let told = '';
-  const stands = (seen: Proceed) =>
+export function monitorCluster(definition: WorkflowDefinition, run: Run, { digest }: Proceed, gate: ApprovalRequest): ClusterMonitor {
+  let dueAt = nextCheckAt(run.policy);
+  let observation: BackgroundTask<Verdict> | undefined;
+  let lastLogged = '';
+  const isPlanCurrent = (seen: Proceed) =>
     seen.digest === digest && rulesChanged(run.policy, seen.plan, gate) === undefined;
-  const isCalled = () => run.lookNow === true && dueAt !== Infinity;
+  const isRecheckRequested = () => run.recheckNow === true && dueAt !== Infinity;
   return {
-    dueAt: () => (looking ? Infinity : dueAt),
-    hasNews: () => (looking ? looking.result !== undefined : isCalled()),
-    stop: () => looking?.stop(),
-    news: () => {
-      if (!looking && (Date.now() >= dueAt || isCalled())) {
-        delete run.lookNow;
-        looking = beginLook(() => story.look(run));
+    dueAt: () => (observation ? Infinity : dueAt),
+    hasUpdate: () => (observation ? observation.result !== undefined : isRecheckRequested()),
+    stop: () => observation?.stop(),
+    poll: () => {
+      if (!observation && (Date.now() >= dueAt || isRecheckRequested())) {
+        delete run.recheckNow;
+        observation = startInBackground(() => definition.observe(run));
       }
-      if (!looking?.result) return undefined;
-      const { overtaken, text } = meaningOf(looking.result, stands, story.runbook.healthy);
+      if (!observation?.result) return undefined;
+      const { overtaken, text } = interpretResult(observation.result, isPlanCurrent, definition.runbook.healthyRefusal);
       // Log only changes, to keep the timeline readable.
-      if (!overtaken && text !== told) tell(run, text === '' ? 'The displayed plan applies again' : text);
-      told = text;
-      looking = undefined;
-      dueAt = nextLook(run.policy);
-      if (dueAt === Infinity) tell(run, noMoreLooks);
+      if (!overtaken && text !== lastLogged) logEvent(run, text === '' ? 'The displayed plan applies again' : text);
+      lastLogged = text;
+      observation = undefined;
+      dueAt = nextCheckAt(run.policy);
+      if (dueAt === Infinity) logEvent(run, historyFullMessage);
       return overtaken;
     },
   };
@@ -55,26 +55,26 @@ export function keepLookout(story: Story, run: Run, { digest }: Proceed, gate: G
  * continue-as-new, checks run ten times less often. Near the limit they stop, to leave room for the approval, the final
  * recheck and the actions.
  */
-function nextLook(policy: Policy): number {
+function nextCheckAt(policy: Policy): number {
   const { historyLength, historySize, continueAsNewSuggested } = workflowInfo();
   if (historyLength > 40_000 || historySize > 40e6) return Infinity;
   return Date.now() + policy.reobserveEveryMs * (continueAsNewSuggested ? 10 : 1);
 }
 
-const noMoreLooks =
+const historyFullMessage =
   'The history of this run is nearly full, so the cluster is not rechecked until the plan is approved.';
 
 /** Returns what ends the wait, or text to log. Empty text means that the displayed plan still applies. */
-function meaningOf(
-  result: NonNullable<Looking<Verdict>['result']>,
-  stands: (seen: Proceed) => boolean,
+function interpretResult(
+  result: NonNullable<BackgroundTask<Verdict>['result']>,
+  isPlanCurrent: (seen: Proceed) => boolean,
   healthy: string,
 ): { overtaken?: AskOrEnd; text: string } {
   if ('failed' in result)
     return { text: `Could not recheck the cluster: ${describeFailure(result.failed).message}` };
   const { value: verdict } = result;
   if (verdict.kind === 'proceed') {
-    if (stands(verdict)) return { text: '' };
+    if (isPlanCurrent(verdict)) return { text: '' };
     return { overtaken: { next: 'ask', proposal: verdict }, text: '' };
   }
   if (verdict.kind === 'refuse' && verdict.reason === healthy) {

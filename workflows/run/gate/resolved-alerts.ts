@@ -1,34 +1,34 @@
 import { setHandler } from '@temporalio/workflow';
 import { excerpt, shortListOf } from '../../../domain/text.ts';
 import { alertsResolvedSignal } from '../../messages.ts';
-import { type Run, tell } from '../run.ts';
+import { type Run, logEvent } from '../run.ts';
 
 /** Minimum interval between signal-triggered rechecks. The run also rechecks periodically. */
 const pauseMs = 60_000;
-const toldAtMost = 50;
+const maxLoggedAlerts = 50;
 
 /**
  * Resolved alerts do not show that the cluster is healthy, but they justify a recheck. A run waiting for approval
  * rechecks immediately and ends if the fault has cleared. Anyone may send this signal, because it does nothing else.
  */
 export function listenForResolvedAlerts(run: Run): void {
-  const told = new Set<string>();
+  const logged = new Set<string>();
   let next = 0;
   setHandler(
     alertsResolvedSignal,
     (input) => {
-      const sent: unknown[] = Array.isArray(input) ? input.slice(0, toldAtMost) : [];
-      const names = [...new Set(sent.map((name) => excerpt(name)))].filter((name) => !told.has(name));
-      if (names.length > 0 && told.size < toldAtMost) {
-        for (const name of names) told.add(name);
-        tell(
+      const sent: unknown[] = Array.isArray(input) ? input.slice(0, maxLoggedAlerts) : [];
+      const names = [...new Set(sent.map((name) => excerpt(name)))].filter((name) => !logged.has(name));
+      if (names.length > 0 && logged.size < maxLoggedAlerts) {
+        for (const name of names) logged.add(name);
+        logEvent(
           run,
           `Monitoring reports that ${shortListOf(names)} ${names.length === 1 ? 'is' : 'are'} resolved`,
         );
       }
       if (run.state.phase !== 'waiting-for-approval' || Date.now() < next) return;
       next = Date.now() + pauseMs;
-      run.lookNow = true;
+      run.recheckNow = true;
     },
     {
       description:

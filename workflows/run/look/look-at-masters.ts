@@ -1,19 +1,19 @@
 import type { Runbook } from '../../../domain/run/runbook.ts';
 import type { Verdict } from '../../../domain/run/verdict.ts';
-import { decisionOf, handsOn, labelled } from '../../temporal/activities.ts';
+import { decisionOf, clusterActivities, labelled } from '../../temporal/activities.ts';
 import { now, reportApiRoute, type Run, setPolicy } from '../run.ts';
-import { lookCloser } from './look-closer.ts';
+import { observeDetails } from './look-closer.ts';
 
 /** The standard observation (every master, its kubelet and the platform), plus the runbook's detailed one, if any. */
-export function lookAtMasters(runbook: Runbook): (run: Run) => Promise<Verdict> {
+export function observeMasters(runbook: Runbook): (run: Run) => Promise<Verdict> {
   return async (run) => {
     const { request, runId } = run;
     const { cluster } = request;
-    const { observe } = handsOn(cluster);
+    const { observe } = clusterActivities(cluster);
     const [{ policy, scripts }, observation, closer] = await Promise.all([
       observe.readPolicy.executeWithOptions(labelled('Read the policy'), [{ cluster }]),
       observe.observeControlPlane.executeWithOptions(labelled(`Observe ${cluster}`), [{ cluster }]),
-      lookCloser(runbook, request),
+      observeDetails(runbook, request),
     ]);
     setPolicy(run, policy);
     reportApiRoute(run, observation.api);

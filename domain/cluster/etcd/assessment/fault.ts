@@ -1,6 +1,6 @@
 import { sentenceCase } from '../../../text.ts';
 import { valueOf } from '../../reading.ts';
-import { hostsOf, successorOf } from '../addresses.ts';
+import { hostsOf, replacementAddress } from '../addresses.ts';
 import { specMismatches } from '../mismatch.ts';
 import type { EtcdMember, EtcdObservation } from '../observation.ts';
 import {
@@ -16,8 +16,8 @@ import {
   podSignals,
   type Signal,
 } from './signals.ts';
-import type { Standing } from './standing.ts';
-import type { Survey } from './survey.ts';
+import type { MemberState } from './standing.ts';
+import type { ClusterView } from './survey.ts';
 
 /**
  * Why a member will not recover on its own.
@@ -56,18 +56,18 @@ export interface Fault {
 }
 
 /** Diagnoses the only master whose member is unhealthy or absent. */
-export function faultOf(standing: Standing, survey: Survey, observation: EtcdObservation): Fault {
-  const etcd = etcdSignals(standing, survey);
-  const found = { ...causeOf(standing, observation), ...addressOf(standing, observation) };
-  const { member } = standing;
+export function faultOf(state: MemberState, clusterView: ClusterView, observation: EtcdObservation): Fault {
+  const etcd = etcdSignals(state, clusterView);
+  const found = { ...causeOf(state, observation), ...addressOf(state, observation) };
+  const { member } = state;
   const address = found.cause === 'address-changed' ? found.address : undefined;
   return {
-    node: standing.master.name,
+    node: state.master.name,
     cause: found.cause,
     ...(member === undefined ? {} : { member }),
     ...(address === undefined ? {} : { address }),
     signals: [...etcd, ...found.signals],
-    sentence: sentenceOf(standing, found.cause, address),
+    sentence: describeFault(state, found.cause, address),
   };
 }
 
@@ -76,44 +76,44 @@ export function countOrigins({ signals }: Fault): number {
   return new Set(signals.map(({ origin }) => origin)).size;
 }
 
-interface Found {
+interface Explanation {
   cause: Cause;
   signals: Signal[];
 }
 
-function causeOf(standing: Standing, observation: EtcdObservation): Found {
+function causeOf(state: MemberState, observation: EtcdObservation): Explanation {
   // Checked first because it explains other faults: after an address change, the certificates are stale too.
-  const address = addressSignals(standing, observation);
+  const address = addressSignals(state, observation);
   if (address.length > 0) return { cause: 'address-changed', signals: address };
-  const disk = hostSignals(standing);
+  const disk = hostSignals(state);
   if (disk.length > 0) return { cause: 'host', signals: disk };
-  return standing.standing === 'absent' ? absentCause(standing) : ownCause(standing, observation);
+  return state.state === 'absent' ? absentCause(state) : ownCause(state, observation);
 }
 
 /** The member was already removed, and old data alone is not a fault. */
-function absentCause(standing: Standing): Found {
-  const corrupt = dataCorruptSignals(standing);
+function absentCause(state: MemberState): Explanation {
+  const corrupt = dataCorruptSignals(state);
   return {
     cause: 'not-rejoined',
-    signals: [...corrupt, ...podSignals(standing.master), ...unreadyPod(standing)],
+    signals: [...corrupt, ...podSignals(state.master), ...unreadyPod(state)],
   };
 }
 
-function unreadyPod({ master }: Standing): Signal[] {
+function unreadyPod({ master }: MemberState): Signal[] {
   const pod = valueOf(master.pod);
   const etcd = pod?.state === 'present' ? pod.containers.find(({ name }) => name === 'etcd') : undefined;
   if (!etcd || etcd.ready) return [];
   return [{ origin: 'pod status', fact: `etcd on ${master.name} is not ready`, source: master.pod.source }];
 }
 
-function ownCause(standing: Standing, observation: EtcdObservation): Found {
-  const { master } = standing;
+function ownCause(state: MemberState, observation: EtcdObservation): Explanation {
+  const { master } = state;
   const pod = podSignals(master);
-  const explanations: Found[] = [
-    { cause: 'data-lost' as const, signals: dataLostSignals(standing) },
-    { cause: 'data-corrupt' as const, signals: dataCorruptSignals(standing) },
-    { cause: 'certificate' as const, signals: certificateSignals(standing, observation) },
-    { cause: 'manifest' as const, signals: manifestSignals(standing) },
+  const explanations: Explanation[] = [
+    { cause: 'data-lost' as const, signals: dataLostSignals(state) },
+    { cause: 'data-corrupt' as const, signals: dataCorruptSignals(state) },
+    { cause: 'certificate' as const, signals: certificateSignals(state, observation) },
+    { cause: 'manifest' as const, signals: manifestSignals(state) },
   ].filter(({ signals }) => signals.length > 0);
   const isGone = valueOf(master.pod)?.state === 'absent';
   // A pod that just restarted has not failed permanently, whatever its earlier logs show.
@@ -129,31 +129,31 @@ function ownCause(standing: Standing, observation: EtcdObservation): Found {
   return { cause: only.cause, signals: [...pod, ...only.signals] };
 }
 
-function addressOf(standing: Standing, { masters }: EtcdObservation): Pick<Fault, 'address'> {
-  const { master, member, orphaned } = standing;
+function addressOf(state: MemberState, { masters }: EtcdObservation): Pick<Fault, 'address'> {
+  const { master, member, orphaned } = state;
   const addresses = valueOf(master.node)?.internalIps ?? [];
   const listed = orphaned && member ? hostsOf(member.peerUrls) : [];
-  const [from] = [...listed, ...specMismatches(master, masters).map(({ says }) => says)];
-  const to = from === undefined ? undefined : successorOf(from, addresses);
+  const [from] = [...listed, ...specMismatches(master, masters).map(({ address }) => address)];
+  const to = from === undefined ? undefined : replacementAddress(from, addresses);
   return from === undefined || to === undefined ? {} : { address: { from, to } };
 }
 
-function sentenceOf({ master, member }: Standing, cause: Cause, address: Fault['address']): string {
+function describeFault({ master, member }: MemberState, cause: Cause, address: Fault['address']): string {
   const listed = member
     ? `member ${member.id} (${member.peerUrls.join(', ')})`
     : 'its member has already been removed';
-  const said = causeInWords(master.name, cause, address);
-  return sentenceCase(member ? `${said}: ${listed}` : `${said}, and ${listed}`);
+  const causeText = describeCause(master.name, cause, address);
+  return sentenceCase(member ? `${causeText}: ${listed}` : `${causeText}, and ${listed}`);
 }
 
-function causeInWords(node: string, cause: Cause, address: Fault['address']): string {
+function describeCause(node: string, cause: Cause, address: Fault['address']): string {
   if (cause === 'address-changed') {
     return `the address of ${node} changed from ${address?.from ?? 'unknown'} to ${address?.to ?? 'unknown'}`;
   }
-  return words[cause].replace('NODE', () => node);
+  return causeMessages[cause].replace('NODE', () => node);
 }
 
-const words: Record<Exclude<Cause, 'address-changed'>, string> = {
+const causeMessages: Record<Exclude<Cause, 'address-changed'>, string> = {
   'data-lost': 'etcd on NODE has lost its data',
   'data-corrupt': 'etcd data on NODE is corrupt',
   certificate: 'etcd on NODE is failing because of its certificates',

@@ -7,26 +7,26 @@ export function toleranceOf(voters: number, healthy: number): number {
   return healthy - quorumOf(voters);
 }
 
-export interface Count {
+export interface VoterCount {
   voters: number;
   healthy: number;
 }
 
 /** Describes how a change affects quorum, before and after. */
-export function arithmetic(now: Count, change: 'remove' | 'removed' | 'keep'): string[] {
-  const words = [`Now: ${countInWords(now)}`];
+export function describeQuorumImpact(now: VoterCount, change: 'remove' | 'removed' | 'keep'): string[] {
+  const lines = [`Now: ${describeVoterCount(now)}`];
   if (change === 'remove') {
     const after = { voters: now.voters - 1, healthy: now.healthy };
-    words.push(`After removal: ${countInWords(after)}`);
+    lines.push(`After removal: ${describeVoterCount(after)}`);
     if (toleranceOf(after.voters, after.healthy) === 0)
-      words.push('Until the new member is promoted, one more failure causes an outage.');
+      lines.push('Until the new member is promoted, one more failure causes an outage.');
   } else if (toleranceOf(now.voters, now.healthy) === 0) {
-    words.push('Until the member recovers, one more failure causes an outage.');
+    lines.push('Until the member recovers, one more failure causes an outage.');
   }
-  return words;
+  return lines;
 }
 
-function countInWords({ voters, healthy }: Count): string {
+function describeVoterCount({ voters, healthy }: VoterCount): string {
   const tolerated = toleranceOf(voters, healthy);
   const needed = `${voters} voters, ${quorumOf(voters)} needed for quorum, ${healthy} healthy:`;
   if (tolerated < 0) return `${needed} quorum is lost.`;
@@ -41,16 +41,16 @@ function countInWords({ voters, healthy }: Count): string {
  * Either every master has a voter and only the target's is unhealthy, or the target's member was already removed and
  * every other master has one.
  */
-export function countObjection(
-  count: Count,
+export function checkVoterCount(
+  count: VoterCount,
   masters: number,
   target: 'listed' | 'removed',
 ): string | undefined {
   const { voters, healthy } = count;
   if (masters !== 3 && masters !== 5) return `${masters} masters; this recovery supports three or five`;
-  if (toleranceOf(voters, healthy) < 0) return countInWords(count);
+  if (toleranceOf(voters, healthy) < 0) return describeVoterCount(count);
   const wanted = target === 'listed' ? masters : masters - 1;
   if (voters !== wanted) return `${voters} voters, expected ${wanted}`;
   if (healthy !== masters - 1) return `${healthy} of ${voters} voters are healthy, expected ${masters - 1}`;
-  return toleranceOf(masters - 1, healthy) < 0 ? countInWords(count) : undefined;
+  return toleranceOf(masters - 1, healthy) < 0 ? describeVoterCount(count) : undefined;
 }

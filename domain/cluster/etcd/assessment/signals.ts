@@ -3,8 +3,8 @@ import { hostsOf, includesHost } from '../addresses.ts';
 import { certificateFaults } from '../certificates.ts';
 import { specMismatches } from '../mismatch.ts';
 import type { ContainerState, EtcdHost, EtcdMaster, EtcdObservation } from '../observation.ts';
-import type { Standing } from './standing.ts';
-import type { Survey } from './survey.ts';
+import type { MemberState } from './standing.ts';
+import type { ClusterView } from './survey.ts';
 
 /**
  * A piece of evidence and its origin. Two signals are independent only if their origins differ: two wrong values in one
@@ -15,32 +15,32 @@ export interface Signal extends Evidence {
 }
 
 /** What etcd reports about the member. Required for every cause, but never sufficient. */
-export function etcdSignals({ standing, member, master }: Standing, { survivors }: Survey): Signal[] {
+export function etcdSignals({ state, member, master }: MemberState, { survivors }: ClusterView): Signal[] {
   const source = survivors.map(({ master: { name } }) => `etcd on ${name}`).join(', ');
-  if (standing === 'absent') {
+  if (state === 'absent') {
     return [{ origin: 'etcd', fact: `no member is listed at an address of ${master.name}`, source }];
   }
-  if (standing !== 'bad' || !member) return [];
+  if (state !== 'bad' || !member) return [];
   const fact = `member ${member.id} at ${member.peerUrls.join(', ')} is unreachable from all ${survivors.length} surviving members`;
   return [{ origin: 'etcd', fact, source }];
 }
 
 export function addressSignals(
-  { master, orphaned, member }: Standing,
+  { master, orphaned, member }: MemberState,
   { masters }: EtcdObservation,
 ): Signal[] {
   const mismatches = specMismatches(master, masters);
   // A survivor's pod at an older revision keeps the old address long after recovery, so that alone is not evidence.
-  const told = mismatches.filter(({ own }) => own || orphaned);
-  if (told.length === 0) return [];
+  const relevant = mismatches.filter(({ own }) => own || orphaned);
+  if (relevant.length === 0) return [];
   const node = valueOf(master.node);
-  const signals: Signal[] = told.map(({ what, source }) => ({
+  const signals: Signal[] = relevant.map(({ what, source }) => ({
     origin: 'pod spec',
     fact: `${what}, but the Node has ${node?.internalIps.join(', ') ?? 'none'}`,
     source,
   }));
   const machine = valueOf(master.machine);
-  const old = orphaned && member ? hostsOf(member.peerUrls) : [...new Set(told.map(({ says }) => says))];
+  const old = orphaned && member ? hostsOf(member.peerUrls) : [...new Set(relevant.map(({ address }) => address))];
   if (
     machine?.state === 'present' &&
     !machine.addresses.some((one) => old.some((host) => includesHost([one], host)))
@@ -68,7 +68,7 @@ export function dataCorruptSignals({ master }: OnNode): Signal[] {
   return [...logSignals(master, ['dataCorrupt']), ...files];
 }
 
-export function certificateSignals({ master }: Standing, { at }: EtcdObservation): Signal[] {
+export function certificateSignals({ master }: MemberState, { at }: EtcdObservation): Signal[] {
   const signals = logSignals(master, ['certificateUnusable', 'certificateRejected']);
   const files = valueOf(master.host)?.certificates;
   if (files && files.state !== 'usable') {
@@ -81,7 +81,7 @@ export function certificateSignals({ master }: Standing, { at }: EtcdObservation
   return [...signals, ...faults.map(({ fact }): Signal => ({ origin: 'secrets', fact, source }))];
 }
 
-export function manifestSignals({ master }: Standing): Signal[] {
+export function manifestSignals({ master }: MemberState): Signal[] {
   const manifest = valueOf(master.host)?.manifest.state;
   if (manifest === undefined || manifest === 'present') return [];
   const fact = `/etc/kubernetes/manifests/etcd-pod.yaml on ${master.name} ${manifest === 'differs' ? 'differs from its revision' : `is ${manifest}`}`;
@@ -95,15 +95,15 @@ export function podSignals({ name, pod }: EtcdMaster): Signal[] {
   const { source } = pod;
   if (seen.state === 'absent')
     return [{ origin: 'pod status', fact: `pod etcd-${name} does not exist`, source }];
-  return seen.containers.filter(isTroubled).map((container) => ({
+  return seen.containers.filter(isFailing).map((container) => ({
     origin: 'pod status',
-    fact: `${container.name} of pod etcd-${name}: ${troubleOf(container)}`,
+    fact: `${container.name} of pod etcd-${name}: ${describeFailure(container)}`,
     source,
   }));
 }
 
 /** Disk faults, which no change to the member can repair. */
-export function hostSignals({ master }: Standing): Signal[] {
+export function hostSignals({ master }: MemberState): Signal[] {
   const data = valueOf(master.host)?.data;
   const full = logSignals(master, ['diskFull']);
   if (!data || data.writable) return full;
@@ -111,15 +111,15 @@ export function hostSignals({ master }: Standing): Signal[] {
   return [...full, { origin: 'files', fact, source: master.host.source }];
 }
 
-function logSignals({ name, host }: OnNode['master'], signs: (keyof EtcdHost['log'])[]): Signal[] {
+function logSignals({ name, host }: OnNode['master'], signatures: (keyof EtcdHost['log'])[]): Signal[] {
   const log = valueOf(host)?.log;
   if (!log) return [];
-  return signs
-    .filter((sign) => log[sign] > 0)
-    .map((sign) => ({ origin: 'log', fact: `etcd on ${name} logs: ${words[sign]}`, source: host.source }));
+  return signatures
+    .filter((signature) => log[signature] > 0)
+    .map((signature) => ({ origin: 'log', fact: `etcd on ${name} logs: ${logMessages[signature]}`, source: host.source }));
 }
 
-const words: Record<keyof EtcdHost['log'], string> = {
+const logMessages: Record<keyof EtcdHost['log'], string> = {
   dataDestroyed: "'dataDir has been destroyed'",
   dataCorrupt: 'WAL or database unreadable',
   addressRefused: "'expected … IP to be <new>, got <old>'",
@@ -130,12 +130,12 @@ const words: Record<keyof EtcdHost['log'], string> = {
 };
 
 /** A rollout restarts a container once, and a node reboot restarts it again. */
-const restartsOfALoop = 3;
+const crashLoopRestarts = 3;
 
 /** A pod that just restarted may still become ready. */
 export function isCrashLooping({ pod }: EtcdMaster): boolean {
   const seen = valueOf(pod);
-  return seen?.state === 'present' && seen.containers.some(isTroubled);
+  return seen?.state === 'present' && seen.containers.some(isFailing);
 }
 
 /** The etcd process exited with an error and has not become ready since. */
@@ -145,15 +145,15 @@ export function hasFailed({ pod }: EtcdMaster): boolean {
   return etcd !== undefined && !etcd.ready && (etcd.lastTermination?.exitCode ?? 0) !== 0;
 }
 
-function isTroubled({ state, ready, reason, restarts, lastTermination }: ContainerState): boolean {
+function isFailing({ state, ready, reason, restarts, lastTermination }: ContainerState): boolean {
   if (reason === 'CrashLoopBackOff') return true;
   const failed = lastTermination !== undefined && lastTermination.exitCode !== 0;
   return (
-    !ready && failed && restarts >= restartsOfALoop && (state !== 'terminated' || reason !== 'Completed')
+    !ready && failed && restarts >= crashLoopRestarts && (state !== 'terminated' || reason !== 'Completed')
   );
 }
 
-function troubleOf({ reason, state, restarts, lastTermination }: ContainerState): string {
+function describeFailure({ reason, state, restarts, lastTermination }: ContainerState): string {
   const ended = lastTermination
     ? `, last exit code ${lastTermination.exitCode} (${lastTermination.reason})`
     : '';

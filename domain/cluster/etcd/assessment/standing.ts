@@ -1,7 +1,7 @@
 import { hostsOf } from '../addresses.ts';
 import { specAddresses } from '../mismatch.ts';
 import type { EtcdMaster, EtcdMember } from '../observation.ts';
-import { hasStarted, healthOf, membersAt, membersWithoutMaster, type Survey } from './survey.ts';
+import { hasStarted, healthOf, membersAt, membersWithoutMaster, type ClusterView } from './survey.ts';
 
 /**
  * The state of one master's member.
@@ -13,7 +13,7 @@ import { hasStarted, healthOf, membersAt, membersWithoutMaster, type Survey } fr
  * - `mixed`: the survivors disagree.
  * - `unknown`: not enough could be read.
  */
-export type StandingName =
+export type MemberStateName =
   | 'healthy'
   | 'bad'
   | 'absent'
@@ -23,7 +23,7 @@ export type StandingName =
   | 'mixed'
   | 'unknown';
 
-export const memberStateText: Record<StandingName, string> = {
+export const memberStateText: Record<MemberStateName, string> = {
   healthy: 'healthy',
   bad: 'unreachable from every surviving member',
   absent: 'no member',
@@ -34,36 +34,36 @@ export const memberStateText: Record<StandingName, string> = {
   unknown: 'unknown',
 };
 
-export interface Standing {
+export interface MemberState {
   master: EtcdMaster;
-  standing: StandingName;
+  state: MemberStateName;
   member?: EtcdMember;
   /** The member is at an address that the Node no longer has. */
   orphaned: boolean;
 }
 
-export function standingsOf(masters: EtcdMaster[], survey: Survey): Standing[] {
-  return masters.map((master) => standingOf(master, masters, survey));
+export function memberStatesOf(masters: EtcdMaster[], clusterView: ClusterView): MemberState[] {
+  return masters.map((master) => memberStateOf(master, masters, clusterView));
 }
 
-function standingOf(master: EtcdMaster, masters: EtcdMaster[], survey: Survey): Standing {
-  const withoutMember = (standing: StandingName): Standing => ({ master, standing, orphaned: false });
+function memberStateOf(master: EtcdMaster, masters: EtcdMaster[], clusterView: ClusterView): MemberState {
+  const withoutMember = (state: MemberStateName): MemberState => ({ master, state, orphaned: false });
   // Without a survivor there is no member list, which is not the same as an empty one.
-  if (survey.survivors.length === 0) return withoutMember('unknown');
+  if (clusterView.survivors.length === 0) return withoutMember('unknown');
   // An orphaned member can be matched only if the addresses of all masters are known.
   if (masters.some(({ node }) => !node.known)) return withoutMember('unknown');
-  const [own, ...more] = membersAt(master, survey.members);
+  const [own, ...more] = membersAt(master, clusterView.members);
   if (more.length > 0) return withoutMember('several');
   if (own) return withMember(own, false);
 
-  const ownerless = membersWithoutMaster(survey.members, masters);
+  const ownerless = membersWithoutMaster(clusterView.members, masters);
   if (ownerless.length === 0) return withoutMember('absent');
-  const orphan = orphanOf(master, masters, ownerless, survey);
+  const orphan = orphanOf(master, masters, ownerless, clusterView);
   return orphan ? withMember(orphan, true) : withoutMember('unmatched');
 
-  function withMember(member: EtcdMember, orphaned: boolean): Standing {
-    const standing = member.learner || !hasStarted(member) ? 'joining' : healthOf(member, survey, master);
-    return { master, member, standing, orphaned };
+  function withMember(member: EtcdMember, orphaned: boolean): MemberState {
+    const state = member.learner || !hasStarted(member) ? 'joining' : healthOf(member, clusterView, master);
+    return { master, member, state, orphaned };
   }
 }
 
@@ -75,9 +75,9 @@ function orphanOf(
   master: EtcdMaster,
   masters: EtcdMaster[],
   ownerless: EtcdMember[],
-  survey: Survey,
+  clusterView: ClusterView,
 ): EtcdMember | undefined {
-  const memberless = masters.filter((one) => membersAt(one, survey.members).length === 0);
+  const memberless = masters.filter((one) => membersAt(one, clusterView.members).length === 0);
   const [orphan] = ownerless;
   if (!orphan || ownerless.length > 1 || memberless.length > 1) return undefined;
   const ownAddresses = specAddresses(master, masters);

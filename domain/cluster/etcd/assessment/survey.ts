@@ -9,7 +9,7 @@ export interface Survivor {
 }
 
 /** The combined view of all survivors. */
-export interface Survey {
+export interface ClusterView {
   survivors: Survivor[];
   clusterId: string;
   members: EtcdMember[];
@@ -18,7 +18,7 @@ export interface Survey {
   disagreement?: string;
 }
 
-export function surveyOf({ masters }: Pick<EtcdObservation, 'masters'>): Survey {
+export function clusterViewOf({ masters }: Pick<EtcdObservation, 'masters'>): ClusterView {
   const survivors = masters.flatMap((master) => survivorIn(master) ?? []);
   const [first] = survivors;
   const members = first ? (valueOf(first.master.view.members) ?? []) : [];
@@ -50,8 +50,8 @@ function disagreementAmong(survivors: Survivor[]): string | undefined {
   if (clusters.size > 1) return `they report different cluster IDs: ${[...clusters].join(', ')}`;
   const lists = new Set(survivors.map(({ master }) => listAsText(master.view.members)));
   if (lists.size > 1) return 'they list different members';
-  const speakers = new Set(survivors.map(({ memberId }) => memberId));
-  return speakers.size < survivors.length ? 'the same member responds on two masters' : undefined;
+  const responders = new Set(survivors.map(({ memberId }) => memberId));
+  return responders.size < survivors.length ? 'the same member responds on two masters' : undefined;
 }
 
 /** Independent of the order in which a member lists them. */
@@ -69,16 +69,16 @@ function listAsText(members: Reading<EtcdMember[]>): string {
 export type MemberHealth = 'healthy' | 'bad' | 'mixed' | 'unknown';
 
 /** `host` is the master expected to run the member. A response from a different member there is ignored. */
-export function healthOf(member: EtcdMember, { survivors }: Survey, host: EtcdMaster): MemberHealth {
+export function healthOf(member: EtcdMember, { survivors }: ClusterView, host: EtcdMaster): MemberHealth {
   const self = valueOf(host.view.self);
   const isOther = self !== undefined && self.memberId !== member.id;
   const own = isOther ? undefined : valueOf(host.view.read)?.healthy;
   const others = survivors.filter(({ memberId }) => memberId !== member.id);
-  const answers = others.map(
+  const results = others.map(
     ({ master }) => valueOf(master.view.reach)?.find(({ memberId }) => memberId === member.id)?.healthy,
   );
-  if (answers.length === 0 || answers.includes(undefined)) return 'unknown';
-  const all = [...answers, ...(own === undefined ? [] : [own])];
+  if (results.length === 0 || results.includes(undefined)) return 'unknown';
+  const all = [...results, ...(own === undefined ? [] : [own])];
   if (all.every((healthy) => healthy === true)) return 'healthy';
   return all.includes(true) ? 'mixed' : 'bad';
 }

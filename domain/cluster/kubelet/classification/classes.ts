@@ -36,11 +36,11 @@ export const kubeletClassNames: Record<KubeletClass, string> = {
  * `lost`: the kubelet cannot authenticate. `latent`: it can, but will not after its next start. `stopped`: it is not
  * running. `ailing`: it has another fault. `unknown`: there is not enough evidence.
  */
-export type Standing = 'healthy' | 'lost' | 'latent' | 'stopped' | 'ailing' | 'unknown';
+export type KubeletStatus = 'healthy' | 'lost' | 'latent' | 'stopped' | 'ailing' | 'unknown';
 
 export interface Classification {
   node: string;
-  standing: Standing;
+  standing: KubeletStatus;
   class?: KubeletClass;
   /** For `ailing`, if known: the kubelet is hung, its container runtime is hung, or it cannot reach the API server. */
   fault?: 'hung' | 'runtime-hung' | 'cut-off';
@@ -51,7 +51,7 @@ export interface Classification {
   ruledOut: string[];
 }
 
-export interface Seen {
+export interface ObservedKubelet {
   master: MasterObservation;
   kubelet: KubeletEvidence;
   observation: Observation;

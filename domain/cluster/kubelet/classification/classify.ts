@@ -1,39 +1,39 @@
 import type { MasterObservation, Observation } from '../../observation.ts';
 import { valueOf } from '../../reading.ts';
-import { clientFileFault, isUnusableAsItStands, reusableFiles } from '../certificate.ts';
+import { clientFileFault, needsReplacement, reusableFiles } from '../certificate.ts';
 import { kubeletFacts } from '../facts.ts';
 import { isLeaseFresh, isOwnSubject, mastersGroup } from '../identity.ts';
 import { mirrorGaps } from '../mirror-pods.ts';
 import { bootstrapRequester, isRemovable } from '../names.ts';
-import { ownRequests } from '../own-requests.ts';
-import type { Classification, KubeletClass, Seen, Standing } from './classes.ts';
+import { kubeletCsrs } from '../own-requests.ts';
+import type { Classification, KubeletClass, ObservedKubelet, KubeletStatus } from './classes.ts';
 import { consequencesOf } from './consequences.ts';
-import { whyCutOff } from './cut-off.ts';
-import { judgeFromFiles } from './from-files.ts';
+import { apiUnreachableReason } from './cut-off.ts';
+import { classifyFromMustGather } from './from-files.ts';
 import { ruledOut } from './ruled-out.ts';
 
-type Judged = Pick<Classification, 'standing' | 'class' | 'fault' | 'sentence'>;
+type Assessment = Pick<Classification, 'standing' | 'class' | 'fault' | 'sentence'>;
 
 export function classify(master: MasterObservation, observation: Observation): Classification {
   const kubelet = valueOf(master.kubelet);
   const evidence = kubeletFacts(master);
   if (!kubelet && observation.origin === 'must-gather')
-    return { node: master.name, evidence, ...judgeFromFiles(master), ruledOut: [] };
+    return { node: master.name, evidence, ...classifyFromMustGather(master), ruledOut: [] };
   if (!kubelet) {
     const how = isReached(master)
       ? 'is reachable over SSH but could not be inspected'
       : 'is unreachable over SSH';
     return { node: master.name, evidence, ...unknownBecause(`${master.name} ${how}`), ruledOut: [] };
   }
-  const seen = { master, kubelet, observation };
-  const verdict = judge(seen);
+  const observed = { master, kubelet, observation };
+  const verdict = assess(observed);
   const isFault = verdict.standing === 'lost' || verdict.standing === 'latent';
   if (!isFault) return { node: master.name, evidence, ...verdict, ruledOut: [] };
   return {
     node: master.name,
     evidence: [...evidence, ...consequencesOf(master, observation)],
     ...verdict,
-    ruledOut: ruledOut(seen, verdict.class),
+    ruledOut: ruledOut(observed, verdict.class),
   };
 }
 
@@ -43,35 +43,35 @@ export function isReached({ kubelet }: MasterObservation): boolean {
 }
 
 /** Order matters: each rule assumes that the earlier ones found nothing. */
-function judge(seen: Seen): Judged {
-  const { master, kubelet } = seen;
+function assess(observed: ObservedKubelet): Assessment {
+  const { master, kubelet } = observed;
   if (['inactive', 'failed', 'deactivating'].includes(kubelet.unit.activeState))
-    return judged('stopped', 'C0', `the kubelet on ${master.name} is not running`);
+    return assessment('stopped', 'C0', `the kubelet on ${master.name} is not running`);
   const node = valueOf(master.node);
   if (!node) return unknownBecause(`could not read Node ${master.name}`);
   // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
-  const isGood = clientFileFault(kubelet) === undefined && foreignSubject(seen) === undefined;
-  const since = isGood ? undefined : kubelet.unit.startedAt;
+  const hasValidCertificate = clientFileFault(kubelet) === undefined && foreignSubject(observed) === undefined;
+  const since = hasValidCertificate ? undefined : kubelet.unit.startedAt;
   const authenticates = isLeaseFresh(node.leaseRenewedAt, kubelet.nodeTime, since);
-  const foreign = foreignIdentity(seen, authenticates);
+  const foreign = foreignIdentity(observed, authenticates);
   if (foreign) return foreign;
-  if (!authenticates) return hostFault(seen) ?? lostFault(seen);
-  return latentFault(seen) ?? leftAdmin(seen) ?? hungFault(seen) ?? servingFault(seen);
+  if (!authenticates) return hostFault(observed) ?? authenticationFault(observed);
+  return latentFault(observed) ?? leftoverAdmin(observed) ?? hungFault(observed) ?? servingFault(observed);
 }
 
-function judged(standing: Standing, kind: KubeletClass, sentence: string): Judged {
+function assessment(standing: KubeletStatus, kind: KubeletClass, sentence: string): Assessment {
   return { standing, class: kind, sentence };
 }
 
 /** Includes a cluster-admin certificate in the kubeconfig: the kubelet would use it for every renewal. */
-function foreignIdentity(seen: Seen, authenticates: boolean): Judged | undefined {
-  const subject = foreignSubject(seen);
+function foreignIdentity(observed: ObservedKubelet, authenticates: boolean): Assessment | undefined {
+  const subject = foreignSubject(observed);
   if (subject === undefined) return undefined;
-  const sentence = `the kubelet on ${seen.master.name} has the wrong identity: ${subject}`;
-  return judged(authenticates ? 'latent' : 'lost', 'C7', sentence);
+  const sentence = `the kubelet on ${observed.master.name} has the wrong identity: ${subject}`;
+  return assessment(authenticates ? 'latent' : 'lost', 'C7', sentence);
 }
 
-function foreignSubject({ master, kubelet }: Seen): string | undefined {
+function foreignSubject({ master, kubelet }: ObservedKubelet): string | undefined {
   const { clientCertificate: certificate, kubeconfig } = kubelet;
   if (certificate.state === 'present' && !isOwnSubject(certificate, master.name))
     return `O=${certificate.organizations.join('+')}, CN=${certificate.commonName}`;
@@ -82,94 +82,94 @@ function foreignSubject({ master, kubelet }: Seen): string | undefined {
 }
 
 /** Left behind by a manual fix or an unfinished break-glass strategy. */
-function leftAdmin({ master, kubelet }: Seen): Judged | undefined {
+function leftoverAdmin({ master, kubelet }: ObservedKubelet): Assessment | undefined {
   const left = kubelet.adminCredentials.filter((path) => isRemovable(path));
   if (left.length === 0) return undefined;
   const sentence = `the kubelet on ${master.name} has the correct identity but also a leftover cluster-admin credential (${left.join(', ')})`;
-  return judged('latent', 'C7', sentence);
+  return assessment('latent', 'C7', sentence);
 }
 
 /**
  * The kubelet still works with the certificate in memory. It rereads the file at the next start or renewal, so it must
  * not be restarted.
  */
-function latentFault({ master, kubelet }: Seen): Judged | undefined {
+function latentFault({ master, kubelet }: ObservedKubelet): Assessment | undefined {
   const wrong = clientFileFault(kubelet);
   if (!wrong) return undefined;
   const sentence = `the kubelet on ${master.name} still works, but its client certificate on disk is ${wrong}`;
-  return judged('latent', isUnusableAsItStands(wrong) ? 'C6' : 'C3', sentence);
+  return assessment('latent', needsReplacement(wrong) ? 'C6' : 'C3', sentence);
 }
 
-function servingFault({ master, kubelet }: Seen): Judged {
+function servingFault({ master, kubelet }: ObservedKubelet): Assessment {
   const pods = valueOf(master.mirrorPods);
   const node = valueOf(master.node);
   const gaps = pods ? mirrorGaps(kubelet, pods) : ['its mirror pods could not be read'];
   const ready = node?.ready === 'True' ? [] : [`its Node is ${node?.ready ?? 'unknown'}`];
   const wrong = [...ready, ...gaps];
-  if (wrong.length === 0) return judged('healthy', 'C0', `the kubelet on ${master.name} is healthy`);
+  if (wrong.length === 0) return assessment('healthy', 'C0', `the kubelet on ${master.name} is healthy`);
   const sentence = `the kubelet on ${master.name} authenticates as its node, but ${wrong.join('; ')}`;
-  return judged('ailing', 'C0', sentence);
+  return assessment('ailing', 'C0', sentence);
 }
 
 /** The signer backdates certificates by five minutes, so a smaller clock skew cannot be the cause. */
 const clockToleranceMs = 5 * 60_000;
 
 /** C8: a new certificate would not fix these faults, and clock skew makes a valid one look expired. */
-function hostFault({ master, kubelet, observation }: Seen): Judged | undefined {
+function hostFault({ master, kubelet, observation }: ObservedKubelet): Assessment | undefined {
   const skew = Math.abs(Date.parse(kubelet.nodeTime) - Date.parse(observation.at));
   if (!(skew <= clockToleranceMs))
-    return judged(
+    return assessment(
       'ailing',
       'C8',
       `the clock on ${master.name} differs from the cpr worker's by more than five minutes`,
     );
   if (kubelet.disk.writable) return undefined;
-  return judged('ailing', 'C8', `/var/lib/kubelet on ${master.name} is not writable`);
+  return assessment('ailing', 'C8', `/var/lib/kubelet on ${master.name} is not writable`);
 }
 
 /** Also C8, but only as a last explanation: the log covers 15 minutes, so the fault may have cleared. */
-function pathFault({ master, kubelet }: Seen): Judged | undefined {
-  const why = whyCutOff(kubelet, kubelet.identity.accepted === 'yes');
+function networkFault({ master, kubelet }: ObservedKubelet): Assessment | undefined {
+  const why = apiUnreachableReason(kubelet, kubelet.identity.accepted === 'yes');
   if (why === undefined) return undefined;
   const sentence = `the kubelet on ${master.name} cannot reach the API server: ${why}`;
-  return { ...judged('ailing', 'C8', sentence), fault: 'cut-off' };
+  return { ...assessment('ailing', 'C8', sentence), fault: 'cut-off' };
 }
 
 /** A hung unit is still active, so only a probe detects this. */
-function hungFault({ master, kubelet }: Seen): Judged | undefined {
+function hungFault({ master, kubelet }: ObservedKubelet): Assessment | undefined {
   if (kubelet.healthz === 'silent') {
     const sentence = `the kubelet on ${master.name} is hung: it is running but does not respond on its health port`;
-    return { ...judged('ailing', 'C0', sentence), fault: 'hung' };
+    return { ...assessment('ailing', 'C0', sentence), fault: 'hung' };
   }
   if (kubelet.runtime !== 'silent') return undefined;
   const sentence = `the container runtime on ${master.name} is hung, so the kubelet cannot start or stop containers`;
-  return { ...judged('ailing', 'C0', sentence), fault: 'runtime-hung' };
+  return { ...assessment('ailing', 'C0', sentence), fault: 'runtime-hung' };
 }
 
-function lostFault(seen: Seen): Judged {
-  const { master, kubelet } = seen;
+function authenticationFault(observed: ObservedKubelet): Assessment {
+  const { master, kubelet } = observed;
   const wrong = clientFileFault(kubelet);
-  if (!wrong) return hungFault(seen) ?? pathFault(seen) ?? unexplained(master.name);
+  if (!wrong) return hungFault(observed) ?? networkFault(observed) ?? unexplained(master.name);
   const sentence = `the client certificate of the kubelet on ${master.name} is ${wrong}`;
-  if (isUnusableAsItStands(wrong)) return judged('lost', 'C6', sentence);
+  if (needsReplacement(wrong)) return assessment('lost', 'C6', sentence);
   // No new certificate is needed if a valid one is still on disk.
   const [reusable] = reusableFiles(kubelet, master.name);
   return reusable
-    ? judged('lost', 'C3', `${sentence}, but a valid one is in the same directory (${reusable.path})`)
-    : (requestFault(seen) ?? bootstrapFault(seen, sentence));
+    ? assessment('lost', 'C3', `${sentence}, but a valid one is in the same directory (${reusable.path})`)
+    : (csrFault(observed) ?? bootstrapFault(observed, sentence));
 }
 
 /** A certificate from an unknown CA can also cause this. Only the API server log shows that. */
-function unexplained(node: string): Judged {
+function unexplained(node: string): Assessment {
   const sentence = `the kubelet on ${node} is not renewing its Lease, although its client certificate has the correct subject and has not expired`;
-  return judged('ailing', 'C0', sentence);
+  return assessment('ailing', 'C0', sentence);
 }
 
 /** C1, C2: the running kubelet has submitted a CSR. */
-function requestFault(seen: Seen): Judged | undefined {
-  const own = ownRequests(seen);
-  const without = `the kubelet on ${seen.master.name} has no client certificate, and its CSR`;
-  const lost = (kind: KubeletClass, what: string) => judged('lost', kind, `${without} ${what}`);
+function csrFault(observed: ObservedKubelet): Assessment | undefined {
+  const own = kubeletCsrs(observed);
+  const without = `the kubelet on ${observed.master.name} has no client certificate, and its CSR`;
+  const lost = (kind: KubeletClass, what: string) => assessment('lost', kind, `${without} ${what}`);
   if (own.some((csr) => csr.state === 'Approved' && !csr.issued))
     return lost('C2', 'is approved but not issued');
   if (own.some((csr) => csr.state === 'Pending')) return lost('C1', 'is pending approval');
@@ -178,11 +178,11 @@ function requestFault(seen: Seen): Judged | undefined {
 }
 
 /** C4, C5: whether the kubelet can bootstrap a new certificate. `because` describes the fault in the old one. */
-function bootstrapFault(seen: Seen, because: string): Judged {
-  const { master, kubelet } = seen;
+function bootstrapFault(observed: ObservedKubelet, because: string): Assessment {
+  const { master, kubelet } = observed;
   const { file, accepted, tokenSubject } = kubelet.bootstrap;
   const lost = (kind: KubeletClass, what: string) =>
-    judged('lost', kind, `${because}, and its bootstrap credential ${what}`);
+    assessment('lost', kind, `${because}, and its bootstrap credential ${what}`);
   if (file.state === 'missing') return lost('C5', 'is missing');
   if (file.state === 'unreadable') return lost('C5', 'cannot be parsed');
   if (file.embeddedOrganizations?.includes(mastersGroup)) return lost('C5', 'is cluster-admin');
@@ -196,11 +196,11 @@ function bootstrapFault(seen: Seen, because: string): Judged {
     );
   }
   return (
-    pathFault(seen) ??
+    networkFault(observed) ??
     unknownBecause(`could not determine whether the bootstrap credential of ${master.name} is accepted`)
   );
 }
 
-function unknownBecause(sentence: string): Judged {
+function unknownBecause(sentence: string): Assessment {
   return { standing: 'unknown', sentence };
 }

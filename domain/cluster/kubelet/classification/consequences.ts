@@ -20,14 +20,14 @@ function installers({ name, operatorPods }: MasterObservation): Evidence[] {
 }
 
 function degraded({ name }: MasterObservation, { operators }: Observation['platform']): Evidence[] {
-  const facts = complaintsAbout(name, operators).map(
+  const facts = conditionsMentioning(name, operators).map(
     ({ kind, type, message }) => `operator ${kind} reports ${type}: ${message}`,
   );
   return evidenceFrom(operators.source, facts);
 }
 
 /** Only conditions that mention this node: an operator may be degraded for unrelated reasons. */
-export function complaintsAbout(node: string, operators: Observation['platform']['operators']) {
+export function conditionsMentioning(node: string, operators: Observation['platform']['operators']) {
   const known = valueOf(operators) ?? 'none';
   if (known === 'none') return [];
   return known.flatMap(({ kind, conditions }) =>

@@ -17,15 +17,15 @@ const reasons: [keyof ApiFaults, string][] = [
  * `nodeReachesApi`: the node just reached the API server with the kubelet's credential, so only the kubelet's own
  * connection can be at fault.
  */
-export function whyCutOff(
+export function apiUnreachableReason(
   { journal, apiFaults }: { journal: JournalCounts; apiFaults?: ApiFaults },
-  isOpen: boolean,
+  nodeReachesApi: boolean,
 ): string | undefined {
   if (!apiFaults) {
     if (journal.serverCertificateUntrusted > 0) return 'the server certificate is not trusted';
     return journal.apiUnreachable > 0 ? 'the kubelet log shows no cause' : undefined;
   }
-  if (isOpen)
+  if (nodeReachesApi)
     return apiFaults.deadConnection + apiFaults.timedOut > 0
       ? 'the node can, so the kubelet is stuck on a dead connection'
       : undefined;

@@ -1,15 +1,15 @@
 import type { MasterObservation } from '../../observation.ts';
 import { valueOf } from '../../reading.ts';
 import type { Classification } from './classes.ts';
-import { whyCutOff } from './cut-off.ts';
+import { apiUnreachableReason } from './cut-off.ts';
 
-type Judged = Pick<Classification, 'standing' | 'fault' | 'sentence'>;
+type Assessment = Pick<Classification, 'standing' | 'fault' | 'sentence'>;
 
 /**
  * Classifies a kubelet from a must-gather: its Node and, if collected, its log. The log includes past errors, so it is
  * only used to explain a Node that is not Ready.
  */
-export function judgeFromFiles({ name, node, kubeletLog }: MasterObservation): Judged {
+export function classifyFromMustGather({ name, node, kubeletLog }: MasterObservation): Assessment {
   const ready = valueOf(node)?.ready;
   if (ready === undefined || ready === 'True')
     return { standing: 'unknown', sentence: `the kubelet on ${name} was not inspected` };
@@ -18,22 +18,22 @@ export function judgeFromFiles({ name, node, kubeletLog }: MasterObservation): J
     const sentence = `the API server does not accept the credential of the kubelet on ${name}`;
     return { standing: 'lost', sentence };
   }
-  const why = log && whyCutOff(log, false);
+  const why = log && apiUnreachableReason(log, false);
   if (why !== undefined) {
     const sentence = `the kubelet on ${name} cannot reach the API server: ${why}`;
     return { standing: 'ailing', fault: 'cut-off', sentence };
   }
-  const said = ready === 'Unknown' ? 'stopped posting node status' : 'reports that its Node is not Ready';
-  return { standing: 'ailing', sentence: `the kubelet on ${name} ${said}` };
+  const symptom = ready === 'Unknown' ? 'stopped posting node status' : 'reports that its Node is not Ready';
+  return { standing: 'ailing', sentence: `the kubelet on ${name} ${symptom}` };
 }
 
 /**
  * The nodes that an operator reports as not Ready, with the kubelet's reason. Parses messages such as
  * `node "a" not ready since 2023-11-03 16:28:43 +0000 UTC because KubeletNotReady (no CNI configuration file …)`.
  */
-export function notReadyBy(message: string): { node: string; because: string }[] {
-  const told = message.matchAll(
+export function parseNotReadyNodes(message: string): { node: string; because: string }[] {
+  const matches = message.matchAll(
     /node "([^"]+)" not ready since .*? because \w+ \((.*?)(?:\)(?=, node "|$)|$)/gs,
   );
-  return [...told].map(([, node = '', because = '']) => ({ node, because: because.trim() }));
+  return [...matches].map(([, node = '', because = '']) => ({ node, because: because.trim() }));
 }

@@ -8,8 +8,8 @@ import {
   type FindAddresses,
   findAddressesInCluster,
 } from '../../../../activities/connections/node/find-addresses.ts';
-import type { NodeLane, NodeScriptCall } from '../../../../activities/connections/node/lane.ts';
-import { createNodeLane } from '../../../../activities/connections/node/node-lane.ts';
+import type { NodeTransport, NodeScriptCall } from '../../../../activities/connections/node/lane.ts';
+import { createSshTransport } from '../../../../activities/connections/node/node-lane.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeApi, refused } from '../../support/fakes/api.ts';
 import { clusterWith } from '../../support/fakes/node.ts';
@@ -25,7 +25,7 @@ const call: NodeScriptCall = {
 };
 
 interface Network {
-  lane: NodeLane;
+  transport: NodeTransport;
   /** Every address that was dialled, in order. */
   dialled: () => string[];
   /** What the machine at this address does from now on, as shell text. */
@@ -54,7 +54,7 @@ exit 255
     rmSync(directory, { recursive: true });
   });
   let asked = 0;
-  const lane = createNodeLane(clusterWith('master-1'), {
+  const transport = createSshTransport(clusterWith('master-1'), {
     ssh: file('ssh'),
     sockets,
     moved: new Map(),
@@ -64,7 +64,7 @@ exit 255
     },
   });
   return {
-    lane,
+    transport,
     dialled: () => readFileSync(file('dialled'), 'utf8').trim().split('\n'),
     at: (address, shell) => writeFileSync(file(address), `${shell}\n`),
     asked: () => asked,
@@ -78,76 +78,76 @@ const stranger = `begin; echo "@@cpr-result run-1 restart-kubelet $nonce precond
 
 describe('a master that has moved', { concurrency: 4 }, () => {
   it('is reached at the address in the cluster when the inventory’s does not answer', async (t) => {
-    const { lane, at, dialled } = network(t);
+    const { transport, at, dialled } = network(t);
     at(NEW, works);
-    await lane.run(call);
+    await transport.run(call);
     assert.deepEqual(dialled(), [OLD, NEW]);
   });
 
   it('is found even if another machine now has its old address', async (t) => {
-    const { lane, at, dialled } = network(t);
+    const { transport, at, dialled } = network(t);
     at(OLD, 'echo "Host key verification failed." >&2; exit 255');
     at(NEW, works);
-    await lane.run(call);
+    await transport.run(call);
     assert.deepEqual(dialled(), [OLD, NEW]);
   });
 
   it('is reached there at once the next time, and found again after it has moved back', async (t) => {
-    const { lane, at, dialled, asked } = network(t);
+    const { transport, at, dialled, asked } = network(t);
     at(NEW, works);
-    await lane.run(call);
-    await lane.run(call);
+    await transport.run(call);
+    await transport.run(call);
     assert.deepEqual(dialled(), [OLD, NEW, NEW]);
     assert.equal(asked(), 1, 'the cluster is asked only when it has to be');
     at(NEW, 'exit 255');
     at(OLD, works);
-    await lane.run(call);
-    await lane.run(call);
+    await transport.run(call);
+    await transport.run(call);
     assert.deepEqual(dialled(), [OLD, NEW, NEW, NEW, OLD, OLD]);
     assert.equal(asked(), 1);
   });
 
   it('is not mistaken for another machine that answers at its address', async (t) => {
-    const { lane, at, dialled } = network(t);
+    const { transport, at, dialled } = network(t);
     at(OLD, stranger);
     at(NEW, works);
-    await lane.run(call);
+    await transport.run(call);
     at(NEW, stranger);
-    await assert.rejects(lane.run(call), fails('PreconditionFailed', /calls itself 'master-2'/));
+    await assert.rejects(transport.run(call), fails('PreconditionFailed', /calls itself 'master-2'/));
     at(NEW, works);
-    await lane.run(call);
+    await transport.run(call);
     assert.deepEqual(dialled(), [OLD, NEW, NEW, OLD, OLD, NEW]);
   });
 
   it('is not tried elsewhere once a script has begun', async (t) => {
-    const { lane, at, dialled } = network(t);
+    const { transport, at, dialled } = network(t);
     at(OLD, 'begin; exit 255');
     at(NEW, works);
-    await assert.rejects(lane.run(call), /connection lost/);
+    await assert.rejects(transport.run(call), /connection lost/);
     assert.deepEqual(dialled(), [OLD]);
   });
 
   it('is not tried elsewhere when the right machine has refused', async (t) => {
-    const { lane, at, dialled } = network(t);
+    const { transport, at, dialled } = network(t);
     at(OLD, 'echo "sudo: a password is required" >&2; exit 1');
     at(NEW, works);
-    await assert.rejects(lane.run(call), /password is required/);
+    await assert.rejects(transport.run(call), /password is required/);
     assert.deepEqual(dialled(), [OLD]);
   });
 
   it('is unreachable when it answers nowhere, with the error of each address', async (t) => {
-    const { lane, at, dialled } = network(t);
+    const { transport, at, dialled } = network(t);
     at(NEW, 'echo "Host key verification failed." >&2; exit 255');
     await assert.rejects(
-      lane.run(call),
+      transport.run(call),
       fails('NodeUnreachable', /10\.0\.0\.12 port 22: No route to host; at 10\.0\.0\.22: Host key/),
     );
     assert.deepEqual(dialled(), [OLD, NEW]);
   });
 
   it('is unreachable when the cluster has no other address', async (t) => {
-    const { lane, dialled } = network(t, () => Promise.resolve([]));
-    await assert.rejects(lane.run(call), fails('NodeUnreachable'));
+    const { transport, dialled } = network(t, () => Promise.resolve([]));
+    await assert.rejects(transport.run(call), fails('NodeUnreachable'));
     assert.deepEqual(dialled(), [OLD]);
   });
 });

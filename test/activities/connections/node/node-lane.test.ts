@@ -15,12 +15,12 @@ const values = (...pairs: string[]) =>
 
 describe('the ssh lane', { concurrency: 4 }, () => {
   it('returns what the script has sent, and ignores all other output', async (t) => {
-    const lane = laneBy(
+    const transport = laneBy(
       t,
       'master-1',
       [nonce, 'echo Welcome to RHCOS', begin, result(`ok ${values('a=x\ny')}`), 'echo bye'].join('\n'),
     );
-    assert.deepEqual({ ...(await lane.run(call)) }, { a: 'x\ny' });
+    assert.deepEqual({ ...(await transport.run(call)) }, { a: 'x\ny' });
   });
 
   const failures: { name: string; ssh: string[]; type: ActivityErrorType; says: RegExp }[] = [
@@ -93,36 +93,36 @@ describe('the ssh lane', { concurrency: 4 }, () => {
   ];
   for (const { name, ssh, type, says } of failures) {
     it(name, async (t) => {
-      const lane = laneBy(t, 'master-1', ssh.join('\n'));
-      await assert.rejects(lane.run(call), fails(type, says));
+      const transport = laneBy(t, 'master-1', ssh.join('\n'));
+      await assert.rejects(transport.run(call), fails(type, says));
     });
   }
 
   it('ends a call that hangs before the script begins: unreachable', async (t) => {
-    const lane = laneBy(t, 'master-1', 'exec sleep 60');
-    await assert.rejects(lane.run({ ...call, timeoutMs: 200 }), fails('NodeUnreachable'));
+    const transport = laneBy(t, 'master-1', 'exec sleep 60');
+    await assert.rejects(transport.run({ ...call, timeoutMs: 200 }), fails('NodeUnreachable'));
   });
 
   it('ends a script that hangs, with ssh’s child processes: unknown', async (t) => {
-    const lane = laneBy(t, 'master-1', [nonce, begin, 'sleep 60 & wait'].join('\n'));
-    await assert.rejects(lane.run({ ...call, timeoutMs: 700 }), fails('OutcomeUnknown'));
+    const transport = laneBy(t, 'master-1', [nonce, begin, 'sleep 60 & wait'].join('\n'));
+    await assert.rejects(transport.run({ ...call, timeoutMs: 700 }), fails('OutcomeUnknown'));
   });
 
   it('ends a script that never stops printing', async (t) => {
-    const lane = laneBy(t, 'master-1', [nonce, begin, 'exec yes'].join('\n'));
-    await assert.rejects(lane.run(call), /more than \d+ bytes/);
+    const transport = laneBy(t, 'master-1', [nonce, begin, 'exec yes'].join('\n'));
+    await assert.rejects(transport.run(call), /more than \d+ bytes/);
   });
 
   it('ends at once when it is aborted', async (t) => {
-    const lane = laneBy(t, 'master-1', 'exec sleep 60');
+    const transport = laneBy(t, 'master-1', 'exec sleep 60');
     const abort = new AbortController();
-    const running = lane.run({ ...call, signal: abort.signal });
+    const running = transport.run({ ...call, signal: abort.signal });
     setImmediate(() => abort.abort(new Error('cancelled')));
     await assert.rejects(running, /cancelled/);
   });
 
   it('dials the address of the inventory under the name of the node, with host keys checked', async (t) => {
-    const lane = laneBy(
+    const transport = laneBy(
       t,
       'master-1',
       [
@@ -131,7 +131,7 @@ describe('the ssh lane', { concurrency: 4 }, () => {
         `${result('ok')}" "$( (printf args=; printf '%s\\n' "$@"; printf '\\0') | base64 -w0)`,
       ].join('\n'),
     );
-    const said = ((await lane.run(call))['args'] ?? '').trim().split('\n');
+    const said = ((await transport.run(call))['args'] ?? '').trim().split('\n');
     for (const option of [
       'BatchMode=yes',
       'StrictHostKeyChecking=yes',
@@ -145,7 +145,7 @@ describe('the ssh lane', { concurrency: 4 }, () => {
   });
 
   it('sends a secret on standard input only', async (t) => {
-    const lane = laneBy(
+    const transport = laneBy(
       t,
       'master-1',
       [
@@ -154,7 +154,7 @@ describe('the ssh lane', { concurrency: 4 }, () => {
         `${result('ok')}" "$( (printf args=; printf '%s\\n' "$@"; tr '\\0' '\\n' </proc/self/environ; printf '\\0') | base64 -w0)`,
       ].join('\n'),
     );
-    const { args = '' } = await lane.run({ ...call, input: 'the-secret' });
+    const { args = '' } = await transport.run({ ...call, input: 'the-secret' });
     assert.doesNotMatch(args, /the-secret|dGhlLXNlY3JldA/);
   });
 
@@ -169,15 +169,15 @@ describe('the ssh lane', { concurrency: 4 }, () => {
 
   it('sends only scripts with the approved hash', async (t) => {
     const talk = [nonce, begin, result(`ok ${values('a=x')}`)].join('\n');
-    const lane = laneBy(t, 'master-1', talk);
-    await approvedOnly(lane, scriptHashes()).run(call);
+    const transport = laneBy(t, 'master-1', talk);
+    await approvedOnly(transport, scriptHashes()).run(call);
     for (const approved of [{}, { ...scriptHashes(), 'back-up-kubelet.sh': 'f'.repeat(64) }]) {
       await assert.rejects(
-        approvedOnly(lane, approved).run(call),
+        approvedOnly(transport, approved).run(call),
         fails('PreconditionFailed', /does not have the back-up-kubelet.sh that was approved/),
       );
     }
-    await approvedOnly(lane, undefined).run(call);
+    await approvedOnly(transport, undefined).run(call);
   });
 
   it('knows only the masters of the inventory', async (t) => {

@@ -13,7 +13,7 @@ async function part(output: Buffer, size: number, most = 1_000_000) {
   const body: Buffer[] = [];
   const parts = createStreamParts(marker, most, async (bytes) => void body.push(Buffer.from(bytes)));
   for (let at = 0; at < output.length; at += size) await parts.take(output.subarray(at, at + size));
-  return { body: Buffer.concat(body), text: parts.text(), whole: parts.isWhole() };
+  return { body: Buffer.concat(body), text: parts.text(), whole: parts.isComplete() };
 }
 
 describe('the parts of a streamed answer', () => {
@@ -71,13 +71,13 @@ const fullDisk = async () => Promise.reject(new Error('the disk is full'));
 
 describe('a lane that streams', () => {
   it('passes on every byte, one piece after the other', async (t) => {
-    const lane = says(
+    const transport = says(
       t,
       `say begin; say stream ' 500000'; head -c 500000 /dev/zero; echo; say result ' ok '`,
     );
     let came = 0;
     let busy = 0;
-    await lane.stream(
+    await transport.stream(
       call(async (bytes) => {
         assert.equal(++busy, 1, 'the piece before is done with');
         await new Promise((resolve) => setTimeout(resolve, 1));
@@ -89,18 +89,18 @@ describe('a lane that streams', () => {
   });
 
   it('fails when only half of the file has come', async (t) => {
-    const lane = says(t, `say begin; say stream ' 500'; head -c 100 /dev/zero; exit 0`);
-    await assert.rejects(lane.stream(call(async () => {})), fails('OutcomeUnknown'));
+    const transport = says(t, `say begin; say stream ' 500'; head -c 100 /dev/zero; exit 0`);
+    await assert.rejects(transport.stream(call(async () => {})), fails('OutcomeUnknown'));
   });
 
   it('ends the script when what it sends cannot be taken', async (t) => {
-    const lane = says(t, `say begin; say stream ' 500'; head -c 500 /dev/zero; exec sleep 600`);
-    await assert.rejects(lane.stream(call(fullDisk)), /the disk is full/);
+    const transport = says(t, `say begin; say stream ' 500'; head -c 500 /dev/zero; exec sleep 600`);
+    await assert.rejects(transport.stream(call(fullDisk)), /the disk is full/);
   });
 
   it('passes on the script’s refusal', async (t) => {
     const refusal = Buffer.from('error=there is none\0').toString('base64');
-    const lane = says(t, `say begin; say result ' precondition ${refusal}'`);
-    await assert.rejects(lane.stream(call(async () => {})), fails('PreconditionFailed'));
+    const transport = says(t, `say begin; say result ' precondition ${refusal}'`);
+    await assert.rejects(transport.stream(call(async () => {})), fails('PreconditionFailed'));
   });
 });

@@ -10,14 +10,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createBudget } from '../../../../activities/connections/api/budget.ts';
 import { connectTo } from '../../../../activities/connections/api/cluster-api.ts';
 import { createControlSockets } from '../../../../activities/connections/node/control-sockets.ts';
-import type { NodeLane } from '../../../../activities/connections/node/lane.ts';
-import { createNodeLane } from '../../../../activities/connections/node/node-lane.ts';
+import type { NodeTransport } from '../../../../activities/connections/node/lane.ts';
+import { createSshTransport } from '../../../../activities/connections/node/node-lane.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeApi } from '../../support/fakes/api.ts';
 import { clusterWith } from '../../support/fakes/node.ts';
 
 interface StubSsh {
-  lane: NodeLane;
+  transport: NodeTransport;
   command: string;
   /** A file in a directory of this test, for what the stub writes. */
   file: (name: string) => string;
@@ -34,7 +34,7 @@ function stubSsh(t: TestContext, shell: (file: StubSsh['file']) => string): Stub
     sockets.remove();
     rmSync(directory, { recursive: true });
   });
-  return { lane: createNodeLane(clusterWith('master-1'), { ssh: command, sockets }), command, file };
+  return { transport: createSshTransport(clusterWith('master-1'), { ssh: command, sockets }), command, file };
 }
 
 const never = new AbortController().signal;
@@ -45,8 +45,8 @@ const toPort = (server: string) =>
 
 describe('a connection through ssh', { concurrency: 4 }, () => {
   it('uses the same ssh options as a script, and leaves no shared connection behind', async (t) => {
-    const { lane, file } = stubSsh(t, (at) => `printf '%s\\n' "$@" > '${at('arguments')}'; exec cat`);
-    const stream = lane.dial!('master-1', 6443);
+    const { transport, file } = stubSsh(t, (at) => `printf '%s\\n' "$@" > '${at('arguments')}'; exec cat`);
+    const stream = transport.dial!('master-1', 6443);
     stream.end('hello');
     assert.equal(await text(stream), 'hello', 'what goes in and out passes through unchanged');
     const given = readFileSync(file('arguments'), 'utf8').trim().split('\n');
@@ -64,15 +64,15 @@ describe('a connection through ssh', { concurrency: 4 }, () => {
   });
 
   it('reports ssh’s own error when it fails', async (t) => {
-    const { lane } = stubSsh(t, () => 'echo "Host key verification failed." >&2; exit 255');
-    const stream = lane.dial!('master-1', 6443);
+    const { transport } = stubSsh(t, () => 'echo "Host key verification failed." >&2; exit 255');
+    const stream = transport.dial!('master-1', 6443);
     const [error] = (await once(stream, 'error')) as [Error];
     assert.equal(error.message, 'master-1: Host key verification failed.');
   });
 
   it('ends ssh and everything that ssh has started when it is closed', async (t) => {
-    const { lane, file } = stubSsh(t, (at) => `sleep 1000 & echo $! > '${at('child')}'; wait`);
-    const stream = lane.dial!('master-1', 6443);
+    const { transport, file } = stubSsh(t, (at) => `sleep 1000 & echo $! > '${at('child')}'; wait`);
+    const stream = transport.dial!('master-1', 6443);
     await until(() => existsSync(file('child')) && readFileSync(file('child'), 'utf8').endsWith('\n'));
     stream.destroy();
     await until(() => !isAlive(pidIn(file('pid'))) && !isAlive(pidIn(file('child'))));
@@ -92,9 +92,9 @@ describe('a connection through ssh', { concurrency: 4 }, () => {
   it('carries TLS to the API server of that master, where the endpoint does not answer', async (t) => {
     const master = await fakeApi(t, ({ path }) => ({ body: { path } }));
     const endpoint = await fakeApi(t, () => 'cut');
-    const { lane } = stubSsh(t, () => toPort(master.server));
+    const { transport } = stubSsh(t, () => toPort(master.server));
     const cluster = clusterWith('master-1', endpoint.kubeconfig);
-    const api = await connectTo(cluster, lane, { budget: createBudget(), signal: never });
+    const api = await connectTo(cluster, transport, { budget: createBudget(), signal: never });
     assert.deepEqual(await Promise.all(['/a', '/b'].map((path) => api.get(path))), [
       { path: '/a' },
       { path: '/b' },
@@ -103,7 +103,7 @@ describe('a connection through ssh', { concurrency: 4 }, () => {
     api.close();
 
     const soFar = endpoint.calls.length;
-    const next = await connectTo(cluster, lane, { budget: createBudget(), signal: never });
+    const next = await connectTo(cluster, transport, { budget: createBudget(), signal: never });
     t.after(() => next.close());
     assert.deepEqual(await next.get('/c'), { path: '/c' });
     assert.equal(endpoint.calls.length, soFar, 'the next activity begins with the way that was found');

@@ -4,8 +4,8 @@ import { createBudget } from '../../../../activities/connections/api/budget.ts';
 import { connectKubernetes } from '../../../../activities/connections/api/kubernetes.ts';
 import {
   listClusterOperators,
-  listPoolsBriefly,
-  readClusterVersionBriefly,
+  listPoolsAsTable,
+  readClusterVersionAsTable,
 } from '../../../../activities/connections/objects/platform-reads.ts';
 import { listNodes } from '../../../../activities/connections/objects/reads.ts';
 import { type FakeAnswer, fakeApi, type FakeCall, refused } from '../../support/fakes/api.ts';
@@ -119,8 +119,8 @@ describe('what a row shows', { concurrency: 4 }, () => {
         ? table('Name Version Available Progressing', ['version', '4.16.21', 'True', 'True'])
         : table('Name Updated Updating Degraded', ['master', 'True', 'False', 'False']);
     });
-    assert.equal((await listPoolsBriefly(api))[0]?.status?.conditions?.[0]?.status, 'False');
+    assert.equal((await listPoolsAsTable(api))[0]?.status?.conditions?.[0]?.status, 'False');
     assert.equal(calls.length, 1);
-    assert.equal((await readClusterVersionBriefly(api)).status?.history?.[0]?.state, 'Partial');
+    assert.equal((await readClusterVersionAsTable(api)).status?.history?.[0]?.state, 'Partial');
   });
 });

@@ -4,8 +4,8 @@ import type { Duplex } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';
-import { approvedOnly, type NodeLane } from '../../../../activities/connections/node/lane.ts';
-import { createPodLane } from '../../../../activities/connections/pod/pod-lane.ts';
+import { approvedOnly, type NodeTransport } from '../../../../activities/connections/node/lane.ts';
+import { createPodTransport } from '../../../../activities/connections/pod/pod-lane.ts';
 import type { ActivityErrorType } from '../../../../domain/run/error-types.ts';
 import { fails } from '../../support/failures.ts';
 import { type FakeAnswer, fakeApi, type FakeApi, type FakeCall, refused } from '../../support/fakes/api.ts';
@@ -45,7 +45,7 @@ const sends = (bytes: number) =>
   ].join('\n');
 
 interface Kubelet {
-  lane: NodeLane;
+  transport: NodeTransport;
   api: FakeApi;
   /** Names of the pods that there are. */
   there: () => string[];
@@ -91,7 +91,7 @@ async function kubelet(
   // No other test has this address: pods are shared by all lanes to one master.
   const connection = { ...clusterWith('master-1', api.kubeconfig), nodeAccess: 'pod' as const };
   return {
-    lane: createPodLane(connection, 50),
+    transport: createPodTransport(connection, 50),
     api,
     connection,
     there: () => [...there.keys()],
@@ -122,27 +122,27 @@ async function until(holds: () => boolean): Promise<void> {
 describe('the pod lane', { concurrency: 4 }, () => {
   it('returns what the script has sent, and removes the pod afterwards', async (t) => {
     const said = [nonce, 'echo hello', begin, result(`ok ${base64('a=x\0')}`)].join('\n');
-    const { lane, there } = await kubelet(t, said);
-    assert.deepEqual({ ...(await lane.run(call)) }, { a: 'x' });
+    const { transport, there } = await kubelet(t, said);
+    assert.deepEqual({ ...(await transport.run(call)) }, { a: 'x' });
     await until(() => there().length === 0);
   });
 
   it('runs the real script, to its end, on input that never ends', async (t) => {
     const node = fakeNode(t);
     node.write('var/lib/kubelet/pki/kubelet-client-current.pem', 'not a certificate');
-    const { lane } = await kubelet(
+    const { transport } = await kubelet(
       t,
       `export CPR_ROOT='${node.root}' CPR_BIN='${node.root}/bin'; exec /bin/bash -s`,
     );
-    const values = await lane.run(call);
+    const values = await transport.run(call);
     assert.match(values['path'] ?? Object.values(values).join(), /kubelet-recovery\/run-1/);
     assert.match(node.read('var/lib/kubelet-recovery/run-1/manifest.sha256'), /kubeconfig/);
   });
 
   it('binds the pod to that master, with an image of the cluster pinned by its digest, and nothing secret in it', async (t) => {
-    const { lane, made } = await kubelet(t, [nonce, begin, result('ok')].join('\n'));
-    await lane.run(call);
-    // What the lane has sent, in the fields that are looked at here.
+    const { transport, made } = await kubelet(t, [nonce, begin, result('ok')].join('\n'));
+    await transport.run(call);
+    // What the transport has sent, in the fields that are looked at here.
     const [pod] = made() as unknown as {
       spec: Record<string, unknown> & { containers: Record<string, unknown>[] };
     }[];
@@ -157,25 +157,25 @@ describe('the pod lane', { concurrency: 4 }, () => {
   it('uses the image of the inventory if there is one', async (t) => {
     const { connection, made } = await kubelet(t, [nonce, begin, result('ok')].join('\n'));
     const own = `registry.example/tools@${digest}`;
-    await createPodLane({ ...connection, nodePod: { image: own } }, 50).run(call);
+    await createPodTransport({ ...connection, nodePod: { image: own } }, 50).run(call);
     assert.match(JSON.stringify(made()), new RegExp(own));
   });
 
   it('uses one pod for several scripts at once', async (t) => {
-    const { lane, made } = await kubelet(t, [nonce, begin, result('ok')].join('\n'));
-    await Promise.all([lane.run(call), lane.run(call), lane.run(call)]);
+    const { transport, made } = await kubelet(t, [nonce, begin, result('ok')].join('\n'));
+    await Promise.all([transport.run(call), transport.run(call), transport.run(call)]);
     assert.equal(made().length, 1);
   });
 
   it('refuses an image without a digest', async (t) => {
-    const { lane, made } = await kubelet(t, 'exit 1', { change: onlyTags });
-    await assert.rejects(lane.run(call), fails('PreconditionFailed'));
+    const { transport, made } = await kubelet(t, 'exit 1', { change: onlyTags });
+    await assert.rejects(transport.run(call), fails('PreconditionFailed'));
     assert.deepEqual(made(), []);
   });
 
   it('leaves no pod behind when the answer to its creation was lost', async (t) => {
-    const { lane, there, made } = await kubelet(t, 'exit 1', { losesPost: true });
-    await assert.rejects(lane.run(call), fails('ApiUnreachable'));
+    const { transport, there, made } = await kubelet(t, 'exit 1', { losesPost: true });
+    await assert.rejects(transport.run(call), fails('ApiUnreachable'));
     assert.equal(made().length, 1);
     await until(() => there().length === 0);
   });
@@ -192,8 +192,8 @@ describe('the pod lane', { concurrency: 4 }, () => {
     for (const [look, signal] of looks) {
       const change = (asked: FakeCall) =>
         asked.method === 'GET' && asked.path.startsWith(`${pods}/`) ? look(asked) : undefined;
-      const { lane, there, made } = await kubelet(t, 'exit 1', { change });
-      await assert.rejects(lane.run({ ...call, ...(signal && { signal }) }));
+      const { transport, there, made } = await kubelet(t, 'exit 1', { change });
+      await assert.rejects(transport.run({ ...call, ...(signal && { signal }) }));
       assert.equal(made().length, 1);
       await until(() => there().length === 0);
     }
@@ -201,8 +201,8 @@ describe('the pod lane', { concurrency: 4 }, () => {
 
   it('removes what killed workers have left on this master, and leaves alone what may be in use', async (t) => {
     const left = [podOf('ended', 'Failed', 20), podOf('stuck', 'Running', 30), podOf('in-use', 'Running', 5)];
-    const { lane, there, api } = await kubelet(t, [nonce, begin, result('ok')].join('\n'), { left });
-    await lane.run(call);
+    const { transport, there, api } = await kubelet(t, [nonce, begin, result('ok')].join('\n'), { left });
+    await transport.run(call);
     await until(() => there().length === 1);
     assert.deepEqual(there(), ['in-use']);
     const selector = api.calls
@@ -245,49 +245,49 @@ describe('the pod lane', { concurrency: 4 }, () => {
   ];
   for (const [what, upgrade, type, says] of failures) {
     it(what, async (t) => {
-      const { lane, there } = await kubelet(t, upgrade);
-      await assert.rejects(lane.run(call), fails(type, says));
+      const { transport, there } = await kubelet(t, upgrade);
+      await assert.rejects(transport.run(call), fails(type, says));
       await until(() => there().length === 0);
     });
   }
 
   it('a connection that is lost during a script is unreachable, and no pod stays', async (t) => {
-    const { lane, there } = await kubelet(t, (request, socket) => {
+    const { transport, there } = await kubelet(t, (request, socket) => {
       execInShell([nonce, begin, 'sleep 60'].join('\n'))(request, socket);
       setTimeout(() => socket.destroy(), 300);
     });
-    await assert.rejects(lane.run(call), fails('NodeUnreachable'));
+    await assert.rejects(transport.run(call), fails('NodeUnreachable'));
     await until(() => there().length === 0);
   });
 
   it('a script that hangs is ended: unknown', async (t) => {
-    const { lane } = await kubelet(t, [nonce, begin, 'exec sleep 60'].join('\n'));
+    const { transport } = await kubelet(t, [nonce, begin, 'exec sleep 60'].join('\n'));
     // Long enough for a busy machine to have come to the script: before that it is a pod that was not reached.
-    await assert.rejects(lane.run({ ...call, timeoutMs: 4_000 }), fails('OutcomeUnknown'));
+    await assert.rejects(transport.run({ ...call, timeoutMs: 4_000 }), fails('OutcomeUnknown'));
   });
 
   it('names the missing right to create pods', async (t) => {
-    const { lane } = await kubelet(t, 'exit 0', { change: noPods });
-    await assert.rejects(lane.run(call), fails('ApiForbidden'));
+    const { transport } = await kubelet(t, 'exit 0', { change: noPods });
+    await assert.rejects(transport.run(call), fails('ApiForbidden'));
   });
 
   it('sends only the approved script', async (t) => {
-    const { lane, made } = await kubelet(t, 'exit 0');
-    const strict = approvedOnly(lane, { 'back-up-kubelet.sh': '00'.repeat(32) });
+    const { transport, made } = await kubelet(t, 'exit 0');
+    const strict = approvedOnly(transport, { 'back-up-kubelet.sh': '00'.repeat(32) });
     await assert.rejects(strict.run(call), fails('PreconditionFailed'));
     assert.deepEqual(made(), []);
   });
 
   it('passes a file on piece by piece, and fails unless it is complete', async (t) => {
-    const { lane } = await kubelet(t, sends(300_000));
+    const { transport } = await kubelet(t, sends(300_000));
     let came = 0;
     const body = async (bytes: Buffer) => {
       await sleep(1);
       came += bytes.length;
     };
-    await lane.stream({ ...call, maxBytes: 1_000_000, body });
+    await transport.stream({ ...call, maxBytes: 1_000_000, body });
     assert.equal(came, 300_000);
     const short = await kubelet(t, sends(400_000));
-    await assert.rejects(short.lane.stream({ ...call, maxBytes: 1_000_000, body }));
+    await assert.rejects(short.transport.stream({ ...call, maxBytes: 1_000_000, body }));
   });
 });

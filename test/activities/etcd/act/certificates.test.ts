@@ -5,7 +5,7 @@ import { SubjectAlternativeNameExtension } from '@peculiar/x509';
 import { renewCertificates } from '../../../../activities/etcd/act/certificates.ts';
 import { forceRedeployment } from '../../../../activities/etcd/act/redeploy.ts';
 import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
-import type { CertificateCure } from '../../../../domain/etcd-recovery/plan/strategy.ts';
+import type { CertificateRenewal } from '../../../../domain/etcd-recovery/plan/strategy.ts';
 import { certificate } from '../../support/certificates.ts';
 import { fails } from '../../support/failures.ts';
 import { pins as pinsWith } from '../../support/fakes/masters.ts';
@@ -28,7 +28,7 @@ async function pemFor(address: string): Promise<string> {
   return Buffer.from(pem).toString('base64');
 }
 
-function pins(cure: CertificateCure['cure'], secrets = certificateSecrets(node)) {
+function pins(cure: CertificateRenewal['cure'], secrets = certificateSecrets(node)) {
   return pinsWith({ certificates: { cure, secrets } });
 }
 
@@ -42,7 +42,7 @@ async function stage(t: TestContext, ages: { secrets?: Age[]; inAll?: Age } = {}
     [`${name}.key`, 'a2V5'],
   ]);
   api.put(all, { data: { ...Object.fromEntries(entries), 'etcd-peer-master-0.key': 'b3RoZXI=' } });
-  return { api, reach: { cluster: api.connection, lane: noLane(), signal: new AbortController().signal } };
+  return { api, reach: { cluster: api.connection, transport: noLane(), signal: new AbortController().signal } };
 }
 
 describe('taking one key out of etcd-all-certs', { concurrency: 4 }, () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import type { NodeLane } from '../../../../activities/connections/node/lane.ts';
+import type { NodeTransport } from '../../../../activities/connections/node/lane.ts';
 import { removeMember, updateMember } from '../../../../activities/etcd/act/change-member.ts';
 import { quarantineEtcd, restoreEtcd } from '../../../../activities/etcd/act/quarantine.ts';
 import { failure } from '../../../../activities/failure.ts';
@@ -29,11 +29,11 @@ function removals(masters: FakeMasters): string[] {
 }
 
 /** The script runs, and what it says never arrives. */
-function losingReplies(lane: NodeLane): NodeLane {
+function losingReplies(transport: NodeTransport): NodeTransport {
   return {
-    ...lane,
+    ...transport,
     async run(call) {
-      const said = await lane.run(call);
+      const said = await transport.run(call);
       if (call.script === 'change-member.sh') throw failure('NodeUnreachable', 'connection lost');
       return said;
     },
@@ -45,7 +45,7 @@ const ids = (masters: FakeMasters) => masters.members().map((line) => line.split
 describe('removing a member', { concurrency }, () => {
   it('removes exactly the approved one by its id, and waits until no survivor lists it', async (t) => {
     const masters = fakeMasters(t);
-    const { changed } = await removeMember(masters.lane, pins(), signal);
+    const { changed } = await removeMember(masters.transport, pins(), signal);
     assert.equal(changed, true);
     assert.deepEqual(ids(masters), [memberIds['master-0'], memberIds['master-1']]);
     assert.match(removals(masters).join(), new RegExp(`member remove ${broken}$`));
@@ -53,8 +53,8 @@ describe('removing a member', { concurrency }, () => {
 
   it('changes nothing the second time', async (t) => {
     const masters = fakeMasters(t);
-    await removeMember(masters.lane, pins(), signal);
-    assert.equal((await removeMember(masters.lane, pins(), signal)).changed, false);
+    await removeMember(masters.transport, pins(), signal);
+    assert.equal((await removeMember(masters.transport, pins(), signal)).changed, false);
     assert.equal(removals(masters).length, 1);
   });
 
@@ -62,7 +62,7 @@ describe('removing a member', { concurrency }, () => {
     const masters = fakeMasters(t);
     const [one = '', two = ''] = masters.members();
     masters.setMembers([one, two, `${another} master-2 ${peerOf('master-2')}`]);
-    assert.equal((await removeMember(masters.lane, pins(), signal)).changed, false);
+    assert.equal((await removeMember(masters.transport, pins(), signal)).changed, false);
     assert.deepEqual(ids(masters)[2], another);
     assert.deepEqual(removals(masters), []);
   });
@@ -72,7 +72,7 @@ describe('removing a member', { concurrency }, () => {
     const [one = '', two = ''] = masters.members();
     masters.setMembers([one, two, `${broken} master-2 https://10.0.0.99:2380`]);
     await assert.rejects(
-      removeMember(masters.lane, pins(), signal),
+      removeMember(masters.transport, pins(), signal),
       fails('PreconditionFailed', /10\.0\.0\.99/),
     );
     assert.deepEqual(removals(masters), []);
@@ -81,12 +81,12 @@ describe('removing a member', { concurrency }, () => {
   it('does nothing when another cluster, or another member, answers', async (t) => {
     const masters = fakeMasters(t);
     const foreign = pins({ clusterId: 'abc' });
-    await assert.rejects(removeMember(masters.lane, foreign, signal), fails('PreconditionFailed', /cluster/));
+    await assert.rejects(removeMember(masters.transport, foreign, signal), fails('PreconditionFailed', /cluster/));
     const [executor] = pins().survivors;
     assert.ok(executor);
     const moved = pins({ executor: { ...executor, memberId: another } });
     await assert.rejects(
-      removeMember(masters.lane, moved, signal),
+      removeMember(masters.transport, moved, signal),
       fails('PreconditionFailed', /member here/),
     );
     assert.deepEqual(removals(masters), []);
@@ -97,13 +97,13 @@ describe('removing a member', { concurrency }, () => {
     const [one = '', , three = ''] = masters.members();
     const hostile = `${memberIds['master-1']} master-1","ID":${BigInt(`0x${broken}`)} ${peerOf('master-1')}`;
     masters.setMembers([one, hostile, three]);
-    await removeMember(masters.lane, pins(), signal);
+    await removeMember(masters.transport, pins(), signal);
     assert.deepEqual(ids(masters), [memberIds['master-0'], memberIds['master-1']]);
   });
 
   it('is not repeated when the script’s answer was lost', async (t) => {
     const masters = fakeMasters(t);
-    const { changed } = await removeMember(losingReplies(masters.lane), pins(), signal);
+    const { changed } = await removeMember(losingReplies(masters.transport), pins(), signal);
     assert.equal(changed, true);
     assert.equal(removals(masters).length, 1);
   });
@@ -111,14 +111,14 @@ describe('removing a member', { concurrency }, () => {
   it('is not repeated when etcd’s answer was lost', async (t) => {
     const masters = fakeMasters(t);
     masters.tell('loses-reply');
-    assert.equal((await removeMember(masters.lane, pins(), signal)).changed, true);
+    assert.equal((await removeMember(masters.transport, pins(), signal)).changed, true);
   });
 
   it('that etcd refuses leaves the member listed, and is an error to be tried again', async (t) => {
     const masters = fakeMasters(t);
     masters.tell('refuses', 'Error: etcdserver: re-configuration failed due to not enough started members');
     await assert.rejects(
-      removeMember(masters.lane, pins(), signal),
+      removeMember(masters.transport, pins(), signal),
       fails('OutcomeUnknown', /not enough started/),
     );
     assert.equal(masters.members().length, 3);
@@ -135,7 +135,7 @@ describe('removing a member', { concurrency }, () => {
         .concat('\n'),
     );
     await assert.rejects(
-      removeMember(masters.lane, pins(), signal),
+      removeMember(masters.transport, pins(), signal),
       fails('MembershipUnclear', /master-1 lists it at/),
     );
   });
@@ -144,7 +144,7 @@ describe('removing a member', { concurrency }, () => {
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/member-silent', '');
     await assert.rejects(
-      removeMember(masters.lane, pins(), signal),
+      removeMember(masters.transport, pins(), signal),
       fails('MembershipUnclear', /master-1 does not answer/),
     );
   });
@@ -155,7 +155,7 @@ describe('removing a member', { concurrency }, () => {
     const itself = pins({
       executor: { node: 'master-2', memberId: broken, peerUrls: target.member?.peerUrls ?? [] },
     });
-    await assert.rejects(removeMember(masters.lane, itself, signal), fails('PreconditionFailed', /itself/));
+    await assert.rejects(removeMember(masters.transport, itself, signal), fails('PreconditionFailed', /itself/));
     assert.equal(masters.members().length, 3);
   });
 });
@@ -169,25 +169,25 @@ describe('telling a member its new address', { concurrency }, () => {
 
   it('changes the peer URL of the approved one once, and can be undone', async (t: TestContext) => {
     const masters = fakeMasters(t);
-    assert.equal((await updateMember(masters.lane, inPlace(), to, signal)).changed, true);
+    assert.equal((await updateMember(masters.transport, inPlace(), to, signal)).changed, true);
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.22/);
-    assert.equal((await updateMember(masters.lane, inPlace(), to, signal)).changed, false);
-    assert.equal((await updateMember(masters.lane, inPlace(), [peerOf('master-2')], signal)).changed, true);
+    assert.equal((await updateMember(masters.transport, inPlace(), to, signal)).changed, false);
+    assert.equal((await updateMember(masters.transport, inPlace(), [peerOf('master-2')], signal)).changed, true);
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.12/);
   });
 
   it('does nothing after it was undone, even if it had not been done yet', async (t) => {
     const masters = fakeMasters(t);
-    const back = await updateMember(masters.lane, inPlace(), [peerOf('master-2')], signal);
+    const back = await updateMember(masters.transport, inPlace(), [peerOf('master-2')], signal);
     assert.equal(back.changed, false);
     // An attempt that was cut off from its worker, and had waited on the node.
     await assert.rejects(
-      updateMember(masters.lane, inPlace(), to, signal),
+      updateMember(masters.transport, inPlace(), to, signal),
       fails('PreconditionFailed', /aborted on this node/),
     );
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.12/);
     assert.equal(
-      (await updateMember(masters.lane, inPlace(), [peerOf('master-2')], signal)).changed,
+      (await updateMember(masters.transport, inPlace(), [peerOf('master-2')], signal)).changed,
       false,
       'taking it back again is no harm',
     );
@@ -197,7 +197,7 @@ describe('telling a member its new address', { concurrency }, () => {
     const masters = fakeMasters(t);
     const elsewhere = ['https://10.6.6.6:2380'];
     await assert.rejects(
-      updateMember(masters.lane, inPlace(), elsewhere, signal),
+      updateMember(masters.transport, inPlace(), elsewhere, signal),
       fails('PreconditionFailed'),
     );
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.12/);
@@ -206,7 +206,7 @@ describe('telling a member its new address', { concurrency }, () => {
   it('does nothing to one that has been removed', async (t) => {
     const masters = fakeMasters(t);
     masters.setMembers(masters.members().slice(0, 2));
-    await assert.rejects(updateMember(masters.lane, inPlace(), to, signal), fails('PreconditionFailed'));
+    await assert.rejects(updateMember(masters.transport, inPlace(), to, signal), fails('PreconditionFailed'));
   });
 });
 
@@ -215,10 +215,10 @@ describe('data of a removed member', () => {
     const masters = fakeMasters(t);
     const all = masters.members();
     masters.of('master-1').write('fake/member-silent', '');
-    await assert.rejects(restoreEtcd(masters.lane, pins(), signal), fails('MembershipUnclear'));
+    await assert.rejects(restoreEtcd(masters.transport, pins(), signal), fails('MembershipUnclear'));
     const removed = fakeMasters(t);
     removed.setMembers(all.slice(0, 2));
-    await assert.rejects(restoreEtcd(removed.lane, pins(), signal), fails('MemberRemoved'));
+    await assert.rejects(restoreEtcd(removed.transport, pins(), signal), fails('MemberRemoved'));
     assert.equal(removed.of('master-2').calls().length, 0);
   });
 
@@ -227,12 +227,12 @@ describe('data of a removed member', () => {
     const on = masters.of('master-2');
     const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
     const before = on.read(manifest);
-    await quarantineEtcd(masters.lane, pins(), signal);
+    await quarantineEtcd(masters.transport, pins(), signal);
     // As a script leaves it that was killed while the manifest was out.
     rmSync(join(on.root, manifest));
     masters.setMembers(masters.members().slice(0, 2));
     await assert.rejects(
-      restoreEtcd(masters.lane, pins(), signal),
+      restoreEtcd(masters.transport, pins(), signal),
       fails('MemberRemoved', /its data is not put back; its manifest is in place/),
     );
     assert.equal(on.read(manifest), before);

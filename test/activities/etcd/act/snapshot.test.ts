@@ -15,8 +15,8 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
-import type { SnapshotPlace } from '../../../../activities/connections/cluster.ts';
-import type { NodeLane } from '../../../../activities/connections/node/lane.ts';
+import type { SnapshotStorage } from '../../../../activities/connections/cluster.ts';
+import type { NodeTransport } from '../../../../activities/connections/node/lane.ts';
 import { copySnapshot } from '../../../../activities/etcd/act/copy.ts';
 import { takeSnapshot } from '../../../../activities/etcd/act/snapshot.ts';
 import { failure } from '../../../../activities/failure.ts';
@@ -38,7 +38,7 @@ describe('a snapshot', { concurrency }, () => {
   it('is taken through the executor, for root alone, and nothing is left beside the data', async (t) => {
     const masters = fakeMasters(t);
     const on = masters.of('master-0');
-    const taken = await takeSnapshot(masters.lane, pins(), signal);
+    const taken = await takeSnapshot(masters.transport, pins(), signal);
     const file = join(on.root, onNode);
     assert.deepEqual(
       { path: taken.path, bytes: taken.bytes, sha256: taken.sha256, revision: taken.revision },
@@ -51,9 +51,9 @@ describe('a snapshot', { concurrency }, () => {
 
   it('is taken only once by a run, even if the cluster has new revisions', async (t) => {
     const masters = fakeMasters(t);
-    const first = await takeSnapshot(masters.lane, pins(), signal);
+    const first = await takeSnapshot(masters.transport, pins(), signal);
     masters.tell('revision', '9999');
-    const second = await takeSnapshot(masters.lane, pins(), signal);
+    const second = await takeSnapshot(masters.transport, pins(), signal);
     assert.deepEqual({ ...second, changed: true, sentence: first.sentence }, first);
     assert.equal(second.changed, false);
   });
@@ -61,7 +61,7 @@ describe('a snapshot', { concurrency }, () => {
   it('that is older than an hour is taken again, and the old one stays beside it', async (t) => {
     const masters = fakeMasters(t);
     const on = masters.of('master-0');
-    const first = await takeSnapshot(masters.lane, pins(), signal);
+    const first = await takeSnapshot(masters.transport, pins(), signal);
     const old = readFileSync(join(on.root, onNode));
     const takenAt = statSync(join(on.root, onNode)).mtimeMs;
     const aged = (minutes: number) => {
@@ -69,17 +69,17 @@ describe('a snapshot', { concurrency }, () => {
       utimesSync(join(on.root, onNode), then, then);
     };
     aged(55);
-    assert.equal((await takeSnapshot(masters.lane, pins(), signal)).changed, false);
+    assert.equal((await takeSnapshot(masters.transport, pins(), signal)).changed, false);
     aged(65);
     masters.tell('revision', '9999');
-    const second = await takeSnapshot(masters.lane, pins(), signal);
+    const second = await takeSnapshot(masters.transport, pins(), signal);
     assert.deepEqual([second.changed, second.revision], [true, 9999]);
     assert.notEqual(second.sha256, first.sha256);
     const files = readdirSync(join(on.root, onNode, '..'));
     const kept = files.find((name) => /^snapshot-\d{8}T\d{6}Z\.db$/.test(name)) ?? '';
     assert.deepEqual(readFileSync(join(on.root, onNode, '..', kept)), old);
     assert.ok(files.includes(kept.replace(/db$/, 'record')));
-    assert.equal((await takeSnapshot(masters.lane, pins(), signal)).changed, false);
+    assert.equal((await takeSnapshot(masters.transport, pins(), signal)).changed, false);
   });
 
   it('is taken, and where it is large also sent, at the lowest priority, so that the member there comes first', async (t) => {
@@ -92,12 +92,12 @@ sha256sum() { nice >>"$CPR_ROOT/fake/niceness"; command sha256sum "$@"; }
 head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] || command head "$@"; }
 `,
     );
-    const { sha256: hash } = await takeSnapshot(masters.lane, pins(), signal);
+    const { sha256: hash } = await takeSnapshot(masters.transport, pins(), signal);
     const niceness = (file: string) => [...new Set(on.read(file).trim().split('\n'))];
     assert.deepEqual(niceness('fake/niceness'), ['19']);
     const sentAt = async () => {
       rmSync(join(on.root, 'fake/niceness-head'));
-      await masters.lane
+      await masters.transport
         .stream({
           node: 'master-0',
           script: 'stream-snapshot.sh',
@@ -127,7 +127,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     it(`${what} is not one to rely on, and gets no name`, async (t) => {
       const masters = fakeMasters(t);
       masters.of('master-0').write(file, content);
-      await assert.rejects(takeSnapshot(masters.lane, pins(), signal), fails('SnapshotNotVerified', words));
+      await assert.rejects(takeSnapshot(masters.transport, pins(), signal), fails('SnapshotNotVerified', words));
       assert.equal(masters.of('master-0').has(onNode), false);
       assert.deepEqual(readdirSync(join(masters.of('master-0').root, 'var/lib/etcd')), ['member']);
     });
@@ -137,7 +137,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/revision', '5000');
     await assert.rejects(
-      takeSnapshot(masters.lane, pins(), signal),
+      takeSnapshot(masters.transport, pins(), signal),
       fails('SnapshotNotVerified', /older than 5000/),
     );
   });
@@ -146,7 +146,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     const masters = fakeMasters(t);
     masters.of('master-0').write('fake/full', '');
     await assert.rejects(
-      takeSnapshot(masters.lane, pins(), signal),
+      takeSnapshot(masters.transport, pins(), signal),
       fails('NodeScriptFailed', /bytes are free/),
     );
     assert.equal(
@@ -160,10 +160,10 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
 
   it('is refused when it was changed afterwards', async (t) => {
     const masters = fakeMasters(t);
-    await takeSnapshot(masters.lane, pins(), signal);
+    await takeSnapshot(masters.transport, pins(), signal);
     masters.of('master-0').write(onNode, 'something else');
     await assert.rejects(
-      takeSnapshot(masters.lane, pins(), signal),
+      takeSnapshot(masters.transport, pins(), signal),
       fails('NodeScriptFailed', /not what its record says/),
     );
   });
@@ -171,14 +171,14 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
   it('is not taken while a survivor’s revision is unknown', async (t) => {
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/member-silent', '');
-    await assert.rejects(takeSnapshot(masters.lane, pins(), signal), fails('MembershipUnclear'));
+    await assert.rejects(takeSnapshot(masters.transport, pins(), signal), fails('MembershipUnclear'));
   });
 });
 
 interface Stage {
   masters: FakeMasters;
   directory: string;
-  copy: (change?: Partial<SnapshotPlace>, lane?: NodeLane, run?: string) => ReturnType<typeof copySnapshot>;
+  copy: (change?: Partial<SnapshotStorage>, transport?: NodeTransport, run?: string) => ReturnType<typeof copySnapshot>;
 }
 
 async function stage(t: TestContext): Promise<Stage> {
@@ -186,14 +186,14 @@ async function stage(t: TestContext): Promise<Stage> {
   const parent = mkdtempSync(join(tmpdir(), 'cpr-copies-'));
   t.after(() => rmSync(parent, { recursive: true }));
   const directory = join(parent, 'copies');
-  const taken = await takeSnapshot(masters.lane, pins(), signal);
+  const taken = await takeSnapshot(masters.transport, pins(), signal);
   return {
     masters,
     directory,
-    copy: (change, lane = masters.lane, run = runId) => {
+    copy: (change, transport = masters.transport, run = runId) => {
       const snapshots = { directory, recipient, keep: { copies: 5 }, ...change };
       const cluster = { ...clusterWith('master-0'), snapshots };
-      return copySnapshot({ cluster, lane, signal }, pins({ recipient, runId: run }), taken);
+      return copySnapshot({ cluster, transport, signal }, pins({ recipient, runId: run }), taken);
     },
   };
 }
@@ -226,12 +226,12 @@ describe('a copy of it', { concurrency }, () => {
     const on = masters.of('master-0');
     const then = statSync(join(on.root, onNode)).mtimeMs / 1000 - 7_200;
     utimesSync(join(on.root, onNode), then, then);
-    const later = await takeSnapshot(masters.lane, pins(), signal);
+    const later = await takeSnapshot(masters.transport, pins(), signal);
     // The name of a copy has the second in which it was begun.
     await sleep(1_100);
     const snapshots = { directory, recipient, keep: { copies: 5 } };
     const cluster = { ...clusterWith('master-0'), snapshots };
-    const copyLater = () => copySnapshot({ cluster, lane: masters.lane, signal }, pins({ recipient }), later);
+    const copyLater = () => copySnapshot({ cluster, transport: masters.transport, signal }, pins({ recipient }), later);
     const { path, changed } = await copyLater();
     assert.equal(changed, true);
     assert.notEqual(path, first);
@@ -258,8 +258,8 @@ describe('a copy of it', { concurrency }, () => {
 
   it('leaves nothing behind when it was interrupted', async (t) => {
     const { masters, directory, copy } = await stage(t);
-    const broken: NodeLane = {
-      ...masters.lane,
+    const broken: NodeTransport = {
+      ...masters.transport,
       async stream(call) {
         await call.body(Buffer.alloc(1000));
         throw failure('NodeUnreachable', 'connection lost');
@@ -295,7 +295,7 @@ describe('a copy of it', { concurrency }, () => {
       join(on.root, 'var/lib/etcd-recovery/er-later/snapshot.db'),
       readFileSync(join(on.root, onNode)),
     );
-    const { path: second } = await copy({ keep: { copies: 1 } }, masters.lane, 'er-later');
+    const { path: second } = await copy({ keep: { copies: 1 } }, masters.transport, 'er-later');
     const left = readdirSync(directory);
     assert.equal(left.includes(first.split('/').at(-1) ?? ''), false);
     assert.equal(left.includes(second.split('/').at(-1) ?? ''), true);

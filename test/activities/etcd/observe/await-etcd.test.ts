@@ -3,10 +3,10 @@ import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeScriptCall } from '../../../../activities/connections/node/lane.ts';
 import type { AwaitEtcdInput } from '../../../../activities/etcd/contract.ts';
-import { awaitEtcd, pauseBefore } from '../../../../activities/etcd/observe/await-etcd.ts';
-import { readEtcdGate } from '../../../../activities/etcd/observe/gate.ts';
+import { awaitEtcd, pollDelayMs } from '../../../../activities/etcd/observe/await-etcd.ts';
+import { readQuorumGuard } from '../../../../activities/etcd/observe/gate.ts';
 import { isFailure } from '../../../../activities/failure.ts';
-import type { EtcdPins } from '../../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdParameters } from '../../../../domain/etcd-recovery/plan/pins.ts';
 import { machineObject, operatorObject, podObject } from '../../support/etcd-platform.ts';
 import { fails } from '../../support/failures.ts';
 import { type FakeAnswer, type FakeCall, refused } from '../../support/fakes/api.ts';
@@ -22,7 +22,7 @@ const memberIds: Record<string, string> = {
 };
 
 /** As if the member of master-2 had been replaced: the one that was there is listed by nobody. */
-const pins: EtcdPins = {
+const pins: EtcdParameters = {
   runId: 'run-1',
   scripts: {},
   clusterId: hex(15669624906256097394n),
@@ -55,7 +55,7 @@ async function waiting(
   const whole = { cluster: 'fake', pins, goal: 'recovered' as const, soakMs: 0, timeoutMs: 60_000, ...input };
   return {
     fake,
-    waited: awaitEtcd(fake.cluster, fake.lane, whole, input.soakMs === -1 ? AbortSignal.abort() : signal),
+    waited: awaitEtcd(fake.cluster, fake.transport, whole, input.soakMs === -1 ? AbortSignal.abort() : signal),
   };
 }
 
@@ -221,12 +221,12 @@ describe('waiting for etcd', { concurrency: 2 }, () => {
   it('asks the masters less often after a while, unless the goal holds already', () => {
     const long = 10 * 60_000;
     for (const goal of ['voter', 'recovered'] as const) {
-      assert.ok(pauseBefore(goal, 0, false) <= 1_500);
-      assert.ok(pauseBefore(goal, long, false) >= 5_000);
-      assert.equal(pauseBefore(goal, long, true), pauseBefore(goal, 0, true));
+      assert.ok(pollDelayMs(goal, 0, false) <= 1_500);
+      assert.ok(pollDelayMs(goal, long, false) >= 5_000);
+      assert.equal(pollDelayMs(goal, long, true), pollDelayMs(goal, 0, true));
     }
     // While it waits for this the override stands.
-    assert.equal(pauseBefore('revision', long, false), 1_000);
+    assert.equal(pollDelayMs('revision', long, false), 1_000);
   });
 
   it('asks only the API until the operator has settled, then looks at everything', async (t) => {
@@ -291,8 +291,8 @@ describe('the operator’s gate', { concurrency: 2 }, () => {
         { type: 'RevisionControllerDegraded', status: 'True', reason: 'SyncError', message },
       ];
     });
-    const { cluster, lane } = await fakeEtcd(t, { api });
-    assert.deepEqual(await readEtcdGate(cluster, lane, signal), {
+    const { cluster, transport } = await fakeEtcd(t, { api });
+    assert.deepEqual(await readQuorumGuard(cluster, transport, signal), {
       latestAvailableRevision: 2,
       gate: 'shut',
       because: `RevisionControllerDegraded=True (SyncError): ${message}`,
@@ -300,15 +300,15 @@ describe('the operator’s gate', { concurrency: 2 }, () => {
   });
 
   it('is open when the operator is well', async (t) => {
-    const { cluster, lane } = await fakeEtcd(t);
-    assert.equal((await readEtcdGate(cluster, lane, signal)).gate, 'open');
+    const { cluster, transport } = await fakeEtcd(t);
+    assert.equal((await readQuorumGuard(cluster, transport, signal)).gate, 'open');
   });
 
   it('is unknown when the operator cannot be read', async (t) => {
-    const { cluster, lane } = await fakeEtcd(t, {
+    const { cluster, transport } = await fakeEtcd(t, {
       api: ({ path }) => (path.endsWith('/etcds/cluster') ? refused(503, 'no leader') : undefined),
     });
-    const gate = await readEtcdGate(cluster, lane, signal);
+    const gate = await readQuorumGuard(cluster, transport, signal);
     assert.equal(gate.gate, 'unknown');
     assert.match(gate.because, /no leader/);
   });

@@ -12,8 +12,8 @@ import { fakeEtcd, type FakeEtcd, gone, lookWords, secretKey } from '../../suppo
 
 const { signal } = new AbortController();
 
-function look({ cluster, lane }: FakeEtcd): Promise<EtcdObservation> {
-  return observeEtcd(cluster, lane, { signal });
+function look({ cluster, transport }: FakeEtcd): Promise<EtcdObservation> {
+  return observeEtcd(cluster, transport, { signal });
 }
 
 async function lookAt(t: TestContext, change?: Parameters<typeof fakeEtcd>[1]): Promise<EtcdObservation> {
@@ -133,12 +133,12 @@ describe('a look at etcd', { concurrency: 2 }, () => {
   });
 
   it('does not ask what has just not answered', async (t) => {
-    const { cluster, lane, api, ran } = await fakeEtcd(t);
+    const { cluster, transport, api, ran } = await fakeEtcd(t);
     const silent = {
       api: unknown('no route', 'GET /version', 'ApiUnreachable'),
       masters: { 'master-1': unknown('timed out', 'ssh', 'NodeUnreachable') },
     };
-    const seen = await observeEtcd(cluster, lane, { silent, signal });
+    const seen = await observeEtcd(cluster, transport, { silent, signal });
     assert.deepEqual(api.calls, []);
     assert.deepEqual(ran.sort(), ['master-0 observe-etcd.sh', 'master-2 observe-etcd.sh']);
     assert.equal(whyOf(seen.masters[1]?.host), 'timed out');
@@ -180,10 +180,10 @@ describe('a look at etcd', { concurrency: 2 }, () => {
   });
 
   it('keeps the conclusion of the look before it', async (t) => {
-    const { cluster, lane } = await fakeEtcd(t);
+    const { cluster, transport } = await fakeEtcd(t);
     const before = { fault: 'x', since: 'a', rollOut: 'r', rollOutSince: 'a', last: 'a' };
-    assert.deepEqual((await observeEtcd(cluster, lane, { before, signal })).before, before);
-    assert.equal(sightingOf(await observeEtcd(cluster, lane, { signal })), undefined);
+    assert.deepEqual((await observeEtcd(cluster, transport, { before, signal })).before, before);
+    assert.equal(sightingOf(await observeEtcd(cluster, transport, { signal })), undefined);
   });
 
   it('reports the room for copies, also in a directory that does not exist yet', async (t) => {
@@ -198,12 +198,12 @@ describe('a look at etcd', { concurrency: 2 }, () => {
 
   it('ends when it is aborted', async (t) => {
     const stop = new AbortController();
-    const { cluster, lane } = await fakeEtcd(t, {
+    const { cluster, transport } = await fakeEtcd(t, {
       node: () => {
         stop.abort(new Error('stopped'));
         throw new Error('whatever a cut connection says');
       },
     });
-    await assert.rejects(observeEtcd(cluster, lane, { signal: stop.signal }), /stopped/);
+    await assert.rejects(observeEtcd(cluster, transport, { signal: stop.signal }), /stopped/);
   });
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { readAnswers } from '../../../../activities/etcd/parse/answers.ts';
+import { parseResponses } from '../../../../activities/etcd/parse/answers.ts';
 import {
   parseAlarms,
   parseHash,
   parseMembers,
-  parseReach,
+  parseReachability,
   parseStatus,
 } from '../../../../activities/etcd/parse/etcdctl.ts';
 import { parseView } from '../../../../activities/etcd/parse/member-view.ts';
@@ -73,26 +73,26 @@ describe('what etcdctl prints', () => {
       '"health":false,"took":"4s","error":"context deadline exceeded"',
     );
     assert.deepEqual(
-      parseReach(dead, list).map(({ healthy, detail }) => [healthy, detail]),
+      parseReachability(dead, list).map(({ healthy, detail }) => [healthy, detail]),
       [
         [true, 'took 26.615732ms'],
         [true, 'took 15.990654ms'],
         [false, 'context deadline exceeded'],
       ],
     );
-    assert.throws(() => parseReach(dead, list.slice(0, 2)), /changed meanwhile/);
+    assert.throws(() => parseReachability(dead, list.slice(0, 2)), /changed meanwhile/);
   });
 
   it('counts a member as healthy that only reports an alarm', () => {
     const list = parseMembers(members).members;
-    const under = parseReach(allSay('Active Alarm(s): NOSPACE '), list);
+    const under = parseReachability(allSay('Active Alarm(s): NOSPACE '), list);
     assert.deepEqual(
       under.map(({ healthy, detail }) => [healthy, detail.trim()]),
       list.map(() => [true, 'Active Alarm(s): NOSPACE']),
     );
     for (const other of ['Unable to fetch the alarm list', 'no: Active Alarm(s): NOSPACE']) {
       assert.ok(
-        parseReach(allSay(other), list).every(({ healthy }) => !healthy),
+        parseReachability(allSay(other), list).every(({ healthy }) => !healthy),
         other,
       );
     }
@@ -106,7 +106,7 @@ describe('what etcdctl prints', () => {
       /\]$/,
       ',{"endpoint":"https://[fd00::11]:2379","health":false,"error":"refused"}]',
     );
-    assert.equal(parseReach(text, [both, ...rest])[0]?.healthy, true);
+    assert.equal(parseReachability(text, [both, ...rest])[0]?.healthy, true);
   });
 
   it('accepts a hash only of the requested revision', () => {
@@ -145,15 +145,15 @@ describe('the answers of one look', () => {
   it('cannot be ended by a member’s name', () => {
     const name = '\\n@@end members 0 \\n@@ask read';
     const text = memberWords({ members: members.replace('"master-2"', `"${name}"`) });
-    const answers = readAnswers(text);
+    const answers = parseResponses(text);
     assert.deepEqual([...answers.keys()], ['status', 'read', 'members', 'alarms', 'reach']);
-    assert.match(parseMembers(answers.get('members')?.said ?? '').members[2]?.name ?? '', /^\(altered\)/);
+    assert.match(parseMembers(answers.get('members')?.stdout ?? '').members[2]?.name ?? '', /^\(altered\)/);
   });
 
   it('are left out when they were cut off', () => {
     const text = memberWords();
     assert.deepEqual(
-      [...readAnswers(text.slice(0, text.indexOf('@@end members'))).keys()],
+      [...parseResponses(text.slice(0, text.indexOf('@@end members'))).keys()],
       ['status', 'read'],
     );
   });

@@ -27,8 +27,8 @@ const options = { by: 'the test', settleMs: 20 };
 
 /** Without a certificate, unless the test says otherwise. */
 function approve(cluster: FakeCluster, words: Record<string, string> = {}) {
-  const lane = stubLane(async () => healthyWords(words));
-  return approveKubeletCsr({ cluster: cluster.connection, lane, signal }, input, options);
+  const transport = stubLane(async () => healthyWords(words));
+  return approveKubeletCsr({ cluster: cluster.connection, transport, signal }, input, options);
 }
 
 const lists = ({ api }: FakeCluster) =>
@@ -72,8 +72,8 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('new')];
     const answered = Promise.withResolvers<Record<string, string>>();
-    const lane = stubLane(() => answered.promise);
-    const done = approveKubeletCsr({ cluster: cluster.connection, lane, signal }, input, options);
+    const transport = stubLane(() => answered.promise);
+    const done = approveKubeletCsr({ cluster: cluster.connection, transport, signal }, input, options);
     await until(() => lists(cluster) === 2);
     await sleep(100);
     assert.equal(puts(cluster).length, 0);

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { fileKubeletRequest } from '../../../../activities/kubelet/certificate/own-request.ts';
-import { bootstrapRequester, ownRequestName } from '../../../../domain/cluster/kubelet/names.ts';
-import type { OwnRequestInput } from '../../../../domain/kubelet-auth-recovery/acts.ts';
+import { bootstrapRequester, manualCsrName } from '../../../../domain/cluster/kubelet/names.ts';
+import type { ManualCsrInput } from '../../../../domain/kubelet-auth-recovery/acts.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeCluster, kubeletRequest } from '../../support/fakes/cluster.ts';
 import { stubLane } from '../../support/stub-lane.ts';
 
-const input: OwnRequestInput = {
+const input: ManualCsrInput = {
   cluster: 'fake',
   node: 'master-1',
   runId: '0b1c2d3e-4f50',
@@ -25,11 +25,11 @@ describe('fileKubeletRequest', () => {
   for (const state of ['Denied', 'Failed']) {
     it(`says so when its request is there, but ${state}: it can be filed again only once that is deleted`, async (t) => {
       const cluster = await fakeCluster(t);
-      const closed = await kubeletRequest(ownRequestName(input.runId, input.node));
+      const closed = await kubeletRequest(manualCsrName(input.runId, input.node));
       cluster.csrs = [{ ...closed, status: { conditions: [{ type: state, status: 'True' }] } }];
-      const lane = stubLane(async () => ({ publicKeySha256: input.publicKeySha256, changed: 'no' }));
+      const transport = stubLane(async () => ({ publicKeySha256: input.publicKeySha256, changed: 'no' }));
       const { signal } = new AbortController();
-      const filing = fileKubeletRequest({ cluster: cluster.connection, lane, signal }, input);
+      const filing = fileKubeletRequest({ cluster: cluster.connection, transport, signal }, input);
       await assert.rejects(filing, fails('CsrDenied', new RegExp(`is there already, and is ${state}`)));
     });
   }

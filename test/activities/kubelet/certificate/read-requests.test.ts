@@ -20,7 +20,7 @@ function systemd(ms: number): string {
 }
 
 /** Its kubelet has run for a minute, by a clock that differs from the API server's. */
-function laneOf(nodeAheadMs: number) {
+function transportOf(nodeAheadMs: number) {
   const nodeNow = Date.now() + nodeAheadMs;
   const unit = healthyWords()['unit']!.replace(/Timestamp=.*/, `Timestamp=${systemd(nodeNow - 60_000)}`);
   return stubLane(async () => healthyWords({ nodeTime: new Date(nodeNow).toISOString(), unit }));
@@ -40,8 +40,8 @@ async function detour(t: TestContext, cluster: FakeCluster) {
     return path.startsWith('/api/v1/nodes/') ? { body: {} } : undefined;
   };
   const port = Number(new URL(cluster.api.server).port);
-  const lane = { ...laneOf(0), dial: () => connect(port, '127.0.0.1') };
-  return { cluster: clusterWith(node, endpoint.kubeconfig), lane, signal };
+  const transport = { ...transportOf(0), dial: () => connect(port, '127.0.0.1') };
+  return { cluster: clusterWith(node, endpoint.kubeconfig), transport, signal };
 }
 
 describe('the request that the running kubelet waits for', { concurrency: 4 }, () => {
@@ -50,7 +50,7 @@ describe('the request that the running kubelet waits for', { concurrency: 4 }, (
       const cluster = await fakeCluster(t);
       await filed(cluster, 'of-its-predecessor', 90_000);
       await filed(cluster, 'its-own', 50_000);
-      const reach = { cluster: cluster.connection, lane: laneOf(minutes * 60_000), signal };
+      const reach = { cluster: cluster.connection, transport: transportOf(minutes * 60_000), signal };
       assert.deepEqual((await noteWaitingRequest(reach, what)).before, ['uid-of-its-predecessor']);
     });
   }
@@ -58,7 +58,7 @@ describe('the request that the running kubelet waits for', { concurrency: 4 }, (
   it('is missing while only its predecessor has filed one, whatever the node’s clock says', async (t) => {
     const cluster = await fakeCluster(t);
     await filed(cluster, 'of-its-predecessor', 90_000);
-    const reach = { cluster: cluster.connection, lane: laneOf(-600_000), signal };
+    const reach = { cluster: cluster.connection, transport: transportOf(-600_000), signal };
     await assert.rejects(noteWaitingRequest(reach, what), fails('CsrNotYetThere'));
   });
 

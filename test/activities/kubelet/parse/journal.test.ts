@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { lookAtNode } from '../../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../../activities/kubelet/observe-kubelet.ts';
 import type { ApiFaults, JournalCounts } from '../../../../domain/cluster/observation.ts';
 import { fakeNode } from '../../support/fakes/node.ts';
 
@@ -66,7 +66,7 @@ describe('the lines of the journal that tell one loss from another', () => {
         'fake/journal',
         `${lines.map((line) => `E1122 12:00:00.000000    1234 ${line}`).join('\n')}\n`,
       );
-      const { windowMinutes: _, ...counts } = (await lookAtNode(node.lane, 'master-1', {})).kubelet.journal;
+      const { windowMinutes: _, ...counts } = (await observeNode(node.transport, 'master-1', {})).kubelet.journal;
       const seen = Object.fromEntries(Object.entries(counts).filter(([, count]) => count !== 0));
       const also = name === 'clientCertificateExpired' ? { exitingServerResponsive: 1 } : {};
       assert.deepEqual(seen, { [name]: lines.length, ...also });
@@ -105,7 +105,7 @@ const reasons: Record<keyof ApiFaults, string[]> = {
 async function faultsIn(t: TestContext, lines: string[]) {
   const node = fakeNode(t);
   node.write('fake/journal', lines.map((line) => `E0804 09:10:11.000000    1508 ${line}\n`).join(''));
-  const { apiFaults, journal } = (await lookAtNode(node.lane, 'master-1', {})).kubelet;
+  const { apiFaults, journal } = (await observeNode(node.transport, 'master-1', {})).kubelet;
   assert.ok(apiFaults);
   return { faults: Object.fromEntries(Object.entries(apiFaults).filter(([, times]) => times > 0)), journal };
 }

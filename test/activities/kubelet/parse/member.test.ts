@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { lookAtNode } from '../../../../activities/kubelet/observe-kubelet.ts';
+import { observeNode } from '../../../../activities/kubelet/observe-kubelet.ts';
 import { fakeNode, type FakeNode } from '../../support/fakes/node.ts';
 
 /** As etcd 3.5.16 says it over its JSON gateway. */
@@ -49,7 +49,7 @@ function withMember(t: TestContext, change: Record<string, object | undefined> =
 }
 
 async function memberOf(node: FakeNode) {
-  const { member } = await lookAtNode(node.lane, 'master-1', {});
+  const { member } = await observeNode(node.transport, 'master-1', {});
   assert.ok(member);
   return member;
 }

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import type { TestContext } from 'node:test';
 import { SubjectAlternativeNameExtension } from '@peculiar/x509';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';
-import type { NodeLane, NodeScriptCall } from '../../../../activities/connections/node/lane.ts';
+import type { NodeTransport, NodeScriptCall } from '../../../../activities/connections/node/lane.ts';
 import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
 import { certificate } from '../certificates.ts';
 import { database } from '../etcd-node.ts';
@@ -21,11 +21,11 @@ const masters = [
 const names = masters.map(([name]) => name);
 export const secretKey = 'the-private-key-of-etcd';
 
-/** A whole cluster's API and masters, healthy but for what `change` and `lane` answer instead. */
+/** A whole cluster's API and masters, healthy but for what `change` and `transport` answer instead. */
 export interface FakeEtcd {
   cluster: ClusterConnection;
   api: FakeApi;
-  lane: NodeLane;
+  transport: NodeTransport;
   /** Scripts that were run: `master-0 observe-etcd.sh`. */
   ran: string[];
 }
@@ -39,13 +39,13 @@ export async function fakeEtcd(t: TestContext, change: Change = {}): Promise<Fak
   const secrets = await secretsOf();
   const api = await fakeApi(t, (call) => change.api?.(call) ?? route(call, secrets));
   const ran: string[] = [];
-  const lane = stubLane(async (call) => {
+  const transport = stubLane(async (call) => {
     ran.push(`${call.node} ${call.script}`);
     return (await change.node?.(call)) ?? wordsOf(call);
   });
   const cluster = clusterWith('master-0', api.kubeconfig);
   cluster.masters = Object.fromEntries(masters.map(([name, address]) => [name, { address }]));
-  return { cluster, api, lane, ran };
+  return { cluster, api, transport, ran };
 }
 
 function wordsOf({ node, script, args = [] }: NodeScriptCall): Record<string, string> {

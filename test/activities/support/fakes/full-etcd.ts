@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
 import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
 import { decimalId } from '../../../../domain/cluster/etcd/member-id.ts';
-import type { EtcdSpacePins } from '../../../../domain/etcd-space/pins.ts';
+import type { EtcdSpaceParameters } from '../../../../domain/etcd-space/pins.ts';
 import { pins as etcdPins, fakeMasters, type FakeMasters, memberIds, runId } from './masters.ts';
 import { clusterWith } from './node.ts';
 
@@ -21,7 +21,7 @@ export function fullEtcd(t: TestContext) {
   masters.tell('alarm', decimalId(memberIds['master-1'] ?? ''));
   const cluster = clusterWith('master-0');
   cluster.masters = Object.fromEntries(names.map((name) => [name, { address: '10.0.0.1' }]));
-  return { masters, reach: { cluster, lane: masters.lane, signal: new AbortController().signal } };
+  return { masters, reach: { cluster, transport: masters.transport, signal: new AbortController().signal } };
 }
 
 /** What is in use once the history is gone. */
@@ -29,7 +29,7 @@ export function hasInUse(masters: FakeMasters, mebibytes: number): void {
   for (const name of names) masters.of(name).write('fake/space/used', String(mebibytes * mebibyte));
 }
 
-export function spacePins(): EtcdSpacePins {
+export function spacePins(): EtcdSpaceParameters {
   const members = names.map((node) => ({ node, memberId: memberIds[node] ?? '' }));
   const [executor = { node: '', memberId: '' }] = members;
   return { runId, scripts: scriptHashes(), clusterId: etcdPins().clusterId, members, executor };

@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { NodeLane } from '../../../../activities/connections/node/lane.ts';
+import type { NodeTransport } from '../../../../activities/connections/node/lane.ts';
 import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
 import { decimalId } from '../../../../domain/cluster/etcd/member-id.ts';
-import type { EtcdPins } from '../../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdParameters } from '../../../../domain/etcd-recovery/plan/pins.ts';
 import { fakeNode, type FakeNode } from './node.ts';
 
 export const runId = 'er-7f3a-master-2';
@@ -17,9 +17,9 @@ export const memberIds: Record<string, string> = {
   'master-2': 'ff00ff00ff00ff01',
 };
 
-/** Three masters in directories, one cluster of etcd between them; a lane to all of them. */
+/** Three masters in directories, one cluster of etcd between them; a transport to all of them. */
 export interface FakeMasters {
-  lane: NodeLane;
+  transport: NodeTransport;
   of(name: string): FakeNode;
   /** Lines `id name peers`, ids in hexadecimal. */
   members(): string[];
@@ -40,9 +40,9 @@ export function fakeMasters(t: TestContext): FakeMasters {
     return node;
   };
   const masters: FakeMasters = {
-    lane: {
-      run: (call) => of(call.node).lane.run(call),
-      stream: (call) => of(call.node).lane.stream(call),
+    transport: {
+      run: (call) => of(call.node).transport.run(call),
+      stream: (call) => of(call.node).transport.stream(call),
     },
     of,
     members: () =>
@@ -76,7 +76,7 @@ export function peerOf(name: string): string {
 }
 
 /** To replace the member of master-2, whose address is 10.0.0.22 now, through master-0. */
-export function pins(change: Partial<EtcdPins> = {}): EtcdPins {
+export function pins(change: Partial<EtcdParameters> = {}): EtcdParameters {
   const pin = (node: string) => ({ node, memberId: memberIds[node] ?? '', peerUrls: [peerOf(node)] });
   return {
     runId,

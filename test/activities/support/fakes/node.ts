@@ -5,8 +5,8 @@ import type { TestContext } from 'node:test';
 import { stringify } from 'yaml';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';
 import { createControlSockets } from '../../../../activities/connections/node/control-sockets.ts';
-import type { NodeLane } from '../../../../activities/connections/node/lane.ts';
-import { createNodeLane } from '../../../../activities/connections/node/node-lane.ts';
+import type { NodeTransport } from '../../../../activities/connections/node/lane.ts';
+import { createSshTransport } from '../../../../activities/connections/node/node-lane.ts';
 import { defaultEtcdPolicy } from '../../../../domain/etcd-recovery/policy.ts';
 import { defaultPolicy } from '../../../../domain/run/policy.ts';
 
@@ -16,7 +16,7 @@ import { defaultPolicy } from '../../../../domain/run/policy.ts';
  */
 export interface FakeNode {
   root: string;
-  lane: NodeLane;
+  transport: NodeTransport;
   write(path: string, content: string | Uint8Array): void;
   read(path: string): string;
   has(path: string): boolean;
@@ -41,7 +41,7 @@ export function fakeNode(t: TestContext, name = 'master-1'): FakeNode {
   const path = (file: string) => join(root, file);
   const node: FakeNode = {
     root,
-    lane: laneBy(
+    transport: laneBy(
       t,
       name,
       `export CPR_ROOT='${root}' CPR_BIN='${root}/bin' BASH_ENV='${root}/fake/die'\nexec bash -s`,
@@ -118,8 +118,8 @@ export function kubeconfigText(server: string, user: object): string {
   );
 }
 
-/** A lane whose ssh is this shell text; the script arrives on its standard input. */
-export function laneBy(t: TestContext, name: string, ssh: string): NodeLane {
+/** A transport whose ssh is this shell text; the script arrives on its standard input. */
+export function laneBy(t: TestContext, name: string, ssh: string): NodeTransport {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-ssh-'));
   const command = join(directory, 'ssh');
   writeFileSync(command, `#!/bin/bash\n${ssh}\n`, { mode: 0o755 });
@@ -128,7 +128,7 @@ export function laneBy(t: TestContext, name: string, ssh: string): NodeLane {
     sockets.remove();
     rmSync(directory, { recursive: true });
   });
-  return createNodeLane(clusterWith(name), { ssh: command, sockets });
+  return createSshTransport(clusterWith(name), { ssh: command, sockets });
 }
 
 export function clusterWith(node: string, kubeconfig = '/nonexistent'): ClusterConnection {

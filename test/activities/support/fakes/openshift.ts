@@ -1,4 +1,4 @@
-import type { NodeLane } from '../../../../activities/connections/node/lane.ts';
+import type { NodeTransport } from '../../../../activities/connections/node/lane.ts';
 import { clientCertificatePath, nodeCommonName } from '../../../../domain/cluster/kubelet/names.ts';
 import { certificate } from '../certificates.ts';
 import { healthyWords, stubLane } from '../stub-lane.ts';
@@ -105,9 +105,9 @@ function mirrorPods(fieldSelector: string): FakeAnswer {
 }
 
 /** Masters whose kubelet, API server and member of etcd are well. `looks` counts how often each was looked at. */
-export function wellMasters(change: Record<string, string> = {}): { lane: NodeLane; looks: string[] } {
+export function wellMasters(change: Record<string, string> = {}): { transport: NodeTransport; looks: string[] } {
   const looks: string[] = [];
-  const lane = stubLane(async ({ node }) => {
+  const transport = stubLane(async ({ node }) => {
     looks.push(node);
     const own = await certificate(`O=system:nodes, CN=${nodeCommonName(node)}`);
     return healthyWords({
@@ -135,5 +135,5 @@ export function wellMasters(change: Record<string, string> = {}): { lane: NodeLa
       ...change,
     });
   });
-  return { lane, looks };
+  return { transport, looks };
 }

@@ -1,5 +1,5 @@
 import type { Gateway, RunSummary } from '../../../../client/gateway.ts';
-import type { Call } from '../../../../client/triggers/api.ts';
+import type { ApiRequest } from '../../../../client/triggers/api.ts';
 import { azureApi } from '../../../../client/triggers/azure/api.ts';
 import { testInventory } from '../../../temporal/support/workers.ts';
 
@@ -32,9 +32,9 @@ interface Body extends Record<string, unknown> {
 }
 
 /** Answers a call that is right but for `change`; `gateway` has only what the claim is about. */
-export async function ask(change: Partial<Call> & { version?: string } = {}, gateway: Partial<Gateway> = {}) {
+export async function ask(change: Partial<ApiRequest> & { version?: string } = {}, gateway: Partial<Gateway> = {}) {
   const { version = 'admin', ...more } = change;
-  const call: Call = {
+  const call: ApiRequest = {
     method: 'GET',
     path: resourceId,
     query: new URLSearchParams(version === '' ? {} : { 'api-version': version }),
@@ -44,7 +44,7 @@ export async function ask(change: Partial<Call> & { version?: string } = {}, gat
     ...more,
   };
   const place = { address: 'temporal.test:7233', namespace: 'default' };
-  const answer = await azureApi.answer(call, {
+  const answer = await azureApi.handle(call, {
     clusters,
     connect: async () => ({ place, ...gateway }) as Gateway,
   });

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { pino } from 'pino';
 import type { Gateway } from '../../../../client/gateway.ts';
-import type { Api, Desk } from '../../../../client/triggers/api.ts';
+import type { Api, ApiDependencies } from '../../../../client/triggers/api.ts';
 import { type ServerOptions, startServer } from '../../../../client/triggers/server.ts';
 import type { Triggers } from '../../../../worker/config/site.ts';
 import { serverCertificate } from '../../../activities/support/certificates.ts';
@@ -45,7 +45,7 @@ export interface Served {
 interface ServeOptions extends Partial<Pick<ServerOptions, 'limits' | 'rereadMs' | 'connect'>> {
   apis: readonly Api[];
   gateway?: Partial<Gateway>;
-  clusters?: Desk['clusters'];
+  clusters?: ApiDependencies['clusters'];
   triggers?: Partial<Triggers>;
 }
 

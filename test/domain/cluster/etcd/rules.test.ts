@@ -5,18 +5,18 @@ import {
   hostOf,
   includesHost,
   peerUrl,
-  successorOf,
+  replacementAddress,
 } from '../../../../domain/cluster/etcd/addresses.ts';
 import {
-  arithmetic,
-  countObjection,
+  describeQuorumImpact,
+  checkVoterCount,
   quorumOf,
   toleranceOf,
 } from '../../../../domain/cluster/etcd/assessment/quorum.ts';
 import { isMemberId, memberId } from '../../../../domain/cluster/etcd/member-id.ts';
 import { certificateSecrets, ipVariable } from '../../../../domain/cluster/etcd/names.ts';
-import { gateOf, operatorKind } from '../../../../domain/cluster/etcd/operator-kind.ts';
-import { isHeldUpBy, rollOutOf } from '../../../../domain/cluster/etcd/roll-out.ts';
+import { quorumGuardOf, operatorKind } from '../../../../domain/cluster/etcd/operator-kind.ts';
+import { isBlockedBy, rolloutOf } from '../../../../domain/cluster/etcd/roll-out.ts';
 import { nextSighting } from '../../../../domain/cluster/etcd/sighting.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { snapshotFault } from '../../../../domain/etcd-recovery/snapshots/snapshot-fault.ts';
@@ -26,8 +26,8 @@ import {
   condition,
   etcdMaster,
   healthyCluster,
-  inside,
-  lookedAt,
+  knownValue,
+  etcdObservedAt,
   podOf,
   replaceCondition,
 } from '../../../support/etcd/observations.ts';
@@ -58,9 +58,9 @@ test('one address has many spellings, and counts once', () => {
 });
 
 test('the new address is of the same family as the old one', () => {
-  assert.equal(successorOf('10.0.0.1', ['fd00::1', '10.0.0.9']), '10.0.0.9');
-  assert.equal(successorOf('fd00::9', ['10.0.0.9', 'fd00::1']), 'fd00::1');
-  assert.equal(successorOf('10.0.0.1', []), undefined);
+  assert.equal(replacementAddress('10.0.0.1', ['fd00::1', '10.0.0.9']), '10.0.0.9');
+  assert.equal(replacementAddress('fd00::9', ['10.0.0.9', 'fd00::1']), 'fd00::1');
+  assert.equal(replacementAddress('10.0.0.1', []), undefined);
 });
 
 test('names are built from the whole node name, dots and all', () => {
@@ -91,7 +91,7 @@ test('a cluster with IPv6 alone is judged in the same way', () => {
 
 test('an address that another master has taken over leads to no plan for either', () => {
   const observation = addressChanged();
-  inside(etcdMaster(observation, 'master-1').node).internalIps = ['10.78.0.13'];
+  knownValue(etcdMaster(observation, 'master-1').node).internalIps = ['10.78.0.13'];
   assert.notEqual(answerOf(decideEtcd(observation)), 'proceed');
 });
 
@@ -110,12 +110,12 @@ test('quorum and tolerance are those of etcd', () => {
 });
 
 test('the arithmetic is written so that a person can check it', () => {
-  assert.deepEqual(arithmetic({ voters: 3, healthy: 2 }, 'remove'), [
+  assert.deepEqual(describeQuorumImpact({ voters: 3, healthy: 2 }, 'remove'), [
     'Now: 3 voters, 2 needed for quorum, 2 healthy: no further failure is tolerated.',
     'After the removal: 2 voters, 2 needed for quorum, 2 healthy: no further failure is tolerated.',
     'Until the new member is promoted, one more failure is an outage.',
   ]);
-  assert.deepEqual(arithmetic({ voters: 5, healthy: 4 }, 'remove'), [
+  assert.deepEqual(describeQuorumImpact({ voters: 5, healthy: 4 }, 'remove'), [
     'Now: 5 voters, 3 needed for quorum, 4 healthy: 1 more may fail.',
     'After the removal: 4 voters, 3 needed for quorum, 4 healthy: 1 more may fail.',
   ]);
@@ -137,12 +137,12 @@ const counts: [number, number, number, 'listed' | 'removed', boolean, string][] 
 
 for (const [voters, healthy, masters, target, allowed, why] of counts) {
   test(`${voters} voters of ${masters} masters, ${healthy} healthy, target ${target}: ${allowed ? 'may' : 'may not'} (${why})`, () => {
-    assert.equal(countObjection({ voters, healthy }, masters, target) === undefined, allowed);
+    assert.equal(checkVoterCount({ voters, healthy }, masters, target) === undefined, allowed);
   });
 }
 
 test('a release is of the kind that was measured or read, and a new one of the newest kind', () => {
-  const operator = inside(healthyCluster().operator);
+  const operator = knownValue(healthyCluster().operator);
   const kindOf = (version: string) => {
     const found = operatorKind(version, operator);
     return 'kind' in found ? found.kind : 'unsupported';
@@ -181,41 +181,41 @@ const shutGates: [releases: string[], type: string, message: string][] = [
 
 for (const [releases, type, message] of shutGates) {
   test(`the gate of ${releases.join(', ')} is seen to be shut when it says '${message.slice(0, 110)}'`, () => {
-    const operator = inside(healthyCluster().operator);
-    assert.equal(gateOf(operator).gate, 'open');
+    const operator = knownValue(healthyCluster().operator);
+    assert.equal(quorumGuardOf(operator).gate, 'open');
     replaceCondition(operator, condition(type, 'True', 'SyncError', message));
-    assert.equal(gateOf(operator).gate, 'shut');
+    assert.equal(quorumGuardOf(operator).gate, 'shut');
     for (const release of releases) assert.ok('kind' in operatorKind(release, operator), release);
   });
 }
 
 test('a condition that is True for another reason does not shut the gate', () => {
-  const operator = inside(healthyCluster().operator);
+  const operator = knownValue(healthyCluster().operator);
   const conflict = 'Operation cannot be fulfilled on etcds.operator.openshift.io "cluster"';
   for (const type of ['RevisionControllerDegraded', 'EtcdEndpointsDegraded'])
     replaceCondition(operator, condition(type, 'True', 'SyncError', conflict));
-  assert.equal(gateOf(operator).gate, 'open');
+  assert.equal(quorumGuardOf(operator).gate, 'open');
 });
 
 test('the nodes tell how far a roll-out is, and a node without an entry is behind', () => {
-  const operator = inside(healthyCluster().operator);
+  const operator = knownValue(healthyCluster().operator);
   const names = ['master-0', 'master-1', 'master-2'];
-  assert.equal(rollOutOf(operator, names).state, 'settled');
+  assert.equal(rolloutOf(operator, names).state, 'settled');
   operator.nodeStatuses.pop();
-  const rollOut = rollOutOf(operator, names);
+  const rollOut = rolloutOf(operator, names);
   assert.deepEqual(rollOut.state === 'moving' && rollOut.behind, ['master-2']);
-  assert.ok(isHeldUpBy(rollOut, 'master-2') && !isHeldUpBy(rollOut, 'master-1'));
+  assert.ok(isBlockedBy(rollOut, 'master-2') && !isBlockedBy(rollOut, 'master-1'));
 });
 
 test('a roll-out on two nodes, or on another one, is not held up by this one', () => {
-  const operator = inside(healthyCluster().operator);
+  const operator = knownValue(healthyCluster().operator);
   operator.latestAvailableRevision = 3;
   const names = ['master-0', 'master-1', 'master-2'];
-  assert.ok(!isHeldUpBy(rollOutOf(operator, names), 'master-2'), 'nobody is being worked on yet');
+  assert.ok(!isBlockedBy(rolloutOf(operator, names), 'master-2'), 'nobody is being worked on yet');
   operator.nodeStatuses[0]!.targetRevision = 3;
-  assert.ok(!isHeldUpBy(rollOutOf(operator, names), 'master-2'));
+  assert.ok(!isBlockedBy(rolloutOf(operator, names), 'master-2'));
   operator.nodeStatuses[2]!.targetRevision = 3;
-  assert.ok(!isHeldUpBy(rollOutOf(operator, names), 'master-2'));
+  assert.ok(!isBlockedBy(rolloutOf(operator, names), 'master-2'));
 });
 
 test('a sighting lasts while the fault is the same, and its roll-out while that stands still', () => {
@@ -273,5 +273,5 @@ test('a member that others reach and that fails its own read is neither healthy 
 });
 
 function at(seconds: number): string {
-  return secondsAfter(lookedAt, seconds);
+  return secondsAfter(etcdObservedAt, seconds);
 }

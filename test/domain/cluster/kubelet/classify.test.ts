@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { KubeletClass, Standing } from '../../../../domain/cluster/kubelet/classification/classes.ts';
+import type { KubeletClass, KubeletStatus } from '../../../../domain/cluster/kubelet/classification/classes.ts';
 import { classify } from '../../../../domain/cluster/kubelet/classification/classify.ts';
 import type { KubeletEvidence, Observation } from '../../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
@@ -26,7 +26,7 @@ const itself = { commonName: 'system:node:master-1', organizations: ['system:nod
 const admin = { commonName: 'system:admin', organizations: ['system:masters'] };
 
 /** Each is the incident, changed in one thing. */
-const broken: [string, KubeletClass | undefined, Standing, Change][] = [
+const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
   ['the incident itself', 'C5', 'lost', () => {}],
   [
     'the link points at nothing',
@@ -174,7 +174,7 @@ for (const [name, expected, standing, change] of broken) {
 }
 
 /** Each is a healthy master, changed in one thing. */
-const working: [string, KubeletClass, Standing, Change][] = [
+const working: [string, KubeletClass, KubeletStatus, Change][] = [
   ['nothing is wrong', 'C0', 'healthy', () => {}],
   [
     'the file is gone from the disk',

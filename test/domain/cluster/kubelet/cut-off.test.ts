@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import { classify } from '../../../../domain/cluster/kubelet/classification/classify.ts';
 import type { KubeletEvidence } from '../../../../domain/cluster/observation.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
-import { healthyObservation, kubeletOf, masterOf, silentNode } from '../../../support/observations.ts';
+import { healthyObservation, kubeletOf, masterOf, unresponsiveNode } from '../../../support/observations.ts';
 
 /** A kubelet with a good certificate that renews no lease. */
 function silent(change: (kubelet: KubeletEvidence) => void) {
   const observation = healthyObservation();
   const master = masterOf(observation, 'master-1');
-  master.node = known(silentNode(), '');
+  master.node = known(unresponsiveNode(), '');
   change(kubeletOf(observation, 'master-1'));
   return classify(master, observation);
 }

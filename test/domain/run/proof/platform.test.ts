@@ -5,7 +5,7 @@ import type { ClusterOperator, StaticPodOperator } from '../../../../domain/clus
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
 import type { KubeletPlan } from '../../../../domain/kubelet-auth-recovery/plan/pins.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
-import { provePlatform } from '../../../../domain/run/proof/platform.ts';
+import { verifyPlatformOperators } from '../../../../domain/run/proof/platform.ts';
 import { decide } from '../../../support/decisions.ts';
 import {
   healthyObservation,
@@ -43,10 +43,10 @@ function withPlatform(observation = healthyObservation()): Observation {
 }
 
 test('a settled platform is proved, and what a cluster does not have is neither proved nor missing', () => {
-  const proof = provePlatform(withPlatform(), 'master-1');
+  const proof = verifyPlatformOperators(withPlatform(), 'master-1');
   assert.deepEqual(proof.missing, []);
   assert.equal(proof.proofs.length, 6);
-  assert.deepEqual(provePlatform(healthyObservation(), 'master-1').missing, []);
+  assert.deepEqual(verifyPlatformOperators(healthyObservation(), 'master-1').missing, []);
 });
 
 const unsettled: [string, RegExp, (observation: Observation) => void][] = [
@@ -114,7 +114,7 @@ for (const [what, missing, change] of unsettled) {
   test(`${what} turns the proof red, and that alone`, () => {
     const seen = withPlatform();
     change(seen);
-    const proof = provePlatform(seen, 'master-1');
+    const proof = verifyPlatformOperators(seen, 'master-1');
     assert.equal(proof.missing.length, 1);
     assert.match(proof.missing[0] ?? '', missing);
   });
@@ -155,7 +155,7 @@ test('a ClusterOperator that was unwell before the node was is named in the plan
   const { pins, steps } = planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan);
   assert.deepEqual(pins.unwellBefore, ['monitoring']);
   assert.match(steps.at(-1)?.proof ?? '', /except monitoring: unwell since before master-1 was/);
-  const { missing } = provePlatform(observation, 'master-1', pins.unwellBefore);
+  const { missing } = verifyPlatformOperators(observation, 'master-1', pins.unwellBefore);
   assert.match(missing.join(), /except monitoring .*: dns; console$/);
 
   Object.assign(node.value, { ready: 'True' });

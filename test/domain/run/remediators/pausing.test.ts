@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judgePause, judgeResume, pausesIn } from '../../../../domain/run/remediators/pausing.ts';
+import { decidePause, decideResume, pausesIn } from '../../../../domain/run/remediators/pausing.ts';
 
 const metadata = { name: 'control-plane', resourceVersion: '7' };
 const ours = 'control-plane-recovery run r1';
@@ -10,7 +10,7 @@ function check(pauseRequests?: string[]): object {
 }
 
 /** What a patch does to the list, without its test of the version. */
-function patchOf(judged: ReturnType<typeof judgePause>): unknown[] {
+function patchOf(judged: ReturnType<typeof decidePause>): unknown[] {
   assert.equal(judged.is, 'open');
   const [version, ...rest] = judged.is === 'open' ? judged.patch : [];
   assert.deepEqual(version, { op: 'test', path: '/metadata/resourceVersion', value: '7' });
@@ -18,21 +18,21 @@ function patchOf(judged: ReturnType<typeof judgePause>): unknown[] {
 }
 
 test('a NodeHealthCheck that nobody had paused is left without a list, as it was', () => {
-  assert.deepEqual(patchOf(judgePause('NodeHealthCheck', check(), 'r1')), [
+  assert.deepEqual(patchOf(decidePause('NodeHealthCheck', check(), 'r1')), [
     { op: 'add', path: '/spec/pauseRequests', value: [ours] },
   ]);
-  assert.deepEqual(patchOf(judgeResume('NodeHealthCheck', check([ours]), 'r1')), [
+  assert.deepEqual(patchOf(decideResume('NodeHealthCheck', check([ours]), 'r1')), [
     { op: 'test', path: '/spec/pauseRequests', value: [ours] },
     { op: 'remove', path: '/spec/pauseRequests' },
   ]);
 });
 
 test('only our own entry is removed from a list that others use too', () => {
-  assert.deepEqual(patchOf(judgeResume('NodeHealthCheck', check(['theirs', ours]), 'r1')), [
+  assert.deepEqual(patchOf(decideResume('NodeHealthCheck', check(['theirs', ours]), 'r1')), [
     { op: 'test', path: '/spec/pauseRequests/1', value: ours },
     { op: 'remove', path: '/spec/pauseRequests/1' },
   ]);
-  assert.deepEqual(judgeResume('NodeHealthCheck', check(['theirs']), 'r1'), { is: 'so' });
+  assert.deepEqual(decideResume('NodeHealthCheck', check(['theirs']), 'r1'), { is: 'so' });
 });
 
 /** As the node-healthcheck-operator writes it. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, before, beforeEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { on } from '../../../../lab/faults/shared/node-health.ts';
-import { forget } from '../../../../lab/faults/shared/saved-files.ts';
+import { deleteSavedFiles } from '../../../../lab/faults/shared/saved-files.ts';
 import { startWriter, type Writer } from '../../../lab/support/writer.ts';
 import { assertWhole } from '../../support/etcd-health.ts';
 import { untilSettled, untilThreeVoters } from '../../support/etcd-operator.ts';
@@ -67,7 +67,7 @@ export function testFourWays(night: Night): void {
 
   test('a power cut kills one disk while a member was stopped: both others start as they are, and nothing is lost', async (t) => {
     await night.break('etcd-member-stopped', 'master-0');
-    forget(lab, 'etcd-member-stopped', 'master-0');
+    deleteSavedFiles(lab, 'etcd-member-stopped', 'master-0');
     await sleep(15_000);
     await night.break('power-cut-one-disk', 'master-2');
     await night.recover();

@@ -1,7 +1,7 @@
 import { ApplicationFailure, condition, defineSignal, setHandler, sleep } from '@temporalio/workflow';
-import type { LeaseRef } from '../../../../activities/lease/contract.ts';
-import { leaseHands } from '../../../../workflows/lease/lease-hands.ts';
-import { type Leased, type LeaseTerms, underLease } from '../../../../workflows/lease/lease.ts';
+import type { OverrideRef } from '../../../../activities/lease/contract.ts';
+import { overrideActivities } from '../../../../workflows/lease/lease-hands.ts';
+import { type OverrideResult, type OverrideOptions, withOverride } from '../../../../workflows/lease/lease.ts';
 import type { Stop } from '../../../../workflows/run/run.ts';
 
 export { OverrideLease } from '../../../../workflows/override-lease.ts';
@@ -14,12 +14,12 @@ export const stop = defineSignal('stop');
 
 export interface LeaseProbeInput {
   cluster: string;
-  terms: LeaseTerms;
+  terms: OverrideOptions;
   work: ProbeWork;
 }
 
 /** A run that is nothing but one lease, as a runbook takes it. */
-export async function LeaseProbe({ cluster, terms, work }: LeaseProbeInput): Promise<Leased<string>> {
+export async function LeaseProbe({ cluster, terms, work }: LeaseProbeInput): Promise<OverrideResult<string>> {
   let told = false;
   const run: { request: { cluster: string; requester: string; origin: 'cli' }; stop?: Stop } = {
     request: { cluster, requester: 'ada', origin: 'cli' },
@@ -30,7 +30,7 @@ export async function LeaseProbe({ cluster, terms, work }: LeaseProbeInput): Pro
   setHandler(stop, () => {
     run.stop = { how: 'abort', by: 'ada', reason: 'enough' };
   });
-  return await underLease(run, terms, async () => {
+  return await withOverride(run, terms, async () => {
     if (work === 'fail') throw ApplicationFailure.nonRetryable('the work failed', 'NotYetHealthy');
     if (work === 'for-ever') await sleep('1 day');
     await condition(() => told);
@@ -39,6 +39,6 @@ export async function LeaseProbe({ cluster, terms, work }: LeaseProbeInput): Pro
 }
 
 /** One more attempt to set a lease, long after it was over. */
-export async function LateAttempt(input: LeaseRef): Promise<void> {
-  await leaseHands(input.cluster).brief.setLease(input);
+export async function LateAttempt(input: OverrideRef): Promise<void> {
+  await overrideActivities(input.cluster).brief.setLease(input);
 }

@@ -7,8 +7,8 @@ import type { Activities } from '../../../../activities/contract.ts';
 import { createClusterActivities } from '../../../../activities/index.ts';
 import { awaitBrake, readBrake } from '../../../../activities/temporal/brake.ts';
 import { awaitRunOver } from '../../../../activities/temporal/run-over.ts';
-import { type LeaseTargetName, leaseTargets } from '../../../../domain/lease/lease.ts';
-import { leaseAnnotation, valueAt } from '../../../../domain/lease/note.ts';
+import { type OverrideTargetName, overrideTargets } from '../../../../domain/lease/lease.ts';
+import { overrideAnnotation, valueAt } from '../../../../domain/lease/note.ts';
 import { startWorkers } from '../../../../worker/run-worker.ts';
 import { leaseObject, type LeaseObject } from '../../../activities/support/lease-object.ts';
 import { startTestTemporal, type TestTemporal } from '../../support/temporal.ts';
@@ -18,7 +18,7 @@ import { leaseBundle } from './leases.ts';
 /** A dev server and the product's workers for the lease, each cluster with an API of its own. */
 export interface Leases {
   temporal: TestTemporal;
-  cluster(t: TestContext, name: string, target?: LeaseTargetName): Promise<LeaseObject>;
+  cluster(t: TestContext, name: string, target?: OverrideTargetName): Promise<LeaseObject>;
   close(): Promise<void>;
 }
 
@@ -60,13 +60,13 @@ export async function serveLeases(names: readonly string[]): Promise<Leases> {
   };
 }
 
-const { parent, key } = leaseTargets['etcd-unsafe-override'];
+const { parent, key } = overrideTargets['etcd-unsafe-override'];
 
 export function isHeld(object: LeaseObject): boolean {
   const fields = object.read();
   return (
     valueAt(fields, [...parent, key]) === true &&
-    Object.hasOwn(fields.metadata.annotations ?? {}, leaseAnnotation)
+    Object.hasOwn(fields.metadata.annotations ?? {}, overrideAnnotation)
   );
 }
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
-import { findBrake } from '../../../../domain/people/brake-reading.ts';
-import type { BrakeReading, BrakeState } from '../../../../domain/people/brake.ts';
+import { findPause } from '../../../../domain/people/brake-reading.ts';
+import type { PauseReading, PauseState } from '../../../../domain/people/brake.ts';
 import {
   brakeStateQuery,
   brakeWorkflowId,
@@ -41,7 +41,7 @@ export function resume(brake: WorkflowHandle): Promise<string> {
 
 export async function untilBrake(
   brake: WorkflowHandle,
-  holds: (state: BrakeState) => boolean,
+  holds: (state: PauseState) => boolean,
 ): Promise<void> {
   const until = Date.now() + PATIENCE_MS;
   while (Date.now() < until) {
@@ -58,6 +58,6 @@ export function untilOn(brake: WorkflowHandle): Promise<void> {
 }
 
 /** The brake as Temporal's description of its workflow shows it. */
-export async function readIn({ temporal }: Recoveries, cluster: string): Promise<BrakeReading> {
-  return await findBrake(temporal.client.workflow, brakeWorkflowId(cluster));
+export async function readIn({ temporal }: Recoveries, cluster: string): Promise<PauseReading> {
+  return await findPause(temporal.client.workflow, brakeWorkflowId(cluster));
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { WorkflowHandle } from '@temporalio/client';
-import type { Gate, Vote } from '../../../../domain/people/gate.ts';
+import type { ApprovalRequest, ApprovalResponse } from '../../../../domain/people/gate.ts';
 import type { AbortRequest, ResolveStep } from '../../../../domain/run/run.ts';
 import {
   abortUpdate,
@@ -13,17 +13,17 @@ import { type Recovery, untilGate } from '../recoveries.ts';
 /** What people say to a run, as updates: each resolves once the run has accepted it, and rejects when the run refuses. */
 type Run = Pick<WorkflowHandle, 'executeUpdate'>;
 
-export function castVote(run: Run, vote: Vote) {
+export function castVote(run: Run, vote: ApprovalResponse) {
   return run.executeUpdate(voteUpdate, { args: [vote] });
 }
 
 /** An unsigned vote at this gate. */
 export function voteAt(
-  { id, nonce, subject }: Pick<Gate, 'id' | 'nonce' | 'subject'>,
+  { id, nonce, subject }: Pick<ApprovalRequest, 'id' | 'nonce' | 'subject'>,
   by: string,
-  decision: Vote['decision'] = 'approve',
+  decision: ApprovalResponse['decision'] = 'approve',
   reason = 'as in the runbook',
-): Vote {
+): ApprovalResponse {
   return { gate: id, nonce, decision, by, reason, cluster: subject.cluster };
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
 import { createApproveActivities } from '../../../../activities/approve/index.ts';
-import type { Vote } from '../../../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../../../domain/people/gate.ts';
 import type { Statement } from '../../../../domain/people/signed-fields.ts';
 import { type Intent, statementFor } from '../../../../domain/people/statement.ts';
 import type { Policy } from '../../../../domain/run/policy.ts';
@@ -77,11 +77,11 @@ export function signed(state: RunState, saying: Intent, signing: Signing): State
   return { ...whole, signature: keys.sign(key, whole, namespace) };
 }
 
-export function signedVote(state: RunState, signing: Signing, decision: Vote['decision'] = 'approve'): Vote {
-  return signed(state, { kind: 'vote', decision }, signing) as Statement & Vote;
+export function signedVote(state: RunState, signing: Signing, decision: ApprovalResponse['decision'] = 'approve'): ApprovalResponse {
+  return signed(state, { kind: 'vote', decision }, signing) as Statement & ApprovalResponse;
 }
 
-export async function refusedAs(recovery: Recovery, vote: Vote, type: string): Promise<string> {
+export async function refusedAs(recovery: Recovery, vote: ApprovalResponse, type: string): Promise<string> {
   const refusal = await refusalOf(castVote(recovery, vote));
   assert.equal(refusal.type, type, refusal.message);
   return refusal.message;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { lookFreshly, lookValidMs } from '../../../../workflows/run/act/fresh-look.ts';
+import { ensureFreshObservation, maxObservationAgeMs } from '../../../../workflows/run/act/fresh-look.ts';
 
 /** Looks that take so long each, by a clock of the test's own; holds as it is told. */
 function looking({ took, held = [] }: { took: number[]; held?: boolean[] }) {
   let now = 1_000;
   let looks = 0;
-  const done = lookFreshly({
-    prove: async () => {
+  const done = ensureFreshObservation({
+    verify: async () => {
       const began = now;
       now += took[looks] ?? 0;
       looks += 1;
@@ -22,23 +22,23 @@ function looking({ took, held = [] }: { took: number[]; held?: boolean[] }) {
 
 describe('before an act that cannot be taken back', () => {
   it('a look that is recent enough is enough', async () => {
-    assert.equal(await looking({ took: [lookValidMs] }), 1);
+    assert.equal(await looking({ took: [maxObservationAgeMs] }), 1);
   });
 
   it('a look that has become too old is repeated', async () => {
-    assert.equal(await looking({ took: [lookValidMs + 1, 5_000] }), 2);
+    assert.equal(await looking({ took: [maxObservationAgeMs + 1, 5_000] }), 2);
     assert.equal(await looking({ took: [3_600_000, 3_600_000, 5_000] }), 3);
   });
 
   it('three looks in a row that became too old block the act, without a fourth', async () => {
     let asked = 0;
-    const old = lookFreshly({
-      prove: async () => {
+    const old = ensureFreshObservation({
+      verify: async () => {
         asked += 1;
         return 0;
       },
       hold: async () => false,
-      now: () => lookValidMs + 1,
+      now: () => maxObservationAgeMs + 1,
     });
     await assert.rejects(old, (error) => {
       assert.ok(error instanceof ApplicationFailure);
