@@ -1,32 +1,35 @@
+import type { PauseReading } from '../domain/approvals/pause.ts';
+import type { SignatureVerdict } from '../domain/approvals/signed-fields.ts';
 import type { EtcdObservation } from '../domain/cluster/etcd/observation.ts';
 import type { KubeletEvidence } from '../domain/cluster/kubelet-evidence.ts';
 import type { Observation } from '../domain/cluster/observation.ts';
 import type { Reading } from '../domain/cluster/reading.ts';
-import type { OpenWork } from '../domain/diagnosis/entry.ts';
+import type { OpenWork } from '../domain/diagnosis/definition.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
-import type { QuorumActivities } from '../domain/etcd-quorum-restore/acts.ts';
-import type { Inspection } from '../domain/etcd-quorum-restore/survey.ts';
-import type { EtcdPolicy } from '../domain/etcd-recovery/policy.ts';
-import type { EtcdSpaceActivities } from '../domain/etcd-space/acts.ts';
-import type { SpaceMeasured } from '../domain/etcd-space/look.ts';
-import type { KubeletActivities } from '../domain/kubelet-auth-recovery/acts.ts';
-import type { FollowUpStatus, WatchedCertificate } from '../domain/kubelet-auth-recovery/debt.ts';
-import type { KubeletStrategy } from '../domain/kubelet-auth-recovery/rungs/rung.ts';
-import type { KubeletRestartActivities } from '../domain/kubelet-restart/acts.ts';
-import type { KubeletsInspection } from '../domain/kubelet-restart/look.ts';
-import type { NodeCertificateActivities } from '../domain/node-certificates/acts.ts';
-import type { PendingCertificates } from '../domain/node-certificates/look.ts';
-import type { RunNotification, NotifierKind } from '../domain/notices/notice.ts';
-import type { PauseReading } from '../domain/people/brake.ts';
-import type { SignatureVerdict } from '../domain/people/signed-fields.ts';
-import type { NodeRef, RunRef } from '../domain/run/acts.ts';
+import type { NotifierKind, RunNotification } from '../domain/notifications/notification.ts';
+import type { NodeRef, RunRef } from '../domain/run/activities.ts';
 import type { ClosedRecovery } from '../domain/run/damping.ts';
+import type { EtcdPolicy } from '../domain/run/etcd-policy.ts';
 import type { Policy } from '../domain/run/policy.ts';
-import type { PriorFaults } from '../domain/run/proof/kubelet.ts';
+import type { PriorFaults } from '../domain/run/postconditions/kubelet.ts';
 import type { Verdict } from '../domain/run/verdict.ts';
+import type { QuorumActivities } from '../domain/runbooks/etcd-quorum-restore/activities.ts';
+import type { Inspection } from '../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import type { EtcdSpaceActivities } from '../domain/runbooks/etcd-space/activities.ts';
+import type { SpaceMeasured } from '../domain/runbooks/etcd-space/observation.ts';
+import type { KubeletActivities } from '../domain/runbooks/kubelet-auth-recovery/activities.ts';
+import type {
+  FollowUpStatus,
+  WatchedCertificate,
+} from '../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
+import type { KubeletStrategy } from '../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
+import type { KubeletRestartActivities } from '../domain/runbooks/kubelet-restart/activities.ts';
+import type { KubeletsInspection } from '../domain/runbooks/kubelet-restart/observation.ts';
+import type { NodeCertificateActivities } from '../domain/runbooks/node-certificates/activities.ts';
+import type { PendingCertificates } from '../domain/runbooks/node-certificates/observation.ts';
 import type { AccessActivities } from './access/contract.ts';
 import type { EtcdActivities } from './etcd/contract.ts';
-import type { OverrideActivities } from './lease/contract.ts';
+import type { OverrideActivities } from './overrides/contract.ts';
 
 /**
  * The activities that workflows call. Observing and mutating activities run on the task queue `cluster/<name>`, on a
@@ -121,7 +124,11 @@ export interface DecideActivities {
     etcd?: EtcdObservation;
   }): Promise<Finding[]>;
   /** Returns the follow-up that a node requires after a recovery. `first`: the kubelet's certificate as first seen. */
-  judgeDebt(input: { observation: Observation; node: string; first?: WatchedCertificate }): Promise<FollowUpStatus>;
+  judgeDebt(input: {
+    observation: Observation;
+    node: string;
+    first?: WatchedCertificate;
+  }): Promise<FollowUpStatus>;
   /**
    * `because`: why restarting the node's kubelet now would endanger the other masters; absent if the restart is safe.
    * `passes`: the condition is transient, because another master's API server is starting.

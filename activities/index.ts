@@ -1,18 +1,18 @@
 import { createApproveActivities } from './approve/index.ts';
-import type { ClusterRegistry } from './cluster-access.ts';
+import type { ClusterRegistry } from './cluster-registry.ts';
 import { createObserveActivities } from './cluster/activities.ts';
 import type { ClusterConnection, InventoryLookup } from './connections/cluster.ts';
 import { findAddressesInCluster } from './connections/node/find-addresses.ts';
-import type { NodeTransport } from './connections/node/lane.ts';
-import { createSshTransport } from './connections/node/node-lane.ts';
-import { createPodTransport } from './connections/pod/pod-lane.ts';
+import { createSshTransport } from './connections/node/ssh-transport.ts';
+import type { NodeTransport } from './connections/node/transport.ts';
+import { createPodTransport } from './connections/pod/pod-transport.ts';
 import { createQuorumActivities } from './etcd-quorum/activities.ts';
 import { createEtcdSpaceActivities } from './etcd-space/activities.ts';
 import { createEtcdActivities } from './etcd/activities.ts';
 import { createKubeletRestartActivities } from './kubelet-restart/activities.ts';
 import { createKubeletActivities } from './kubelet/activities.ts';
-import { createOverrideActivities } from './lease/activities.ts';
 import { createNodeCertificateActivities } from './node-certificates/activities.ts';
+import { createOverrideActivities } from './overrides/activities.ts';
 
 /** Uses SSH unless the inventory sets `nodeAccess: pod`. */
 export function transportTo(cluster: ClusterConnection): NodeTransport {

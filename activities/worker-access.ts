@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
-import { type ClusterRegistry, withCluster } from './cluster-access.ts';
+import { type ClusterRegistry, withCluster } from './cluster-registry.ts';
 import { parseNode } from './cluster/parse-objects.ts';
 import { type ClusterAccess, withApi } from './connections/api/cluster-api.ts';
 import { isNotFound } from './connections/api/kubernetes-errors.ts';
 import type { ClusterConnection } from './connections/cluster.ts';
-import { approvedOnly, type NodeTransport } from './connections/node/lane.ts';
+import { approvedOnly, type NodeTransport } from './connections/node/transport.ts';
 import type { NodeObject } from './connections/objects/objects.ts';
 import { readNode } from './connections/objects/reads.ts';
 import { failure } from './failure.ts';

@@ -5,7 +5,7 @@ import { type ExitCode, exitCodes } from './exit-codes.ts';
 import { type CommandFailure, failure, failureFrom } from './failure.ts';
 import type { Gateway } from './gateway.ts';
 import { buildProgram } from './program.ts';
-import { describeTarget } from './render/place.ts';
+import { describeTarget } from './render/temporal-target.ts';
 import { printNote } from './terminal/output.ts';
 import { printFailure } from './terminal/print-failure.ts';
 
@@ -97,7 +97,7 @@ function openContext(io: Io, options: GlobalOptions, overrides: Overrides) {
 async function isDevServer(address: string): Promise<boolean> {
   const [{ isHeld }, { devServerLockName }] = await Promise.all([
     import('../lab/host/lock.ts'),
-    import('../lab/temporal/dev-place.ts'),
+    import('../lab/temporal/dev-lock.ts'),
   ]);
   return isHeld(devServerLockName(address));
 }

@@ -1,4 +1,4 @@
-import type { NotifierKind } from '../domain/notices/notice.ts';
+import type { NotifierKind } from '../domain/notifications/notification.ts';
 import type { ExitCode } from './exit-codes.ts';
 import type { Gateway } from './gateway.ts';
 

@@ -1,10 +1,10 @@
+import type { ApprovalResponse } from '../domain/approvals/approval.ts';
+import type { PauseReading, PauseRequest, PauseState, ResumeRequest } from '../domain/approvals/pause.ts';
 import type { Check } from '../domain/check.ts';
-import type { PauseReading, ResumeRequest, PauseRequest, PauseState } from '../domain/people/brake.ts';
-import type { ApprovalResponse } from '../domain/people/gate.ts';
 import type { AbortRequest, RecoveryRequest, ResolveStep, RunState } from '../domain/run/run.ts';
-import type { GatheredObservation } from '../must-gather/gathered-look.ts';
-import type { CheckRef } from '../worker/scheduled-checks.ts';
-import type { Delivery, HealthCheckResult, RecoveryResult, ApprovalResult } from '../workflows/messages.ts';
+import type { GatheredObservation } from '../must-gather/gathered-observation.ts';
+import type { CheckRef } from '../worker/temporal/scheduled-checks.ts';
+import type { ApprovalResult, Delivery, HealthCheckResult, RecoveryResult } from '../workflows/messages.ts';
 
 /**
  * The Temporal operations that commands use, implemented in `temporal/gateway.ts`. Commands do not import the SDK, so
@@ -15,7 +15,10 @@ export interface Gateway {
   /** Runs a health check that does not propose a recovery. Throws `NoWorker` if no worker is running. */
   diagnose(cluster: string, options: WaitOptions): Promise<HealthCheckResult>;
   /** The observation from a new health check, or from the earlier one identified by `check`. */
-  gather(cluster: string, options: WaitOptions & { check?: string | undefined }): Promise<GatheredObservation>;
+  gather(
+    cluster: string,
+    options: WaitOptions & { check?: string | undefined },
+  ): Promise<GatheredObservation>;
   /** Health checks by cluster, in a few calls regardless of fleet size. Needs no worker. */
   checks(): Promise<Map<string, ClusterChecks>>;
   /** The latest health check result; undefined if there is none within retention. Needs no worker. */

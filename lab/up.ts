@@ -14,7 +14,7 @@ import { adminKubeconfig, type Lab, labOf, type LabState, labStatus, openLab, wr
 import { requireSpace } from './host/disk.ts';
 import { withLock } from './host/lock.ts';
 import { during, type Progress } from './host/progress.ts';
-import { unsupportedHostReason, thisMachine } from './host/requirements.ts';
+import { thisMachine, unsupportedHostReason } from './host/requirements.ts';
 import { saveAndRaiseLimits } from './node/host-state.ts';
 import { networkUp } from './node/network.ts';
 import { createNode, foreignLab, startNode } from './node/node.ts';

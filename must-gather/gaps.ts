@@ -1,6 +1,6 @@
 import { valueOf } from '../domain/cluster/reading.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
-import type { GatheredObservation } from './gathered-look.ts';
+import type { GatheredObservation } from './gathered-observation.ts';
 
 /** Information that a diagnosis needs but the must-gather lacks. Listed most useful first. */
 export interface Gap {

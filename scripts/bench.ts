@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { abortOnInterrupt } from '../lab/host/interrupt.ts';
 import { terminalProgress } from '../lab/host/progress.ts';
-import { unsupportedHostReason, thisMachine } from '../lab/host/requirements.ts';
+import { thisMachine, unsupportedHostReason } from '../lab/host/requirements.ts';
 import { labDown, labUp, openLab } from '../lab/lab.ts';
 import { resolveTemporalBinary } from '../lab/temporal/binary.ts';
 import { type CheckRates, measureChecks } from './bench/checks.ts';

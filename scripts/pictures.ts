@@ -1,8 +1,8 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommandLine } from '../client/command-line.ts';
-import { withSimulatedEnvironment } from '../client/commands/demo/simulated-stage.ts';
-import type { DemoEnvironment } from '../client/commands/demo/stage.ts';
+import type { DemoEnvironment } from '../client/commands/demo/environment.ts';
+import { withSimulatedEnvironment } from '../client/commands/demo/simulated-environment.ts';
 import { SHORT_DIGEST } from '../client/render/view.ts';
 import { openGateway } from '../client/temporal/gateway.ts';
 import { processIo } from '../client/terminal/process-io.ts';
@@ -22,7 +22,10 @@ const io = processIo();
 await ensureCommands([BROWSER], progress, io.signal);
 await withSimulatedEnvironment({ progress, signal: io.signal }, async (stage) => {
   const { cluster } = stage;
-  const transcripts = [await transcriptOf(stage, `diagnose ${cluster}`), await transcriptOf(stage, `recover ${cluster}`)];
+  const transcripts = [
+    await transcriptOf(stage, `diagnose ${cluster}`),
+    await transcriptOf(stage, `recover ${cluster}`),
+  ];
   const digest = await screenshotPlan(stage);
   const approved = await transcriptOf(stage, `approve ${cluster} --digest ${digest} --wait`);
   await writeSession([...transcripts, approved].join('\n'));

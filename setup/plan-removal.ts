@@ -1,13 +1,13 @@
 import { rm } from 'node:fs/promises';
 import type { RealCluster } from '../worker/config/inventory.ts';
 import type { Admin } from './cluster/admin.ts';
-import { inspectCluster } from './cluster/look.ts';
+import { inspectCluster } from './cluster/inspect.ts';
 import { stepsForRemoval } from './cluster/object-steps.ts';
 import { listManagedObjects, refuseOtherName } from './cluster/objects.ts';
 import { entryMatchesCluster } from './cluster/same-cluster.ts';
 import { setupError } from './error.ts';
 import { readEndpoint } from './files/kubeconfig.ts';
-import { type ClusterPaths, clusterPaths } from './files/places.ts';
+import { type ClusterPaths, clusterPaths } from './files/paths.ts';
 import { changeFile, readIfExists } from './files/replace-file.ts';
 import { isOwnSshConfig } from './files/ssh-config.ts';
 import { withoutEntry } from './inventory/entry.ts';
@@ -43,7 +43,11 @@ export async function planLocalRemoval(cluster: string, inventory: string): Prom
   return [...(await removeEntry(paths, cluster, entry)), ...(await removeFiles(paths))];
 }
 
-async function removeEntry(paths: ClusterPaths, cluster: string, entry: RealCluster | undefined): Promise<Step[]> {
+async function removeEntry(
+  paths: ClusterPaths,
+  cluster: string,
+  entry: RealCluster | undefined,
+): Promise<Step[]> {
   if (!entry) return [];
   const { inventory } = paths;
   const isOurs = entry.api.kubeconfig === paths.kubeconfig && (await isCreatedBySetup(paths.kubeconfig));

@@ -3,12 +3,12 @@ import { readManifests } from '../activities/access/manifests.ts';
 import { ownNamesOf } from '../activities/access/own-names.ts';
 import type { RealCluster } from '../worker/config/inventory.ts';
 import type { Admin } from './cluster/admin.ts';
-import { buildCaBundle } from './cluster/authorities.ts';
-import { chooseAddresses, inspectCluster, type ClusterInfo } from './cluster/look.ts';
+import { buildCaBundle } from './cluster/ca-bundle.ts';
+import { chooseAddresses, type ClusterInfo, inspectCluster } from './cluster/inspect.ts';
 import { stepsForObjects } from './cluster/object-steps.ts';
 import { compareObjects } from './cluster/objects.ts';
 import { credentialStep } from './files/credential-step.ts';
-import { type ClusterPaths, clusterPaths } from './files/places.ts';
+import { type ClusterPaths, clusterPaths } from './files/paths.ts';
 import { sshSteps } from './files/ssh-steps.ts';
 import type { Entry } from './inventory/entry.ts';
 import { inventoryStep } from './inventory/inventory-step.ts';
@@ -64,7 +64,8 @@ export async function planSetup({ api, endpoint }: Admin, request: SetupRequest)
   const entry: Entry = {
     api: apiIn(paths, written, cluster),
     ssh: {
-      ...(isOwnSsh && written?.ssh.config !== paths.sshConfig && { config: relativeToInventory(paths.sshConfig) }),
+      ...(isOwnSsh &&
+        written?.ssh.config !== paths.sshConfig && { config: relativeToInventory(paths.sshConfig) }),
       ...userIn(request, written),
     },
     masters,
@@ -93,7 +94,11 @@ function userIn({ user }: SetupRequest, written: RealCluster | undefined): { use
 }
 
 /** If the entry sets a context, that context must exist in the new kubeconfig. */
-function apiIn({ kubeconfig }: ClusterPaths, written: RealCluster | undefined, cluster: string): Entry['api'] {
+function apiIn(
+  { kubeconfig }: ClusterPaths,
+  written: RealCluster | undefined,
+  cluster: string,
+): Entry['api'] {
   if (written?.api.kubeconfig === kubeconfig) return {};
   return { kubeconfig: relativeToInventory(kubeconfig), ...(written?.api.context && { context: cluster }) };
 }

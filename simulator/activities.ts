@@ -1,28 +1,37 @@
-import type { DetailedObservations, ObserveActivities, VerifyInput, VerifyResult } from '../activities/contract.ts';
+import type {
+  DetailedObservations,
+  ObserveActivities,
+  VerifyInput,
+  VerifyResult,
+} from '../activities/contract.ts';
 import type { EtcdObserveActivities } from '../activities/etcd/contract.ts';
 import { failure } from '../activities/failure.ts';
-import type { OverrideActivities } from '../activities/lease/contract.ts';
-import type { QuorumActivities } from '../domain/etcd-quorum-restore/acts.ts';
-import type { EtcdRecoveryActivities } from '../domain/etcd-recovery/acts.ts';
-import type { EtcdSpaceActivities } from '../domain/etcd-space/acts.ts';
-import type { KubeletActivities } from '../domain/kubelet-auth-recovery/acts.ts';
-import { verifyFinalized, verifyRecovered, verifyNodeServing } from '../domain/kubelet-auth-recovery/proof.ts';
-import type { KubeletRestartActivities } from '../domain/kubelet-restart/acts.ts';
-import type { NodeCertificateActivities } from '../domain/node-certificates/acts.ts';
-import { verifyPlatformOperators } from '../domain/run/proof/platform.ts';
-import { simulatedKubeletActions } from './acts.ts';
+import type { OverrideActivities } from '../activities/overrides/contract.ts';
+import { verifyPlatformOperators } from '../domain/run/postconditions/platform.ts';
+import type { QuorumActivities } from '../domain/runbooks/etcd-quorum-restore/activities.ts';
+import type { EtcdRecoveryActivities } from '../domain/runbooks/etcd-recovery/activities.ts';
+import type { EtcdSpaceActivities } from '../domain/runbooks/etcd-space/activities.ts';
+import type { KubeletActivities } from '../domain/runbooks/kubelet-auth-recovery/activities.ts';
+import {
+  verifyFinalized,
+  verifyNodeServing,
+  verifyRecovered,
+} from '../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
+import type { KubeletRestartActivities } from '../domain/runbooks/kubelet-restart/activities.ts';
+import type { NodeCertificateActivities } from '../domain/runbooks/node-certificates/activities.ts';
+import { simulatedKubeletActions } from './actions.ts';
 import { simulatedEtcdSpace } from './etcd-space.ts';
 import { simulatedEtcdActions, simulatedEtcdObserve } from './etcd/activities.ts';
-import { simulatedQuorumActions } from './etcd/quorum-acts.ts';
+import { inspectionOf } from './etcd/inspect.ts';
+import { simulatedQuorumActions } from './etcd/quorum-actions.ts';
 import type { EtcdModel } from './etcd/state.ts';
-import { inspectionOf } from './etcd/survey.ts';
 import { simulatedKubeletRestart } from './kubelet-restart.ts';
-import { simulatedStrategies } from './ladder.ts';
-import { simulatedOverrides } from './leases.ts';
-import { masterOf } from './looks/control-plane.ts';
 import { simulatedNodeCertificate } from './node-certificates.ts';
+import { masterOf } from './observations/control-plane.ts';
 import { evidenceOf, observationOf } from './observe.ts';
+import { simulatedOverrides } from './overrides.ts';
 import type { SimulatedCluster } from './state.ts';
+import { simulatedStrategies } from './strategies.ts';
 
 /** All activities that access a cluster. Policy and approvers come from the real activities. */
 export type SimulatedActivities = Omit<ObserveActivities, 'readPolicy'> &

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { JsonPatch } from '../domain/lease/rules.ts';
+import type { JsonPatch } from '../domain/overrides/rules.ts';
 
 type Fields = Record<string, unknown>;
 

@@ -1,10 +1,10 @@
 import type { DetailedObservations } from '../activities/contract.ts';
 import { failure } from '../activities/failure.ts';
 import { known, type Reading, unknown, valueOf } from '../domain/cluster/reading.ts';
-import type { KubeletRestartActivities } from '../domain/kubelet-restart/acts.ts';
-import type { InspectedNode, InspectedKubelet } from '../domain/kubelet-restart/look.ts';
-import type { RunRef } from '../domain/run/acts.ts';
-import { approvedNode, change, startKubelet, unchanged } from './acts.ts';
+import type { RunRef } from '../domain/run/activities.ts';
+import type { KubeletRestartActivities } from '../domain/runbooks/kubelet-restart/activities.ts';
+import type { InspectedKubelet, InspectedNode } from '../domain/runbooks/kubelet-restart/observation.ts';
+import { approvedNode, change, startKubelet, unchanged } from './actions.ts';
 import { observationOf, readyOf } from './observe.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
 

@@ -2,13 +2,16 @@ import type { DetailedObservations } from '../activities/contract.ts';
 import { failure, messageOf } from '../activities/failure.ts';
 import type { ClientCsr } from '../domain/cluster/observation.ts';
 import { known, unknown } from '../domain/cluster/reading.ts';
-import type { UnrecoveredNode, NodeCertificateActivities } from '../domain/node-certificates/acts.ts';
-import { summarizePendingCsrs } from '../domain/node-certificates/awaited.ts';
-import { chooseClientCsr, chooseServingCsr } from '../domain/node-certificates/choice.ts';
-import { createCsrMatcher } from '../domain/node-certificates/predicate.ts';
-import { approvedNode, startKubelet } from './acts.ts';
+import type {
+  NodeCertificateActivities,
+  UnrecoveredNode,
+} from '../domain/runbooks/node-certificates/activities.ts';
+import { chooseClientCsr, chooseServingCsr } from '../domain/runbooks/node-certificates/choice.ts';
+import { summarizePendingCsrs } from '../domain/runbooks/node-certificates/pending.ts';
+import { createCsrMatcher } from '../domain/runbooks/node-certificates/predicate.ts';
+import { approvedNode, startKubelet } from './actions.ts';
+import { csrsIn, knownNodesIn, servingCsr } from './pending-csrs.ts';
 import { nodeIn, type SimulatedCluster } from './state.ts';
-import { knownNodesIn, csrsIn, servingCsr } from './waiting-requests.ts';
 
 type ApproveNodesInput = Parameters<NodeCertificateActivities['approveNodes']>[0];
 
@@ -24,7 +27,11 @@ export function simulatedNodeCertificate(
         const unread = unknown('connect ECONNREFUSED', source);
         return { nodes: unread, strangers: [], powers: unread };
       }
-      const { nodes, strangers } = summarizePendingCsrs(knownNodesIn(cluster), csrsIn(cluster), clock().getTime());
+      const { nodes, strangers } = summarizePendingCsrs(
+        knownNodesIn(cluster),
+        csrsIn(cluster),
+        clock().getTime(),
+      );
       const powers = { approveClient: cluster.mayApprove, approveServing: cluster.mayApprove };
       return { nodes: known(nodes, source), strangers, powers: known(powers, 'SelfSubjectAccessReview') };
     },

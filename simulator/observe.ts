@@ -1,13 +1,13 @@
 import type {
   KubeletEvidence,
   MasterObservation,
+  NodeLeftovers,
   Observation,
   RunOnNode,
-  NodeLeftovers,
   WorkerNode,
 } from '../domain/cluster/observation.ts';
 import { known } from '../domain/cluster/reading.ts';
-import { readOverrideIn } from '../domain/lease/rules.ts';
+import { readOverrideIn } from '../domain/overrides/rules.ts';
 import { remediatorsIn, viewOf } from './etcd/observe.ts';
 import { serving } from './etcd/operator.ts';
 import type { EtcdModel } from './etcd/state.ts';
@@ -22,10 +22,10 @@ import {
   observedAt,
   server,
   unreachableBySsh,
-} from './looks/control-plane.ts';
-import { yearsAfter } from './looks/etcd.ts';
+} from './observations/control-plane.ts';
+import { yearsAfter } from './observations/etcd.ts';
+import { pendingCsrsIn } from './pending-csrs.ts';
 import { nodeIn, type SimulatedCluster, type SimulatedNode } from './state.ts';
-import { pendingCsrsIn } from './waiting-requests.ts';
 
 /** The observation at `now`: a healthy control plane, modified by the model's state. */
 export function observationOf(cluster: SimulatedCluster, now: Date): Observation {
@@ -37,7 +37,10 @@ export function observationOf(cluster: SimulatedCluster, now: Date): Observation
   if (observation.signer.known) observation.signer.value.alive = cluster.signerAlive;
   if (observation.bootstrapSecret.known) observation.bootstrapSecret.value.hasToken = cluster.bootstrapSecret;
   if (observation.powers.known)
-    Object.assign(observation.powers.value, { approveRequests: cluster.mayApprove, fileRequests: cluster.mayFile });
+    Object.assign(observation.powers.value, {
+      approveRequests: cluster.mayApprove,
+      fileRequests: cluster.mayFile,
+    });
   describeWorkers(observation, cluster);
   if ('model' in cluster) describeEtcd(observation, cluster as EtcdModel);
   const target = 'etcd-unsafe-override';
@@ -99,7 +102,8 @@ function withState(observation: Observation, node: SimulatedNode, name: string, 
   if (master.kubelet.known) {
     describeKubelet(master.kubelet.value, node, now);
     describeAdmin(master.kubelet.value, node, now);
-    if (node.kept && node.certificate === 'missing') master.kubelet.value.clientFiles = [olderCertificateOn(name, now)];
+    if (node.kept && node.certificate === 'missing')
+      master.kubelet.value.clientFiles = [olderCertificateOn(name, now)];
   }
   if (master.mirrorPods.known) {
     for (const pod of master.mirrorPods.value) pod.statusTime = node.mirrorPodsSince ?? observedAt;

@@ -1,5 +1,5 @@
 import type { ClientCsr } from '../domain/cluster/observation.ts';
-import { masters } from './looks/control-plane.ts';
+import { masters } from './observations/control-plane.ts';
 
 /**
  * One control plane as plain data: the state of its nodes and API, and the effect of every action. Tests can modify it

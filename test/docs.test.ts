@@ -4,19 +4,19 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { nodeScripts, scriptHashes } from '../activities/node-scripts/scripts.ts';
-import { kubeletClasses } from '../domain/cluster/kubelet/classification/classes.ts';
-import { findingCodes } from '../domain/diagnosis/finding.ts';
-import { kubeletStrategies } from '../domain/kubelet-auth-recovery/rungs/rung.ts';
 import {
-  type PauseRefusal,
+  approvalRefusals,
   type CommandRefusal,
   commandRefusals,
+  type PauseRefusal,
   signatureRefusals,
   verificationRefusals,
-  approvalRefusals,
-} from '../domain/people/refusals.ts';
+} from '../domain/approvals/refusals.ts';
+import { kubeletClasses } from '../domain/cluster/kubelet/classification/classes.ts';
+import { findingCodes } from '../domain/diagnosis/finding.ts';
 import { activityErrorTypes } from '../domain/run/error-types.ts';
-import { recoveries, runbooks } from '../domain/runbooks.ts';
+import { recoveries, runbooks } from '../domain/runbooks/index.ts';
+import { kubeletStrategies } from '../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { refusalReasons } from './support/refusals.ts';
 
 function page(name: string): string {

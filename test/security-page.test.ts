@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { statementOf } from '../domain/people/statement.ts';
+import { statementOf } from '../domain/approvals/statement.ts';
 import { keyRing } from './support/signing-keys.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../docs/security.md'), 'utf8');

@@ -1,5 +1,5 @@
+import { checkClusterAccess } from '../activities/access/check-cluster-access.ts';
 import { type AccessOptions, createAccessActivities } from '../activities/access/index.ts';
-import { checkClusterAccess } from '../activities/access/reach.ts';
 import { createApproveActivities } from '../activities/approve/index.ts';
 import { createPolicyActivities } from '../activities/cluster/read-policy.ts';
 import { clusterOf } from '../activities/connections/cluster.ts';

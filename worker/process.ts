@@ -2,15 +2,15 @@ import { Runtime } from '@temporalio/worker';
 import { signatureCheckFault } from '../activities/approve/ssh-keygen.ts';
 import type { Activities } from '../activities/contract.ts';
 import { workflowBundle, type WorkflowBundle } from './bundle.ts';
-import { checkNamespace } from './check-namespace.ts';
 import type { Inventory } from './config/inventory.ts';
 import { unreadableFiles } from './config/unreadable-files.ts';
 import { keepTokensRenewed } from './credentials/keep-renewed.ts';
 import { type Logger, temporalLogger } from './logger.ts';
 import { buckets } from './metrics/buckets.ts';
 import { type Endpoint, openEndpoint } from './metrics/endpoint.ts';
-import { startWithHandover } from './start-in-turn.ts';
-import { connectToTemporal, type WorkerConnection } from './temporal.ts';
+import { checkNamespace } from './temporal/check-namespace.ts';
+import { connectToTemporal, type WorkerConnection } from './temporal/connect.ts';
+import { startWithHandover } from './upgrade/start-with-handover.ts';
 import { workerVersion } from './version.ts';
 
 export interface WorkerProcessOptions {

@@ -6,9 +6,9 @@ import { clusterQueue, runbookQueue } from '../workflows/messages.ts';
 import type { WorkflowBundle } from './bundle.ts';
 import type { Inventory } from './config/inventory.ts';
 import { workerError } from './errors.ts';
-import { guardPayloads, guards } from './guards.ts';
-import { ownIdentity } from './identity.ts';
-import { limitChecks } from './limit-checks.ts';
+import { guardPayloads, guards } from './interceptors/guards.ts';
+import { limitChecks } from './interceptors/limit-checks.ts';
+import { ownIdentity } from './temporal/identity.ts';
 import { workerVersion } from './version.ts';
 
 export interface WorkersOptions {

@@ -1,7 +1,7 @@
 import { ApplicationFailure, proxyActivities } from '@temporalio/workflow';
 import type { AccessActivities } from '../activities/access/contract.ts';
+import { fieldsOf } from '../domain/approvals/input.ts';
 import type { Check } from '../domain/check.ts';
-import { fieldsOf } from '../domain/people/input.ts';
 import { type AccessCheckInput, clusterQueue } from './messages.ts';
 import { labelled } from './temporal/activities.ts';
 

@@ -10,14 +10,14 @@ import {
   uuid4,
   workflowInfo,
 } from '@temporalio/workflow';
-import { renderPausePage } from '../domain/pages/brake-page.ts';
-import { pauseMemoKey, type PauseRequest, type PauseState } from '../domain/people/brake.ts';
-import { validatePause, pausePayload } from '../domain/people/judge-brake.ts';
+import { pauseMemoKey, type PauseRequest, type PauseState } from '../domain/approvals/pause.ts';
+import { pausePayload, validatePause } from '../domain/approvals/validate-pause.ts';
+import { renderPausePage } from '../domain/pages/pause-page.ts';
 import type { SearchAttributeName } from '../domain/search-attributes.ts';
+import { now, renderSafely } from './engine/run.ts';
+import { listenForResume } from './handlers/resume-handler.ts';
+import { verifiedPause } from './handlers/verify-pause.ts';
 import { brakeWorkflowId } from './messages.ts';
-import { listenForResume } from './people/release-brake.ts';
-import { verifiedPause } from './people/verify-pause.ts';
-import { now, renderSafely } from './run/run.ts';
 import { randomnessSeed } from './temporal/seed.ts';
 
 /**

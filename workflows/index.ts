@@ -1,17 +1,17 @@
 import { workflowInfo } from '@temporalio/workflow';
-import { runbookNamed } from '../domain/runbooks.ts';
+import { runbookNamed } from '../domain/runbooks/index.ts';
+import { observeMasters } from './engine/observe/observe-masters.ts';
+import { runRunbook } from './engine/run-runbook.ts';
 import type { RecoveryInput, RecoveryResult } from './messages.ts';
-import { observeMasters } from './run/look/look-at-masters.ts';
-import { runRunbook } from './run/run-runbook.ts';
 
 /** Workflow types, named as in the Web UI. The default export serves all other runbooks. */
 export { AccessCheck } from './access-check.ts';
 export { Brake } from './brake.ts';
-export { Cleanup } from './cleanup.ts';
-export { EtcdQuorumRestore } from './etcd-quorum-restore.ts';
-export { EtcdRecovery } from './etcd-recovery.ts';
+export { Cleanup } from './runbooks/cleanup.ts';
+export { EtcdQuorumRestore } from './runbooks/etcd-quorum-restore.ts';
+export { EtcdRecovery } from './runbooks/etcd-recovery.ts';
 export { HealthCheck } from './health-check.ts';
-export { KubeletAuthRecovery } from './kubelet-auth-recovery.ts';
+export { KubeletAuthRecovery } from './runbooks/kubelet-auth-recovery.ts';
 export { KubeletFollowUp } from './kubelet-follow-up.ts';
 export { Notification } from './notification.ts';
 export { OldMemberGuard } from './old-member-guard.ts';

@@ -6,20 +6,20 @@ import {
   setHandler,
   workflowInfo,
 } from '@temporalio/workflow';
-import type { FollowUpStatus } from '../domain/kubelet-auth-recovery/debt.ts';
+import { fieldsOf } from '../domain/approvals/input.ts';
 import { plain } from '../domain/pages/markdown.ts';
-import { fieldsOf } from '../domain/people/input.ts';
 import type { RecoveryRequest } from '../domain/run/run.ts';
+import type { FollowUpStatus } from '../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 import {
-  followUpStateQuery,
   type FollowUpInput,
   type FollowUpState,
+  followUpStateQuery,
   recoveredSignal,
   recoveryWorkflowId,
 } from './messages.ts';
-import { decisions, clusterActivities, labelled } from './temporal/activities.ts';
+import { clusterActivities, decisions, labelled } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';
-import { startDetached } from './temporal/start-beside.ts';
+import { startDetached } from './temporal/start-detached.ts';
 
 /** Nothing changes immediately after a recovery, so the first check is delayed. */
 const firstMs = 20_000;
@@ -39,7 +39,9 @@ export async function KubeletFollowUp(input: FollowUpInput): Promise<FollowUpSta
   const state = initialState(input);
   // Counts recoveries of this node. Observations from before the latest one are stale.
   let recoveries = 0;
-  setHandler(followUpStateQuery, () => state, { description: 'The follow-up still required on this node, as JSON.' });
+  setHandler(followUpStateQuery, () => state, {
+    description: 'The follow-up still required on this node, as JSON.',
+  });
   setHandler(recoveredSignal, (recovered) => {
     recoveries += 1;
     // A manually sent signal may have no fields.
@@ -61,7 +63,8 @@ export async function KubeletFollowUp(input: FollowUpInput): Promise<FollowUpSta
     publishDetails(state);
     if (debt.state === 'paid') return state;
     if (debt.state === 'owed' && state.lent) await propose(state, input.requester);
-    if (checks >= maxChecksPerRun || workflowInfo().continueAsNewSuggested) await continueInNewRun(state, input.requester);
+    if (checks >= maxChecksPerRun || workflowInfo().continueAsNewSuggested)
+      await continueInNewRun(state, input.requester);
   }
 }
 
@@ -103,7 +106,10 @@ async function propose(state: FollowUpState, requester: string): Promise<void> {
   publishDetails(state);
 }
 
-function continueInNewRun({ cluster, node, lent, first, proposals }: FollowUpState, requester: string): Promise<never> {
+function continueInNewRun(
+  { cluster, node, lent, first, proposals }: FollowUpState,
+  requester: string,
+): Promise<never> {
   const seen = first === undefined ? {} : { first };
   return continueAsNew<typeof KubeletFollowUp>({ cluster, node, requester, lent, proposals, ...seen });
 }

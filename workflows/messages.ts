@@ -1,20 +1,23 @@
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
+import type { ApprovalResponse } from '../domain/approvals/approval.ts';
+import type { PauseState, ResumeRequest } from '../domain/approvals/pause.ts';
 import type { Sighting } from '../domain/cluster/etcd/sighting.ts';
 import type { ObservationCost } from '../domain/cluster/observation.ts';
 import type { Finding } from '../domain/diagnosis/finding.ts';
-import type { FollowUpStatus, WatchedCertificate } from '../domain/kubelet-auth-recovery/debt.ts';
-import type { OverrideState } from '../domain/lease/state.ts';
-import type { RunNotification, NotifierKind } from '../domain/notices/notice.ts';
-import type { ResumeRequest, PauseState } from '../domain/people/brake.ts';
-import type { ApprovalResponse } from '../domain/people/gate.ts';
+import type { NotifierKind, RunNotification } from '../domain/notifications/notification.ts';
+import type { OverrideState } from '../domain/overrides/state.ts';
 import type {
   AbortRequest,
-  RecoveryPause,
   Outcome,
+  RecoveryPause,
   RecoveryRequest,
   ResolveStep,
   RunState,
 } from '../domain/run/run.ts';
+import type {
+  FollowUpStatus,
+  WatchedCertificate,
+} from '../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 
 /**
  * Messages that every runbook accepts. Each is both a signal and an update with the same payload. The update returns a

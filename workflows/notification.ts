@@ -1,7 +1,7 @@
 import { ApplicationFailure, log, proxyActivities, sleep } from '@temporalio/workflow';
 import type { NotifyActivities } from '../activities/contract.ts';
-import type { RunNotification } from '../domain/notices/notice.ts';
-import { fieldsOf } from '../domain/people/input.ts';
+import { fieldsOf } from '../domain/approvals/input.ts';
+import type { RunNotification } from '../domain/notifications/notification.ts';
 import { clusterQueue, type Delivery, type NotificationInput } from './messages.ts';
 import { clusterActivities, labelled } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';
@@ -67,7 +67,9 @@ async function resolveTwice(name: string, notify: Notify): Promise<Delivery> {
 
 async function namesOf(cluster: string): Promise<string[]> {
   const read = { ...labelled('Read the policy'), scheduleToCloseTimeout: test.goodForMs };
-  const { policy } = await clusterActivities(cluster).observe.readPolicy.executeWithOptions(read, [{ cluster }]);
+  const { policy } = await clusterActivities(cluster).observe.readPolicy.executeWithOptions(read, [
+    { cluster },
+  ]);
   return policy.notify ?? [];
 }
 

@@ -6,11 +6,11 @@ import {
   sleep,
   workflowInfo,
 } from '@temporalio/workflow';
-import type { QuorumActivityInput } from '../domain/etcd-quorum-restore/acts.ts';
-import { joining, joiningLater } from '../domain/etcd-quorum-restore/plan/pins.ts';
-import { upTo } from '../domain/etcd-quorum-restore/stage.ts';
+import { fieldsOf } from '../domain/approvals/input.ts';
 import { list, safe } from '../domain/pages/markdown.ts';
-import { fieldsOf } from '../domain/people/input.ts';
+import type { QuorumActivityInput } from '../domain/runbooks/etcd-quorum-restore/activities.ts';
+import { upTo } from '../domain/runbooks/etcd-quorum-restore/context.ts';
+import { joining, joiningLater } from '../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { listOf } from '../domain/text.ts';
 import { clusterActivities, labelled } from './temporal/activities.ts';
 import { describeFailure } from './temporal/failures.ts';

@@ -10,22 +10,22 @@ import {
   upsertMemo,
   workflowInfo,
 } from '@temporalio/workflow';
-import { type Override, overrideEndingMemo } from '../domain/lease/lease.ts';
+import { type Override, overrideEndingMemo } from '../domain/overrides/override.ts';
 import {
-  parseOverrideRequest,
+  checkNewOverride,
   type LeaseEnd,
   type OverrideEndReason,
   type OverrideRequest,
   type OverrideState,
-  checkNewOverride,
+  parseOverrideRequest,
   renderOverride,
-} from '../domain/lease/state.ts';
-import { overrideActivities, ownerWatch } from './lease/lease-hands.ts';
+} from '../domain/overrides/state.ts';
+import { renderSafely } from './engine/run.ts';
 import { leaseStateQuery, releasedSignal } from './messages.ts';
-import { renderSafely } from './run/run.ts';
+import { overrideActivities, ownerWatch } from './overrides/override-activities.ts';
 import { labelled } from './temporal/activities.ts';
+import { startInBackground } from './temporal/background-task.ts';
 import { describeFailure } from './temporal/failures.ts';
-import { startInBackground } from './temporal/looking.ts';
 
 const recheckDelayMs = 30_000;
 const retryDelayMs = 15_000;
@@ -103,7 +103,11 @@ async function finish(state: OverrideState, lease: Override, request: OverrideRe
 }
 
 /** Retries indefinitely, even through an overnight API server outage. */
-async function revertOverride(state: OverrideState, lease: Override, request: OverrideRequest): Promise<LeaseEnd> {
+async function revertOverride(
+  state: OverrideState,
+  lease: Override,
+  request: OverrideRequest,
+): Promise<LeaseEnd> {
   const { cluster } = state;
   for (;;) {
     try {

@@ -1,5 +1,5 @@
 import { defaultPayloadConverter, type PayloadConverter } from '@temporalio/common';
-import { unreadable } from '../domain/people/input.ts';
+import { unreadable } from '../domain/approvals/input.ts';
 
 /**
  * Decodes like the SDK but never throws. A malformed signal would fail the workflow task and be redelivered

@@ -1,6 +1,6 @@
 import { ApplicationFailure, proxyActivities } from '@temporalio/workflow';
 import type { ReportActivities } from '../activities/contract.ts';
-import { fieldsOf } from '../domain/people/input.ts';
+import { fieldsOf } from '../domain/approvals/input.ts';
 import { clusterQueue, type ReportCopyInput } from './messages.ts';
 import { labelled } from './temporal/activities.ts';
 

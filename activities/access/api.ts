@@ -4,7 +4,7 @@ import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { isFailure, messageOf } from '../failure.ts';
 import { verbatim } from '../redact.ts';
 import { checkCredential } from './credential.ts';
-import { checkPermissions } from './rights.ts';
+import { checkPermissions } from './permissions.ts';
 
 const TIMEOUT_MS = 25_000;
 

@@ -1,5 +1,5 @@
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { decodeTextFile } from '../../domain/written-text.ts';
+import { decodeTextFile } from '../../domain/text-file.ts';
 import { namesIn, readProtectedFile } from '../approve/allowed-signers.ts';
 import { signatureCheckFault } from '../approve/ssh-keygen.ts';
 import { runBounded } from '../connections/bounded-command.ts';
@@ -39,7 +39,8 @@ async function checkSignatures({ allowedSigners }: Approvers, signal: AbortSigna
     /OpenSSH_((\d+)\.(\d+)\w*)/.exec(await readSshVersion(signal)) ?? [];
   const read = await readProtectedFile(allowedSigners);
   const hasDates = 'text' in read && /\bvalid-(before|after)=/.test(decodeTextFile(read.text));
-  const isOld = Number(major) * 100 + Number(minor) < MIN_VERSION_FOR_DATES[0] * 100 + MIN_VERSION_FOR_DATES[1];
+  const isOld =
+    Number(major) * 100 + Number(minor) < MIN_VERSION_FOR_DATES[0] * 100 + MIN_VERSION_FOR_DATES[1];
   if (hasDates && version !== '' && isOld)
     return wrong(
       name,

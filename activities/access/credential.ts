@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { isTokenExpired, isExpiringSoon, type OwnToken } from '../../domain/cluster/own-token.ts';
+import { isExpiringSoon, isTokenExpired, type OwnToken } from '../../domain/cluster/own-token.ts';
 import { loadKubeconfig } from '../connections/api/kubeconfig.ts';
 import { readOwnToken } from '../connections/api/own-token.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { signatureNamespace } from '../../domain/people/signed-fields.ts';
+import { signatureNamespace } from '../../domain/approvals/signed-fields.ts';
 import { type CommandResult, runBounded } from '../connections/bounded-command.ts';
 import { messageOf } from '../failure.ts';
 

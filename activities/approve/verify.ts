@@ -1,11 +1,11 @@
 import canonicalize from 'canonicalize';
-import type { SignatureRefusal } from '../../domain/people/refusals.ts';
-import type { SignatureVerdict } from '../../domain/people/signed-fields.ts';
+import type { SignatureRefusal } from '../../domain/approvals/refusals.ts';
+import type { SignatureVerdict } from '../../domain/approvals/signed-fields.ts';
+import { decodeTextFile } from '../../domain/text-file.ts';
 import { excerpt } from '../../domain/text.ts';
-import { decodeTextFile } from '../../domain/written-text.ts';
 import type { Approvers } from '../connections/cluster.ts';
 import type { VerifyStatementInput } from '../contract.ts';
-import { linesForPrincipal, hasEntries, readProtectedFile } from './allowed-signers.ts';
+import { hasEntries, linesForPrincipal, readProtectedFile } from './allowed-signers.ts';
 import {
   hostFault,
   principalsOf,
@@ -89,8 +89,7 @@ async function readSigners(
   const signers = await readProtectedFile(approvers.allowedSigners);
   if ('unusable' in signers) return unusable(`${file} ${signers.unusable}.`);
   const all = decodeTextFile(signers.text);
-  if (!hasEntries(all))
-    return unusable(`${file} lists no approvers: it is empty or contains only comments.`);
+  if (!hasEntries(all)) return unusable(`${file} lists no approvers: it is empty or contains only comments.`);
   const texts = { all, proving: linesForPrincipal(all, by) };
   if (approvers.revoked === undefined) return texts;
   const revoked = await readProtectedFile(approvers.revoked);
@@ -110,7 +109,9 @@ async function verifySigner(
 ): Promise<SignatureVerdict> {
   const verification = await verify(signed, by);
   if (verification.yes && wasTouched(signature) === false)
-    return badSignature(`The hardware key ${verification.key} was not touched: use a key that requires a touch.`);
+    return badSignature(
+      `The hardware key ${verification.key} was not touched: use a key that requires a touch.`,
+    );
   if (verification.yes) return { valid: true, proof: { principal: by, key: verification.key } };
   if (/sshkey_check_revoked: (?!Key is revoked)/.test(verification.why)) {
     return unusable(

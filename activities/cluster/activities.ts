@@ -1,6 +1,6 @@
-import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ObserveActivities } from '../contract.ts';
-import { observeBeforeRestart } from '../kubelet/look-before-restart.ts';
+import { observeBeforeRestart } from '../kubelet/observe-before-restart.ts';
 import { observeNode } from '../kubelet/observe-kubelet.ts';
 import { verifyKubeletRecovery } from '../kubelet/verify-recovery.ts';
 import { verifyPlatform } from '../platform/verify-platform.ts';
@@ -13,7 +13,8 @@ export function createObserveActivities(registry: ClusterRegistry): ObserveActiv
     observeControlPlane: (input) =>
       withCluster(registry, input, async ({ cluster, transport, signal }) => {
         const { beforeRestartOf: node } = input;
-        const short = node === undefined ? undefined : await observeBeforeRestart(cluster, transport, node, signal);
+        const short =
+          node === undefined ? undefined : await observeBeforeRestart(cluster, transport, node, signal);
         return short ?? (await observeControlPlane(cluster, transport, signal, input));
       }),
     observeKubelet: ({ cluster: name, node }) =>
@@ -22,8 +23,10 @@ export function createObserveActivities(registry: ClusterRegistry): ObserveActiv
       }),
     // Observations can run any of cpr's scripts; only mutating activities are bound to the approved ones.
     verifyKubeletRecovery: (input) =>
-      withCluster(registry, { cluster: input.cluster, nodes: [input.node] }, ({ cluster, transport, signal }) =>
-        verifyKubeletRecovery(cluster, transport, input, signal),
+      withCluster(
+        registry,
+        { cluster: input.cluster, nodes: [input.node] },
+        ({ cluster, transport, signal }) => verifyKubeletRecovery(cluster, transport, input, signal),
       ),
     verifyPlatform: (input) =>
       withCluster(registry, { cluster: input.cluster, nodes: [input.node] }, (access) =>

@@ -15,7 +15,9 @@ export async function newestSnapshot(
   const source = 'the worker and ssh: observe-kubelet.sh';
   // The etcd observation reports an unreadable directory.
   const copies = snapshots ? await listCopies(snapshots.directory, name).catch(() => []) : [];
-  const onNodes = observations.map((observation) => (observation.known ? observation.value.snapshot : undefined));
+  const onNodes = observations.map((observation) =>
+    observation.known ? observation.value.snapshot : undefined,
+  );
   const taken: Snapshot[] = [
     ...copies.map(({ record, path }) => ({ takenAt: record.time, where: `the worker: ${path}` })),
     ...onNodes.filter((one) => one !== undefined && one !== 'none'),

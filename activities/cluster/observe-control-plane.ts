@@ -1,27 +1,34 @@
-import type { OverridableSetting, MasterObservation, Observation } from '../../domain/cluster/observation.ts';
+import type { MasterObservation, Observation, OverridableSetting } from '../../domain/cluster/observation.ts';
 import type { OwnToken } from '../../domain/cluster/own-token.ts';
 import type { PlatformView } from '../../domain/cluster/platform-view.ts';
 import { known, type Reading, valueOf } from '../../domain/cluster/reading.ts';
-import { isOverrideTarget, overrideTargets, activeTargets } from '../../domain/lease/lease.ts';
-import { readOverrideIn } from '../../domain/lease/rules.ts';
+import { activeTargets, isOverrideTarget, overrideTargets } from '../../domain/overrides/override.ts';
+import { readOverrideIn } from '../../domain/overrides/rules.ts';
 import { type Budget, createBudget } from '../connections/api/budget.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { readOwnToken } from '../connections/api/own-token.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
-import type { NodeTransport } from '../connections/node/lane.ts';
+import type { NodeTransport } from '../connections/node/transport.ts';
 import * as reads from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
 import { observeNode } from '../kubelet/observe-kubelet.ts';
 import type { NodeObservation } from '../kubelet/parse/kubelet.ts';
 import { readPlatform } from '../platform/observe-platform.ts';
 import { readUnreached } from '../platform/read-unreached.ts';
-import { type ApiSession, openApiSession, finalEndpoint, read, withReadCache, readUnlessBrief } from './api-look.ts';
-import { isHealthy } from './is-well.ts';
+import {
+  type ApiSession,
+  finalEndpoint,
+  openApiSession,
+  read,
+  readUnlessBrief,
+  withReadCache,
+} from './api-session.ts';
+import { isHealthy } from './is-healthy.ts';
 import { newestSnapshot } from './newest-snapshot.ts';
 import { parseBootstrapSecret, parseMirrorPods, parseOperatorPods, parseSigner } from './parse-objects.ts';
+import { readCsrs } from './read-csrs.ts';
 import { type NodeReadings, readNodes } from './read-nodes.ts';
-import { readPermissions } from './read-powers.ts';
-import { readCsrs } from './read-requests.ts';
+import { readPermissions } from './read-permissions.ts';
 import { mapReading, readingOf } from './readings.ts';
 
 /**
@@ -72,7 +79,14 @@ export async function observeControlPlane(
   );
   try {
     if (briefIfWell) {
-      const brief = await observe({ cluster, at, budget, nodes, ownToken, api: { ...session, isBrief: true } });
+      const brief = await observe({
+        cluster,
+        at,
+        budget,
+        nodes,
+        ownToken,
+        api: { ...session, isBrief: true },
+      });
       signal.throwIfAborted();
       if (isHealthy(brief)) return brief;
       // Retry the reads that the budget cut off.
@@ -145,7 +159,9 @@ async function observeMaster(
 ): Promise<MasterObservation> {
   const [node, mirrorPods, operatorPods, observed] = await Promise.all([
     nodes.statusOf(name),
-    read(session, `GET pods on ${name}`, async (api) => parseMirrorPods(await reads.listMirrorPods(api, name))),
+    read(session, `GET pods on ${name}`, async (api) =>
+      parseMirrorPods(await reads.listMirrorPods(api, name)),
+    ),
     readUnlessBrief(session, `GET guard and installer pods on ${name}`, async (api) =>
       parseOperatorPods(await reads.listOperatorPods(api), name),
     ),

@@ -5,8 +5,8 @@ import type {
   ClientCsr,
   MirrorPod,
   NodeStatus,
-  Signer,
   PendingKubeletCsr,
+  Signer,
   WorkerNode,
 } from '../../domain/cluster/observation.ts';
 import type { OperatorPods } from '../../domain/cluster/platform-view.ts';

@@ -53,7 +53,11 @@ export function runBounded(
     const onAbort = () => kill();
     const timer = setTimeout(kill, limits.timeoutMs, `timed out after ${limits.timeoutMs / 1000} s`);
     const firstOutputTimeout = limits.silentMs ?? limits.timeoutMs;
-    const firstOutputTimer = setTimeout(kill, firstOutputTimeout, `no output within ${firstOutputTimeout / 1000} s`);
+    const firstOutputTimer = setTimeout(
+      kill,
+      firstOutputTimeout,
+      `no output within ${firstOutputTimeout / 1000} s`,
+    );
     const consumer = createConsumer(child.stdout, limits.take, kill);
     limits.signal?.addEventListener('abort', onAbort, { once: true });
     const stdout: Buffer[] = [];

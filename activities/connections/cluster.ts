@@ -1,4 +1,4 @@
-import type { EtcdPolicy, SnapshotRetention } from '../../domain/etcd-recovery/policy.ts';
+import type { EtcdPolicy, SnapshotRetention } from '../../domain/run/etcd-policy.ts';
 import type { Policy } from '../../domain/run/policy.ts';
 import { failure } from '../failure.ts';
 

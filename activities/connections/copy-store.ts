@@ -7,7 +7,7 @@ import {
   type CopyRecord,
   copyRecordIn,
   nameMatchesRecord,
-} from '../../domain/etcd-recovery/snapshots/copies.ts';
+} from '../../domain/runbooks/etcd-recovery/snapshots/copies.ts';
 import { makeDirectory } from './make-directory.ts';
 
 /** Encrypted copies of etcd snapshots, in a directory on the worker's host. */

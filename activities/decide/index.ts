@@ -2,10 +2,13 @@ import { createHash } from 'node:crypto';
 import canonicalize from 'canonicalize';
 import { isAnotherStarting } from '../../domain/cluster/starting.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import { checkBeforeChange } from '../../domain/etcd-recovery/before-change.ts';
-import { checkBeforeBreakGlass, checkBeforeRestart } from '../../domain/kubelet-auth-recovery/before-restart.ts';
-import { assessFollowUp } from '../../domain/kubelet-auth-recovery/debt.ts';
-import { runbooks } from '../../domain/runbooks.ts';
+import { checkBeforeChange } from '../../domain/runbooks/etcd-recovery/before-change.ts';
+import { runbooks } from '../../domain/runbooks/index.ts';
+import {
+  checkBeforeBreakGlass,
+  checkBeforeRestart,
+} from '../../domain/runbooks/kubelet-auth-recovery/before-restart.ts';
+import { assessFollowUp } from '../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 import type { DecideActivities, RunbookDecisions } from '../contract.ts';
 import type { EtcdDecideActivities } from '../etcd/contract.ts';
 

@@ -1,17 +1,25 @@
-import type { QuorumActivityInput, QuorumActivities } from '../../domain/etcd-quorum-restore/acts.ts';
-import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type {
+  QuorumActivities,
+  QuorumActivityInput,
+} from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { DetailedObservations } from '../contract.ts';
 import { admitNext } from './admit.ts';
-import type { RestoreContext } from './hands.ts';
-import { noteLoss } from './note-loss.ts';
+import type { RestoreContext } from './context.ts';
+import { inspectEtcd } from './inspect.ts';
+import { noteLoss } from './list-lost-changes.ts';
 import { awaitOldMembers, fenceOldMember } from './old-members.ts';
-import { verifyEtcdRecovered, verifyPlatformRestored, verifyQuorumServes } from './prove.ts';
 import { bringApiBack, fenceMasters, prepareRestore, startQuorum, unfenceMasters } from './restore.ts';
-import { inspectEtcd } from './survey.ts';
+import { verifyEtcdRecovered, verifyPlatformRestored, verifyQuorumServes } from './verify.ts';
 
-export function createQuorumActivities(access: ClusterRegistry): Pick<DetailedObservations, 'surveyEtcd'> & QuorumActivities {
+export function createQuorumActivities(
+  access: ClusterRegistry,
+): Pick<DetailedObservations, 'surveyEtcd'> & QuorumActivities {
   /** Runs only the approved scripts. */
-  function onMasters<T>({ cluster, pins }: QuorumActivityInput, work: (context: RestoreContext) => Promise<T>): Promise<T> {
+  function onMasters<T>(
+    { cluster, pins }: QuorumActivityInput,
+    work: (context: RestoreContext) => Promise<T>,
+  ): Promise<T> {
     return withCluster(access, { cluster, scripts: pins.scripts }, (session) => work({ ...session, pins }));
   }
   return {
@@ -29,7 +37,8 @@ export function createQuorumActivities(access: ClusterRegistry): Pick<DetailedOb
     proveQuorumServes: (input) => onMasters(input, (context) => verifyQuorumServes(context, input)),
     proveEtcdWhole: (input) => onMasters(input, (context) => verifyEtcdRecovered(context, input)),
     provePlatformRestored: (input) => onMasters(input, (context) => verifyPlatformRestored(context, input)),
-    awaitOldMembers: (input) => onMasters(input, (context) => awaitOldMembers(context, input.nodes, input.forMs)),
+    awaitOldMembers: (input) =>
+      onMasters(input, (context) => awaitOldMembers(context, input.nodes, input.forMs)),
     fenceOldMember: (input) => onMasters(input, (context) => fenceOldMember(context, input.node)),
   };
 }

@@ -1,14 +1,14 @@
 import type { EtcdMember } from '../../domain/cluster/etcd/member.ts';
-import type { Admission } from '../../domain/etcd-quorum-restore/acts.ts';
-import { peerUrlOf } from '../../domain/etcd-quorum-restore/plan/pins.ts';
-import { stuckMessages } from '../../domain/etcd-quorum-restore/steps/join.ts';
+import type { Admission } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
+import { peerUrlOf } from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { stuckMessages } from '../../domain/runbooks/etcd-quorum-restore/steps/join.ts';
 import { withApi } from '../connections/api/cluster-api.ts';
 import { requireValue } from '../connections/node/script-values.ts';
 import { readStaticPodOperator } from '../connections/objects/platform-reads.ts';
 import { parseMembers } from '../etcd/parse/etcdctl.ts';
 import { reportWaiting } from '../heartbeat.ts';
 import { parseEtcdOperator } from '../platform/parse-platform.ts';
-import { type RestoreContext, inspectMember, runOn } from './hands.ts';
+import { inspectMember, type RestoreContext, runOn } from './context.ts';
 import { wakeControlPlane } from './restore.ts';
 
 /** One round takes a minute. The kubelet's back-off is cleared before each poll. */

@@ -1,11 +1,11 @@
 import { quarantineDirectory, vendorRestoreWarning } from '../../domain/cluster/etcd/quarantine.ts';
-import type { QuorumActivities } from '../../domain/etcd-quorum-restore/acts.ts';
-import { ownDirectory } from '../../domain/etcd-quorum-restore/survey.ts';
-import type { ActivityResult } from '../../domain/run/acts.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
+import type { QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
+import { ownDirectory } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { listOf } from '../../domain/text.ts';
 import { failure } from '../failure.ts';
 import { pause } from '../heartbeat.ts';
-import { type RestoreContext, inspectMember, runOn } from './hands.ts';
+import { inspectMember, type RestoreContext, runOn } from './context.ts';
 
 const POLL_MS = 3000;
 

@@ -1,14 +1,21 @@
 import { quarantinesOn } from '../../domain/cluster/etcd/quarantine.ts';
-import { checkBeforeFence, checkBeforeStart } from '../../domain/etcd-quorum-restore/guards/before-act.ts';
-import { peerUrlOf, type QuorumParameters, remainingAlarms } from '../../domain/etcd-quorum-restore/plan/pins.ts';
-import { reachedIn, type Inspection } from '../../domain/etcd-quorum-restore/survey.ts';
-import type { ActivityResult } from '../../domain/run/acts.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
+import { type Inspection, reachedIn } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import {
+  peerUrlOf,
+  type QuorumParameters,
+  remainingAlarms,
+} from '../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import {
+  checkBeforeFence,
+  checkBeforeStart,
+} from '../../domain/runbooks/etcd-quorum-restore/preflight/before-change.ts';
 import { listOf } from '../../domain/text.ts';
 import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
-import { waitUntilStable } from '../until-held.ts';
-import { reachableMasters, type RestoreContext, inspectMember, runOn } from './hands.ts';
-import { readFromEtcd, inspectEtcd } from './survey.ts';
+import { waitUntilStable } from '../wait-until-stable.ts';
+import { inspectMember, reachableMasters, type RestoreContext, runOn } from './context.ts';
+import { inspectEtcd, readFromEtcd } from './inspect.ts';
 
 export async function prepareRestore(context: RestoreContext): Promise<ActivityResult> {
   const { restore, first } = context.pins;

@@ -1,19 +1,22 @@
-import type { EtcdSpaceActivities, SpaceActivityInput } from '../../domain/etcd-space/acts.ts';
-import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type { EtcdSpaceActivities, SpaceActivityInput } from '../../domain/runbooks/etcd-space/activities.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { DetailedObservations } from '../contract.ts';
-import { takeSnapshot } from '../etcd/act/snapshot.ts';
+import { takeSnapshot } from '../etcd/change/snapshot.ts';
 import { compactEtcd, verifyObjectsFit } from './history.ts';
 import { measureEtcdSpace, type ObjectSizeCache } from './measure.ts';
-import { verifySpace } from './prove.ts';
 import { defragmentNext, disarmNoSpace } from './space.ts';
+import { verifySpace } from './verify.ts';
 
 export function createEtcdSpaceActivities(
   access: ClusterRegistry,
 ): Pick<DetailedObservations, 'measureEtcdSpace'> & EtcdSpaceActivities {
   const sizeCache: ObjectSizeCache = new Map();
   /** Runs only the approved scripts, on the masters in the plan. */
-  function onMasters<T>({ cluster, pins }: SpaceActivityInput, work: (session: ClusterAccess) => Promise<T>): Promise<T> {
+  function onMasters<T>(
+    { cluster, pins }: SpaceActivityInput,
+    work: (session: ClusterAccess) => Promise<T>,
+  ): Promise<T> {
     const nodes = [pins.executor, ...pins.members].map(({ node }) => node);
     return withCluster(access, { cluster, nodes, scripts: pins.scripts }, work);
   }

@@ -1,13 +1,17 @@
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
-import type { EtcdSpaceParameters } from '../../domain/etcd-space/pins.ts';
-import { isFilledBy, largestOf, spaceForDefragmentation } from '../../domain/etcd-space/room.ts';
-import type { ActivityResult } from '../../domain/run/acts.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
+import {
+  isFilledBy,
+  largestOf,
+  spaceForDefragmentation,
+} from '../../domain/runbooks/etcd-space/disk-space.ts';
+import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { sizeOf } from '../../domain/text.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
-import { waitUntilStable } from '../until-held.ts';
-import { type MemberMeasurement, measureObjects, pickMemberToMeasure } from './measure.ts';
+import { waitUntilStable } from '../wait-until-stable.ts';
+import { measureObjects, type MemberMeasurement, pickMemberToMeasure } from './measure.ts';
 import { measureIdleMembers } from './members.ts';
 import { isFragmented, isOverQuota } from './space.ts';
 
@@ -78,12 +82,17 @@ function maxInUseBytes(members: MemberMeasurement[]): number {
 }
 
 /** Throws if live objects alone would fill a quota again. The error lists the largest resource types. */
-export async function verifyObjectsFit(access: ClusterAccess, pins: EtcdSpaceParameters): Promise<ActivityResult> {
+export async function verifyObjectsFit(
+  access: ClusterAccess,
+  pins: EtcdSpaceParameters,
+): Promise<ActivityResult> {
   const members = await measureIdleMembers(access, pins);
   const full = members.find((member) => isFilledBy(member.inUseBytes, member));
   const inUse = sizeOf(maxInUseBytes(members));
   const quota = sizeOf(Math.min(...members.map(({ quotaBytes }) => quotaBytes)));
-  const short = members.find((member) => isFragmented(member) && member.freeBytes <= spaceForDefragmentation(member));
+  const short = members.find(
+    (member) => isFragmented(member) && member.freeBytes <= spaceForDefragmentation(member),
+  );
   if (!full && short)
     throw failure(
       'PreconditionFailed',

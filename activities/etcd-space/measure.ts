@@ -1,5 +1,5 @@
 import { type Reading, unknown } from '../../domain/cluster/reading.ts';
-import type { KindSize, MemberSpace, SpaceMeasured } from '../../domain/etcd-space/look.ts';
+import type { KindSize, MemberSpace, SpaceMeasured } from '../../domain/runbooks/etcd-space/observation.ts';
 import { mapReading, readingOf } from '../cluster/readings.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { linesOf, type Values } from '../connections/node/script-values.ts';

@@ -1,4 +1,4 @@
-import type { EtcdSpaceParameters } from '../../domain/etcd-space/pins.ts';
+import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { listOf } from '../../domain/text.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
@@ -14,7 +14,10 @@ const POLL_MS = 2000;
  * died, may have started one). Throws if a member fails a linearizable read on its own master or is not the approved
  * member.
  */
-export async function measureIdleMembers(access: ClusterAccess, pins: EtcdSpaceParameters): Promise<MemberMeasurement[]> {
+export async function measureIdleMembers(
+  access: ClusterAccess,
+  pins: EtcdSpaceParameters,
+): Promise<MemberMeasurement[]> {
   const deadline = Date.now() + DEFRAGMENTED_MS;
   for (;;) {
     const members = await Promise.all(pins.members.map(({ node }) => measureMember(access, node)));
@@ -38,7 +41,10 @@ function refuseIfRestartNeeded(members: MemberMeasurement[]): void {
   throw failure('PreconditionFailed', `${because}: restart that member before anything else is written`);
 }
 
-function requireApprovedMember({ node, answer }: MemberMeasurement, { clusterId, members }: EtcdSpaceParameters): void {
+function requireApprovedMember(
+  { node, answer }: MemberMeasurement,
+  { clusterId, members }: EtcdSpaceParameters,
+): void {
   if (!answer) throw failure('OutcomeUnknown', `etcd on ${node} does not respond to a linearizable read`);
   const approved = members.find((member) => member.node === node)?.memberId;
   if (answer.clusterId === clusterId && answer.memberId === approved) return;

@@ -1,7 +1,7 @@
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
-import type { EtcdSpaceParameters } from '../../domain/etcd-space/pins.ts';
-import { spaceForDefragmentation } from '../../domain/etcd-space/room.ts';
-import type { ActivityResult } from '../../domain/run/acts.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
+import { spaceForDefragmentation } from '../../domain/runbooks/etcd-space/disk-space.ts';
+import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { sizeOf } from '../../domain/text.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
@@ -47,7 +47,10 @@ function defragmentedSizeLimit({ inUseBytes }: MemberMeasurement): number {
 }
 
 /** Disarms the alarm once no member would raise it again. */
-export async function disarmNoSpace(access: ClusterAccess, pins: EtcdSpaceParameters): Promise<ActivityResult> {
+export async function disarmNoSpace(
+  access: ClusterAccess,
+  pins: EtcdSpaceParameters,
+): Promise<ActivityResult> {
   const members = await measureIdleMembers(access, pins);
   const full = members.find(isOverQuota);
   if (full)

@@ -1,28 +1,39 @@
-import type { EtcdActivityInput, EtcdRecoveryActivities } from '../../domain/etcd-recovery/acts.ts';
-import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type {
+  EtcdActivityInput,
+  EtcdRecoveryActivities,
+} from '../../domain/runbooks/etcd-recovery/activities.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { pauseRemediators, resumeRemediators } from '../platform/remediators.ts';
 import { isRecoveryOver } from '../temporal/run-over.ts';
-import { renewCertificates } from './act/certificates.ts';
-import { removeMember, updateMember } from './act/change-member.ts';
-import { copySnapshot } from './act/copy.ts';
-import { quarantineEtcd, restoreEtcd } from './act/quarantine.ts';
-import { forceRedeployment } from './act/redeploy.ts';
-import { takeSnapshot } from './act/snapshot.ts';
+import { renewCertificates } from './change/certificates.ts';
+import { removeMember, updateMember } from './change/change-member.ts';
+import { copySnapshot } from './change/copy.ts';
+import { quarantineEtcd, restoreEtcd } from './change/quarantine.ts';
+import { forceRedeployment } from './change/redeploy.ts';
+import { takeSnapshot } from './change/snapshot.ts';
 import type { EtcdObserveActivities } from './contract.ts';
 import { awaitEtcd } from './observe/await-etcd.ts';
-import { readQuorumGuard } from './observe/gate.ts';
 import { observeEtcd } from './observe/observe-etcd.ts';
+import { readQuorumGuard } from './observe/quorum-guard.ts';
 
-export function createEtcdActivities(access: ClusterRegistry): EtcdObserveActivities & EtcdRecoveryActivities {
+export function createEtcdActivities(
+  access: ClusterRegistry,
+): EtcdObserveActivities & EtcdRecoveryActivities {
   /** For actions on masters. Runs only the approved scripts. */
-  function onMasters<T>({ cluster, pins }: EtcdActivityInput, work: (session: ClusterAccess) => Promise<T>): Promise<T> {
+  function onMasters<T>(
+    { cluster, pins }: EtcdActivityInput,
+    work: (session: ClusterAccess) => Promise<T>,
+  ): Promise<T> {
     const { target, executor, survivors, scripts } = pins;
     const nodes = [target, executor, ...survivors].map(({ node }) => node);
     return withCluster(access, { cluster, nodes, scripts }, work);
   }
   /** For actions that only use the API. */
-  function onObjects<T>({ cluster }: { cluster: string }, work: (session: ClusterAccess) => Promise<T>): Promise<T> {
+  function onObjects<T>(
+    { cluster }: { cluster: string },
+    work: (session: ClusterAccess) => Promise<T>,
+  ): Promise<T> {
     return withCluster(access, { cluster }, work);
   }
   return {
@@ -37,13 +48,18 @@ export function createEtcdActivities(access: ClusterRegistry): EtcdObserveActivi
         ({ cluster, transport, signal }) => awaitEtcd(cluster, transport, input, signal),
       ),
     readEtcdGate: (input) =>
-      withCluster(access, input, ({ cluster, transport, signal }) => readQuorumGuard(cluster, transport, signal)),
-    takeSnapshot: (input) => onMasters(input, ({ transport, signal }) => takeSnapshot(transport, input.pins, signal)),
+      withCluster(access, input, ({ cluster, transport, signal }) =>
+        readQuorumGuard(cluster, transport, signal),
+      ),
+    takeSnapshot: (input) =>
+      onMasters(input, ({ transport, signal }) => takeSnapshot(transport, input.pins, signal)),
     copySnapshot: (input) => onMasters(input, (session) => copySnapshot(session, input.pins, input.snapshot)),
     quarantineEtcd: (input) =>
       onMasters(input, ({ transport, signal }) => quarantineEtcd(transport, input.pins, signal)),
-    restoreEtcd: (input) => onMasters(input, ({ transport, signal }) => restoreEtcd(transport, input.pins, signal)),
-    removeMember: (input) => onMasters(input, ({ transport, signal }) => removeMember(transport, input.pins, signal)),
+    restoreEtcd: (input) =>
+      onMasters(input, ({ transport, signal }) => restoreEtcd(transport, input.pins, signal)),
+    removeMember: (input) =>
+      onMasters(input, ({ transport, signal }) => removeMember(transport, input.pins, signal)),
     updateMember: (input) =>
       onMasters(input, ({ transport, signal }) => updateMember(transport, input.pins, input.to, signal)),
     renewCertificates: (input) => onObjects(input, (session) => renewCertificates(session, input.pins)),

@@ -1,10 +1,10 @@
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import type { Unknown } from '../../domain/cluster/reading.ts';
-import type { EtcdRecoveryActivities } from '../../domain/etcd-recovery/acts.ts';
-import type { Touches } from '../../domain/etcd-recovery/before-change.ts';
-import type { EtcdDecision } from '../../domain/etcd-recovery/decide.ts';
-import type { EtcdPlan, GoalParameters } from '../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdRecoveryActivities } from '../../domain/runbooks/etcd-recovery/activities.ts';
+import type { Touches } from '../../domain/runbooks/etcd-recovery/before-change.ts';
+import type { EtcdDecision } from '../../domain/runbooks/etcd-recovery/decide.ts';
+import type { EtcdPlan, GoalParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 
 /**
  * The activities that EtcdRecovery adds to the common ones. They query each member on its own master, using the scripts
@@ -16,7 +16,11 @@ export interface EtcdObserveActivities {
    * `before`: the result of the previous observation, because a fault counts only if it is seen twice.
    * `silent`: endpoints that were just found unreachable and are skipped.
    */
-  observeEtcd(input: { cluster: string; before?: Sighting; silent?: UnreachableEndpoints }): Promise<EtcdObservation>;
+  observeEtcd(input: {
+    cluster: string;
+    before?: Sighting;
+    silent?: UnreachableEndpoints;
+  }): Promise<EtcdObservation>;
   /**
    * Waits until `goal` is met; for `recovered`, until it has held for `soakMs`. After `timeoutMs`, throws
    * `NotYetHealthy` with the unmet conditions, or `MachineNotFollowing` if the only obstacle is a Machine whose status

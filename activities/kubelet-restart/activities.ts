@@ -1,12 +1,12 @@
-import type { KubeletRestartActivities } from '../../domain/kubelet-restart/acts.ts';
-import type { RunRef } from '../../domain/run/acts.ts';
-import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type { RunRef } from '../../domain/run/activities.ts';
+import type { KubeletRestartActivities } from '../../domain/runbooks/kubelet-restart/activities.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { DetailedObservations } from '../contract.ts';
 import { withNode } from '../worker-access.ts';
 import { examineKubelets } from './examine-kubelets.ts';
-import { proveKubeletServes } from './prove-kubelet.ts';
 import { keepKubeletTraces, restartRuntime, restartStalledKubelet } from './restart.ts';
+import { proveKubeletServes } from './verify-kubelet.ts';
 
 export function createKubeletRestartActivities(
   registry: ClusterRegistry,

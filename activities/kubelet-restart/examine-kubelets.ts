@@ -1,9 +1,13 @@
-import type { InspectedNode, InspectedKubelet, KubeletsInspection } from '../../domain/kubelet-restart/look.ts';
-import type { ClusterRegistry } from '../cluster-access.ts';
+import type {
+  InspectedKubelet,
+  InspectedNode,
+  KubeletsInspection,
+} from '../../domain/runbooks/kubelet-restart/observation.ts';
+import type { ClusterRegistry } from '../cluster-registry.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
 import { readingOf } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
-import type { NodeTransport } from '../connections/node/lane.ts';
+import type { NodeTransport } from '../connections/node/transport.ts';
 import type { NodeObject } from '../connections/objects/objects.ts';
 import { listNodes, orUndefined, readNode } from '../connections/objects/reads.ts';
 import type { DetailedObservationInput } from '../contract.ts';
@@ -52,7 +56,11 @@ export async function examineKubelets(
       cordoned: object?.spec?.unschedulable === true,
       ready: object ? parseNode(object).ready : 'Unknown',
       kubelet: await readingOf(
-        examine(isMaster ? access.transport : transportToWorkerNode(registry, access, name, object), name, access.signal),
+        examine(
+          isMaster ? access.transport : transportToWorkerNode(registry, access, name, object),
+          name,
+          access.signal,
+        ),
         `ssh ${name}: examine-kubelet.sh`,
       ),
     };
@@ -80,7 +88,8 @@ async function transportToWorkerNode(
   object: NodeObject | undefined,
 ): Promise<NodeTransport> {
   if (!object) throw failure('UnknownNode', `could not read Node ${name} in ${access.cluster.name}`);
-  return withWorkers(registry, access, { [name]: { address: workerAddress(access.cluster, object) } }).transport;
+  return withWorkers(registry, access, { [name]: { address: workerAddress(access.cluster, object) } })
+    .transport;
 }
 
 async function examine(

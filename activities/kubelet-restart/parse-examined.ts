@@ -1,6 +1,6 @@
 import type { ApiFaults } from '../../domain/cluster/kubelet-evidence.ts';
-import { certificateFault } from '../../domain/kubelet-auth-recovery/proof.ts';
-import type { InspectedKubelet } from '../../domain/kubelet-restart/look.ts';
+import { certificateFault } from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
+import type { InspectedKubelet } from '../../domain/runbooks/kubelet-restart/observation.ts';
 import { count, linesOf, requireValue, time, type Values } from '../connections/node/script-values.ts';
 import { parseClientCertificate, parseUnit } from '../kubelet/parse/kubelet.ts';
 import { redact, verbatim } from '../redact.ts';

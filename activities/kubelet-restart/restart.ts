@@ -1,4 +1,4 @@
-import type { KubeletRestartActivities } from '../../domain/kubelet-restart/acts.ts';
+import type { KubeletRestartActivities } from '../../domain/runbooks/kubelet-restart/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure, messageOf } from '../failure.ts';
 import { reportWaiting } from '../heartbeat.ts';
@@ -63,13 +63,19 @@ export async function restartStalledKubelet(
  * Returns `well`, or why this master must not be touched: all other masters must be healthy. Worker nodes are exempt.
  * The script makes the decision, because only the node has a record of what an earlier attempt started.
  */
-async function checkOtherMasters({ cluster, transport, signal }: ClusterAccess, node: string): Promise<string> {
+async function checkOtherMasters(
+  { cluster, transport, signal }: ClusterAccess,
+  node: string,
+): Promise<string> {
   if (!Object.hasOwn(cluster.masters, node)) return 'well';
   const others = Object.keys(cluster.masters).filter((name) => name !== node);
   const faults = await Promise.all(
     others.map(async (name) => {
       try {
-        const { etcd, apiServer } = await observeNodeHealth(transport, name, { signal, timeoutMs: HEALTH_MS });
+        const { etcd, apiServer } = await observeNodeHealth(transport, name, {
+          signal,
+          timeoutMs: HEALTH_MS,
+        });
         if (!etcd.healthy) return `the etcd member on ${name} is not healthy: ${etcd.detail}`;
         return apiServer.healthy ? [] : `the API server on ${name} is not healthy: ${apiServer.detail}`;
       } catch (error) {

@@ -1,17 +1,17 @@
-import type { KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
-import type { NodeRef, RunRef } from '../../domain/run/acts.ts';
-import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type { NodeRef, RunRef } from '../../domain/run/activities.ts';
+import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { ourName } from '../our-name.ts';
 import { withNode } from '../worker-access.ts';
 import { backUpKubelet, concludeRun, restoreKubeletBackup } from './back-up.ts';
 import { approveKubeletCsr } from './certificate/approve-csr.ts';
 import { installKubeletCertificate, relinkCertificate } from './certificate/install-certificate.ts';
-import { approveOwnRequest, fileKubeletRequest, makeKubeletKey } from './certificate/own-request.ts';
-import { noteWaitingRequest, recordCsrs } from './certificate/read-requests.ts';
+import { approveOwnRequest, fileKubeletRequest, makeKubeletKey } from './certificate/manual-csr.ts';
+import { noteWaitingRequest, recordCsrs } from './certificate/read-csrs.ts';
 import { installBootstrapCredential, installDurableBootstrap } from './install-bootstrap.ts';
-import { lendAdmin, withdrawAdmin } from './lend-admin.ts';
 import { restartKubelet } from './restart.ts';
+import { lendAdmin, withdrawAdmin } from './temporary-admin.ts';
 
 type OnNode = NodeRef & Pick<RunRef, 'scripts'>;
 

@@ -1,11 +1,17 @@
-import type { Conclusion, KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
-import type { RunRef } from '../../domain/run/acts.ts';
+import type { RunRef } from '../../domain/run/activities.ts';
+import type {
+  Conclusion,
+  KubeletActivities,
+} from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { runScript } from './run-script.ts';
 
 /** A run's backup on the node: created first, restored if the run is aborted, and kept after it finishes. */
 
-export async function backUpKubelet(access: ClusterAccess, run: RunRef): ReturnType<KubeletActivities['backUpKubelet']> {
+export async function backUpKubelet(
+  access: ClusterAccess,
+  run: RunRef,
+): ReturnType<KubeletActivities['backUpKubelet']> {
   const { changed, values } = await runScript(access, run, 'back-up-kubelet.sh');
   const { directory = '', manifestSha256 = '' } = values;
   const sentence = changed

@@ -1,5 +1,5 @@
 import { bootstrapNamespace, bootstrapRequester } from '../../domain/cluster/kubelet/names.ts';
-import type { KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
+import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { readBootstrapSecret } from '../connections/objects/reads.ts';
 import { createToken } from '../connections/objects/writes.ts';

@@ -1,7 +1,12 @@
-import type { NodeTransport } from '../connections/node/lane.ts';
 import type { Values } from '../connections/node/script-values.ts';
+import type { NodeTransport } from '../connections/node/transport.ts';
 import { failure, messageOf } from '../failure.ts';
-import { type NodeHealth, type NodeObservation, parseNodeHealth, parseNodeObservation } from './parse/kubelet.ts';
+import {
+  type NodeHealth,
+  type NodeObservation,
+  parseNodeHealth,
+  parseNodeObservation,
+} from './parse/kubelet.ts';
 
 /** Covers several kubelet starts: a kubelet exits after five minutes if its credential is rejected. */
 const JOURNAL_MINUTES = 15;
@@ -16,14 +21,22 @@ interface ObserveOptions {
  * Observes a master's local state. With `runId`, that run's backup does not count as a leftover. Throws the transport's
  * errors, and `OutcomeUnknown` if the output cannot be parsed.
  */
-export function observeNode(transport: NodeTransport, node: string, options: ObserveOptions): Promise<NodeObservation> {
+export function observeNode(
+  transport: NodeTransport,
+  node: string,
+  options: ObserveOptions,
+): Promise<NodeObservation> {
   const { runId } = options;
   const args = [String(JOURNAL_MINUTES), ...(runId === undefined ? [] : [runId])];
   return runObservation(transport, node, args, options, parseNodeObservation);
 }
 
 /** Checks only the health of etcd and the API server on this master. Throws like `observeNode`. */
-export function observeNodeHealth(transport: NodeTransport, node: string, options: ObserveOptions): Promise<NodeHealth> {
+export function observeNodeHealth(
+  transport: NodeTransport,
+  node: string,
+  options: ObserveOptions,
+): Promise<NodeHealth> {
   return runObservation(transport, node, ['health'], options, parseNodeHealth);
 }
 

@@ -1,4 +1,4 @@
-import type { RunRef } from '../../domain/run/acts.ts';
+import type { RunRef } from '../../domain/run/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
 import { runScript } from './run-script.ts';
@@ -37,7 +37,10 @@ export interface BootstrapParameters extends RunRef {
  * Throws `PreconditionFailed` if the server and CA on the node are not the approved ones or do not match each other,
  * and `OutcomeUnknown` if the server did not respond.
  */
-export async function readNodeBootstrap(access: ClusterAccess, parameters: BootstrapParameters): Promise<NodeBootstrap> {
+export async function readNodeBootstrap(
+  access: ClusterAccess,
+  parameters: BootstrapParameters,
+): Promise<NodeBootstrap> {
   const { node, server, caSha256, source } = parameters;
   const args = source === undefined ? [] : [source];
   const { values } = await runScript(access, parameters, 'read-bootstrap.sh', args);

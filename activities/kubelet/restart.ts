@@ -1,4 +1,4 @@
-import type { KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
+import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
 import { parseSystemdTime } from './parse/kubelet.ts';

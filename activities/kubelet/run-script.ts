@@ -1,6 +1,6 @@
-import type { RunRef } from '../../domain/run/acts.ts';
+import type { RunRef } from '../../domain/run/activities.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
-import type { NodeScriptCall } from '../connections/node/lane.ts';
+import type { NodeScriptCall } from '../connections/node/transport.ts';
 
 /** Runs a mutating node script. `changed` is false if the change was already in place. */
 export async function runScript(

@@ -1,20 +1,20 @@
+import type { VerificationResult } from '../../domain/run/postconditions/postcondition.ts';
 import {
   certificateFault,
   verifyFinalized,
-  verifyRecovered,
   verifyNodeServing,
-} from '../../domain/kubelet-auth-recovery/proof.ts';
-import type { VerificationResult } from '../../domain/run/proof/claims.ts';
+  verifyRecovered,
+} from '../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import { parseMirrorPods } from '../cluster/parse-objects.ts';
 import { readNodeStatus } from '../cluster/read-nodes.ts';
 import { withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
-import type { NodeTransport } from '../connections/node/lane.ts';
+import type { NodeTransport } from '../connections/node/transport.ts';
 import { listMirrorPods } from '../connections/objects/reads.ts';
 import type { VerifyInput, VerifyResult } from '../contract.ts';
 import { failure, messageOf } from '../failure.ts';
-import { waitUntilStable } from '../until-held.ts';
+import { waitUntilStable } from '../wait-until-stable.ts';
 import { observeNode } from './observe-kubelet.ts';
 import type { NodeObservation } from './parse/kubelet.ts';
 
@@ -48,7 +48,12 @@ interface CheckResult extends VerificationResult {
 }
 
 /** A failed check counts as unmet; the next one may succeed. */
-async function checkOnce(api: Kubernetes, transport: NodeTransport, input: VerifyInput, signal: AbortSignal): Promise<CheckResult> {
+async function checkOnce(
+  api: Kubernetes,
+  transport: NodeTransport,
+  input: VerifyInput,
+  signal: AbortSignal,
+): Promise<CheckResult> {
   try {
     const requestedAt = Date.now();
     const [seen, node, pods] = await Promise.all([
@@ -69,7 +74,11 @@ async function checkOnce(api: Kubernetes, transport: NodeTransport, input: Verif
   }
 }
 
-function timeoutError({ node, timeoutMs, stage }: VerifyInput, missing: string, { seen }: CheckResult): Error {
+function timeoutError(
+  { node, timeoutMs, stage }: VerifyInput,
+  missing: string,
+  { seen }: CheckResult,
+): Error {
   const { clientCertificate, nodeTime } = seen?.kubelet ?? {};
   const hasNoIdentity =
     stage !== 'serving' &&

@@ -1,10 +1,10 @@
-import type { NodeCertificateActivities } from '../../domain/node-certificates/acts.ts';
-import { type ClusterRegistry, withCluster } from '../cluster-access.ts';
+import type { NodeCertificateActivities } from '../../domain/runbooks/node-certificates/activities.ts';
+import { type ClusterRegistry, withCluster } from '../cluster-registry.ts';
 import type { DetailedObservations } from '../contract.ts';
 import { ourName } from '../our-name.ts';
 import { approveNodes } from './approve-nodes.ts';
-import { proveNodesServe } from './prove-nodes-serve.ts';
 import { readAwaitedCertificates } from './read-awaited.ts';
+import { proveNodesServe } from './verify-nodes.ts';
 
 export function createNodeCertificateActivities(
   registry: ClusterRegistry,

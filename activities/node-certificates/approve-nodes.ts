@@ -1,14 +1,17 @@
 import { nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
-import type { UnrecoveredNode, NodeCertificateActivities } from '../../domain/node-certificates/acts.ts';
-import type { ClusterRegistry } from '../cluster-access.ts';
+import type {
+  NodeCertificateActivities,
+  UnrecoveredNode,
+} from '../../domain/runbooks/node-certificates/activities.ts';
+import type { ClusterRegistry } from '../cluster-registry.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { isNotFound } from '../connections/api/kubernetes-errors.ts';
 import { failureTypeOf, messageOf } from '../failure.ts';
-import { forEachConcurrently } from '../side-by-side.ts';
+import { forEachConcurrently } from '../for-each-concurrently.ts';
 import { ensureClientCertificate } from './client-certificate.ts';
+import { createCsrPoller } from './csrs.ts';
 import { accessNodes } from './nodes.ts';
-import { retryWithBackoff } from './patiently.ts';
-import { createCsrPoller } from './requests.ts';
+import { retryWithBackoff } from './retry-with-backoff.ts';
 import { checkQuorum, type Round } from './round.ts';
 import { ensureServingCertificate } from './serving-certificate.ts';
 

@@ -1,10 +1,18 @@
-import { type CsrChoice, chooseClientCsr, isLive } from '../../domain/node-certificates/choice.ts';
-import { isSubmittedByNode, type KubeletCsr } from '../../domain/node-certificates/predicate.ts';
+import { chooseClientCsr, type CsrChoice, isLive } from '../../domain/runbooks/node-certificates/choice.ts';
+import { isSubmittedByNode, type KubeletCsr } from '../../domain/runbooks/node-certificates/predicate.ts';
 import { readCsr } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
-import type { KubeletCertificateStatus } from './ask-node.ts';
-import { parseKubeletCsr } from './requests.ts';
-import { apiNow, approve, queryKubelet, checkQuorum, matchingCsrs, isFromCurrentKubelet, type Round } from './round.ts';
+import { parseKubeletCsr } from './csrs.ts';
+import type { KubeletCertificateStatus } from './query-node.ts';
+import {
+  apiNow,
+  approve,
+  checkQuorum,
+  isFromCurrentKubelet,
+  matchingCsrs,
+  queryKubelet,
+  type Round,
+} from './round.ts';
 
 const WAIT_FOR_CSR_MS = 30_000;
 /** Anyone with the bootstrap credential can create a competing CSR, so wait to see whether one appears. */
@@ -71,7 +79,9 @@ async function findCsr(
     const matching = await matchingCsrs(round, node, 'client');
     const recent = matching.filter(
       (request) =>
-        !before.has(request.uid) && isFromCurrentKubelet(request, status) && (isSubmittedByNode(request) || !status.hasClient),
+        !before.has(request.uid) &&
+        isFromCurrentKubelet(request, status) &&
+        (isSubmittedByNode(request) || !status.hasClient),
     );
     const found = chooseClientCsr(recent, () => true);
     if (found.choice === 'several') return found;
@@ -98,7 +108,11 @@ async function refuseUnsigned({ api }: Round, { name }: KubeletCsr): Promise<voi
 }
 
 /** A restarted kubelet creates one new CSR, which can be distinguished from all earlier ones. */
-async function restart(round: Round, node: string, { invocationId }: KubeletCertificateStatus): Promise<void> {
+async function restart(
+  round: Round,
+  node: string,
+  { invocationId }: KubeletCertificateStatus,
+): Promise<void> {
   const { access, runId, attempt } = round;
   await checkQuorum(round, node);
   await access.transport.run({

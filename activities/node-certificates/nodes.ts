@@ -1,5 +1,5 @@
-import { createCsrMatcher, type KnownNode } from '../../domain/node-certificates/predicate.ts';
-import type { ClusterRegistry } from '../cluster-access.ts';
+import { createCsrMatcher, type KnownNode } from '../../domain/runbooks/node-certificates/predicate.ts';
+import type { ClusterRegistry } from '../cluster-registry.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';

@@ -1,16 +1,16 @@
 import { clientSigner, servingSigner } from '../../domain/cluster/kubelet/names.ts';
 import { valueOf } from '../../domain/cluster/reading.ts';
-import { summarizePendingCsrs } from '../../domain/node-certificates/awaited.ts';
-import type { PendingCertificates } from '../../domain/node-certificates/look.ts';
-import type { KubeletCsr } from '../../domain/node-certificates/predicate.ts';
-import { canI } from '../cluster/read-powers.ts';
+import type { PendingCertificates } from '../../domain/runbooks/node-certificates/observation.ts';
+import { summarizePendingCsrs } from '../../domain/runbooks/node-certificates/pending.ts';
+import type { KubeletCsr } from '../../domain/runbooks/node-certificates/predicate.ts';
+import { canI } from '../cluster/read-permissions.ts';
 import { mapReading, readingOf, unreadable } from '../cluster/readings.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { withoutHostKey } from '../connections/node/known-hosts.ts';
+import { kubeletCsrs } from './csrs.ts';
 import { readKnownNodes } from './nodes.ts';
-import { retryWithBackoff } from './patiently.ts';
-import { kubeletCsrs } from './requests.ts';
+import { retryWithBackoff } from './retry-with-backoff.ts';
 
 const source = 'GET nodes, certificatesigningrequests';
 /** The activity times out after a minute. A slower one would be retried without ever reporting an unresponsive API. */

@@ -1,19 +1,23 @@
 import { nodeCommonName } from '../../domain/cluster/kubelet/names.ts';
 import type { ClientCsr } from '../../domain/cluster/observation.ts';
 import { valueOf } from '../../domain/cluster/reading.ts';
-import type { CsrMatchResult, KnownNode, KubeletCsr } from '../../domain/node-certificates/predicate.ts';
-import { areAllVotersHealthy, checkEtcdMajority } from '../../domain/node-certificates/quorum.ts';
+import type {
+  CsrMatchResult,
+  KnownNode,
+  KubeletCsr,
+} from '../../domain/runbooks/node-certificates/predicate.ts';
+import { areAllVotersHealthy, checkEtcdMajority } from '../../domain/runbooks/node-certificates/quorum.ts';
 import { mapReading, readingOf } from '../cluster/readings.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { CsrObject } from '../connections/objects/objects.ts';
 import { failure, isFailure } from '../failure.ts';
 import { approveCsr } from '../kubelet/certificate/approve-csr.ts';
-import { observeNodeHealth, observeNode } from '../kubelet/observe-kubelet.ts';
-import { queryNode, type KubeletCertificateStatus, type NodeQuery } from './ask-node.ts';
+import { observeNode, observeNodeHealth } from '../kubelet/observe-kubelet.ts';
+import { type CsrPoller, parseKubeletCsr } from './csrs.ts';
 import { currentCsrValidator } from './nodes.ts';
-import { retryWithBackoff } from './patiently.ts';
-import { parseKubeletCsr, type CsrPoller } from './requests.ts';
+import { type KubeletCertificateStatus, type NodeQuery, queryNode } from './query-node.ts';
+import { retryWithBackoff } from './retry-with-backoff.ts';
 
 /** State shared by all nodes in one activity call. */
 export interface Round {
@@ -56,17 +60,14 @@ export async function matchingCsrs(round: Round, node: string, kind: Kind): Prom
  * Approves the CSR if it still matches, with its resourceVersion as the precondition. Returns false if it was already
  * approved or can no longer be approved; the node's state then shows the outcome.
  */
-export async function approve(
-  round: Round,
-  node: string,
-  request: KubeletCsr,
-  kind: Kind,
-): Promise<boolean> {
+export async function approve(round: Round, node: string, request: KubeletCsr, kind: Kind): Promise<boolean> {
   if (request.state === 'Approved') return false;
   const validate = await freshValidator(round, node);
   const isApproved = (csr: CsrObject) => isFor(validate(parseKubeletCsr(csr)), node, kind);
   try {
-    return await retryWithBackoff(round.access.signal, () => approveCsr(round.api, request, isApproved, round.by));
+    return await retryWithBackoff(round.access.signal, () =>
+      approveCsr(round.api, request, isApproved, round.by),
+    );
   } catch (error) {
     if (isFailure(error, 'PreconditionFailed') || isFailure(error, 'CsrNotYetThere')) return false;
     throw error;
@@ -92,7 +93,10 @@ export async function checkQuorum({ access, listed }: Round, node: string): Prom
   if (!known.includes(node) && !Object.hasOwn(cluster.masters, node)) return;
   const masters = await Promise.all(
     Object.keys(cluster.masters).map(async (name) => {
-      const reading = await readingOf(observeNodeHealth(transport, name, { signal }), `ssh ${name}: observe-kubelet.sh`);
+      const reading = await readingOf(
+        observeNodeHealth(transport, name, { signal }),
+        `ssh ${name}: observe-kubelet.sh`,
+      );
       return { name, etcd: mapReading(reading, ({ etcd }) => etcd) };
     }),
   );

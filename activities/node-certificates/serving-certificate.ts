@@ -1,7 +1,7 @@
-import { chooseServingCsr } from '../../domain/node-certificates/choice.ts';
+import { chooseServingCsr } from '../../domain/runbooks/node-certificates/choice.ts';
 import { failure } from '../failure.ts';
 import type { ClientCertificateResult } from './client-certificate.ts';
-import { approve, queryKubelet, matchingCsrs, isFromCurrentKubelet, type Round } from './round.ts';
+import { approve, isFromCurrentKubelet, matchingCsrs, queryKubelet, type Round } from './round.ts';
 
 /** A kubelet that had to wait for its client certificate requests the serving certificate up to 36 s later. */
 const WAIT_MS = 90_000;

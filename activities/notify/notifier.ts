@@ -1,4 +1,4 @@
-import type { NotifierKind } from '../../domain/notices/notice.ts';
+import type { NotifierKind } from '../../domain/notifications/notification.ts';
 
 /** A notification target from the inventory. */
 export interface Notifier {

@@ -1,6 +1,6 @@
 import { ApplicationFailure, Context } from '@temporalio/activity';
-import { payloadBuilders } from '../../domain/notices/forms/forms.ts';
-import type { Message, RunNotification } from '../../domain/notices/notice.ts';
+import type { Message, RunNotification } from '../../domain/notifications/notification.ts';
+import { payloadBuilders } from '../../domain/notifications/payloads/payloads.ts';
 import { runLink } from '../../domain/pages/run-link.ts';
 import { nodeRunId, type Phase } from '../../domain/run/run.ts';
 import type { NotifyActivities } from '../contract.ts';
@@ -8,7 +8,7 @@ import { failure } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';
 import { describeRun, hasEnded, nodeRunIdOf } from '../temporal/executions.ts';
 import type { Notifier } from './notifier.ts';
-import { type PostResponse, post } from './post.ts';
+import { post, type PostResponse } from './post.ts';
 import { destinationOf, withoutSecret } from './secret.ts';
 
 export interface NotifyOptions {
@@ -92,7 +92,11 @@ function describeNetworkError(error: unknown, limitMs: number): string {
   return `cannot connect from the worker's host (${typeof code === 'string' ? code : 'unknown error'})`;
 }
 
-function refusal({ status, responseBody }: PostResponse, { file }: Notifier, retryAfter?: string): ApplicationFailure {
+function refusal(
+  { status, responseBody }: PostResponse,
+  { file }: Notifier,
+  retryAfter?: string,
+): ApplicationFailure {
   const summary = `the service returned HTTP ${status}${responseBody === '' ? '' : `: ${responseBody}`}`;
   if (status >= 500 || status === 408 || status === 429) {
     const nextRetryDelay = delayOf(retryAfter);

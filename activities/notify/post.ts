@@ -16,7 +16,12 @@ const MAX_BODY_BYTES = 2_000;
  * Posts JSON, honoring the standard proxy environment variables. Redirects are not followed, because they would send
  * the message to a host that was never configured. Throws Node's errors, whose messages may contain the URL.
  */
-export async function post(url: URL, body: object, signal: AbortSignal, env = process.env): Promise<PostResponse> {
+export async function post(
+  url: URL,
+  body: object,
+  signal: AbortSignal,
+  env = process.env,
+): Promise<PostResponse> {
   const { Agent, request } = url.protocol === 'http:' ? http : https;
   const agent = new Agent({ proxyEnv: env });
   const text = JSON.stringify(body);

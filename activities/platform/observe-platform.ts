@@ -5,7 +5,7 @@ import type {
   StaticPodOperator,
 } from '../../domain/cluster/platform-view.ts';
 import type { Reading } from '../../domain/cluster/reading.ts';
-import { type ApiSession, read, readUnlessBrief } from '../cluster/api-look.ts';
+import { type ApiSession, read, readUnlessBrief } from '../cluster/api-session.ts';
 import { isNotFound, isObjectGone } from '../connections/api/kubernetes-errors.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import * as platform from '../connections/objects/platform-reads.ts';

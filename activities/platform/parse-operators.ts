@@ -5,7 +5,6 @@ import type {
   StaticPodOperator,
 } from '../../domain/cluster/platform-view.ts';
 import { conditionOf } from '../cluster/parse-objects.ts';
-import { isHostSettled } from '../connections/objects/briefs.ts';
 import type { Condition, PodObject } from '../connections/objects/objects.ts';
 import type {
   BareMetalHostObject,
@@ -13,13 +12,15 @@ import type {
   DeploymentObject,
   StaticPodOperatorObject,
 } from '../connections/objects/platform-objects.ts';
+import { isHostSettled } from '../connections/objects/table-views.ts';
 import { redact, verbatim } from '../redact.ts';
 import { parseConditions, parseNodeStatuses, timeOf } from './parse-platform.ts';
 
 /** Converts OpenShift operator objects to domain types. */
 
 /** Conditions about guard pods, nodes, installers and static pods; the others do not depend on a kubelet. */
-const nodeConditionPattern = /^(Guard|Node|MissingStaticPod|InstallerPod|NodeInstaller|StaticPods?|Installer)\w*Degraded$/;
+const nodeConditionPattern =
+  /^(Guard|Node|MissingStaticPod|InstallerPod|NodeInstaller|StaticPods?|Installer)\w*Degraded$/;
 
 export function parseStaticPodOperator(
   kind: StaticPodOperator['kind'],
@@ -45,11 +46,16 @@ export function parseClusterOperator({ metadata = {}, status = {} }: ClusterOper
     available: !isWrong('Available'),
     progressing: isWrong('Progressing'),
     degraded: isWrong('Degraded'),
-    ...(wrong === undefined ? { message: '' } : conditionDetails(conditionOf(status.conditions, wrong), wrong)),
+    ...(wrong === undefined
+      ? { message: '' }
+      : conditionDetails(conditionOf(status.conditions, wrong), wrong)),
   };
 }
 
-function conditionDetails(condition: Condition | undefined, type: string): Pick<ClusterOperator, 'message' | 'since'> {
+function conditionDetails(
+  condition: Condition | undefined,
+  type: string,
+): Pick<ClusterOperator, 'message' | 'since'> {
   const since = timeOf(condition?.lastTransitionTime);
   return {
     message: redact(condition?.message ?? `the condition ${type} is missing`, 500),

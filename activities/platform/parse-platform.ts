@@ -7,7 +7,7 @@ import type {
   OperatorNode,
 } from '../../domain/cluster/etcd/operator.ts';
 import type { Remediator } from '../../domain/cluster/platform-view.ts';
-import { readOverrideIn } from '../../domain/lease/rules.ts';
+import { readOverrideIn } from '../../domain/overrides/rules.ts';
 import { pausesIn } from '../../domain/run/remediators/pausing.ts';
 import { conditionOf } from '../cluster/parse-objects.ts';
 import type { Condition } from '../connections/objects/objects.ts';

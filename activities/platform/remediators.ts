@@ -1,5 +1,5 @@
-import type { ActivityResult } from '../../domain/run/acts.ts';
-import type { PauseInput } from '../../domain/run/remediators/acts.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
+import type { PauseInput } from '../../domain/run/remediators/activities.ts';
 import {
   decidePause,
   decideResume,
@@ -10,7 +10,7 @@ import {
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { readUnlessGone } from '../connections/objects/reads.ts';
 import { failure } from '../failure.ts';
-import { retryOnConflict, patchOnce } from './on-object.ts';
+import { patchOnce, retryOnConflict } from './update-object.ts';
 
 type PauseParameters = PauseInput['pins'];
 type RemediatorRef = PauseParameters['remediators'][number];
@@ -37,7 +37,10 @@ export async function pauseRemediators(
   });
 }
 
-export async function resumeRemediators(access: ClusterAccess, { runId, remediators }: PauseParameters): Promise<ActivityResult> {
+export async function resumeRemediators(
+  access: ClusterAccess,
+  { runId, remediators }: PauseParameters,
+): Promise<ActivityResult> {
   const evaluate: Evaluate = async (kind, object) => decideResume(kind, object, runId);
   return await forEach(access, remediators, evaluate, {
     done: 'resumed',
@@ -70,7 +73,11 @@ async function forEach(
 }
 
 /** Undefined if the remediator was deleted. */
-async function applyToRemediator(access: ClusterAccess, remediator: RemediatorRef, evaluate: Evaluate): Promise<PauseDecision | undefined> {
+async function applyToRemediator(
+  access: ClusterAccess,
+  remediator: RemediatorRef,
+  evaluate: Evaluate,
+): Promise<PauseDecision | undefined> {
   const path = pathOf(remediator);
   return await retryOnConflict(access, async (api) => {
     const object = await readUnlessGone(api, path);

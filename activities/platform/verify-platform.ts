@@ -1,9 +1,9 @@
-import { verifyPlatformOperators } from '../../domain/run/proof/platform.ts';
+import { verifyPlatformOperators } from '../../domain/run/postconditions/platform.ts';
 import { observeControlPlane } from '../cluster/observe-control-plane.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import type { ObserveActivities } from '../contract.ts';
 import { failure } from '../failure.ts';
-import { waitUntilStable } from '../until-held.ts';
+import { waitUntilStable } from '../wait-until-stable.ts';
 
 /** Operators take minutes to settle; polling more often would only add load. */
 const POLL_MS = 5000;

@@ -78,7 +78,8 @@ export async function openRepository(directory: string, signal: AbortSignal): Pr
         if ((await git.try(...send)) !== undefined) return;
         // Most likely someone else pushed first. Any other cause is reported by the final push.
         const trackingRef = `refs/remotes/${remote}/${branch}`;
-        if ((await git.try('fetch', '--quiet', remote, `+refs/heads/${branch}:${trackingRef}`)) === undefined) break;
+        if ((await git.try('fetch', '--quiet', remote, `+refs/heads/${branch}:${trackingRef}`)) === undefined)
+          break;
         await withLock(() => rebase(git, gitDir, trackingRef));
       }
       await git.run(...send);

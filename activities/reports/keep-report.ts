@@ -1,5 +1,5 @@
 import { getClient } from '@temporalio/activity';
-import type { ArchivedReport } from '../../domain/run/kept-report.ts';
+import type { ArchivedReport } from '../../domain/run/archived-report.ts';
 import type { Outcome, RunState } from '../../domain/run/run.ts';
 import { makeDirectory } from '../connections/make-directory.ts';
 import type { ReportActivities } from '../contract.ts';

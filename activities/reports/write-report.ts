@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { archivePath, type ArchivedReport } from '../../domain/run/kept-report.ts';
+import { type ArchivedReport, archivePath } from '../../domain/run/archived-report.ts';
 import { makeDirectory } from '../connections/make-directory.ts';
 
 /** Writes the report as Markdown and JSON. Idempotent. Returns the paths relative to `directory`. */

@@ -1,5 +1,5 @@
 import type { RunHistoryActivities } from '../contract.ts';
-import { awaitBrake, readBrake } from './brake.ts';
+import { awaitBrake, readBrake } from './pause.ts';
 import { recoveryHistory } from './recovery-history.ts';
 import { awaitRunOver } from './run-over.ts';
 

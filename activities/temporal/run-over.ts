@@ -1,4 +1,4 @@
-import { type Override, overrideEndingMemo, watchdogId } from '../../domain/lease/lease.ts';
+import { type Override, overrideEndingMemo, watchdogId } from '../../domain/overrides/override.ts';
 import { nodeRunId, recoveryWorkflowId } from '../../domain/run/run.ts';
 import type { RunHistoryActivities } from '../contract.ts';
 import { failure } from '../failure.ts';

@@ -1,7 +1,7 @@
 import type { AbortRequest } from '../../domain/run/run.ts';
+import { addStatementOptions, type StatementOptions } from '../approvals/options.ts';
+import { type Message, sendMessage } from '../approvals/send-message.ts';
 import { type Declare, examples } from '../declare-command.ts';
-import { addStatementOptions, type StatementOptions } from '../people/options.ts';
-import { type Message, sendMessage } from '../people/send-message.ts';
 
 const abort: Message<AbortRequest> = {
   intent: { kind: 'abort' },

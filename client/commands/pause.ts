@@ -1,9 +1,9 @@
-import type { PauseRequest } from '../../domain/people/brake.ts';
+import type { PauseRequest } from '../../domain/approvals/pause.ts';
+import { addPauseOptions, type PauseCommandOptions } from '../approvals/options.ts';
+import { type PauseResult, setPaused } from '../approvals/set-paused.ts';
 import { type Declare, examples } from '../declare-command.ts';
 import { type ExitCode, exitCodes } from '../exit-codes.ts';
 import type { Gateway } from '../gateway.ts';
-import { addPauseOptions, type PauseCommandOptions } from '../people/options.ts';
-import { type PauseResult, setPaused } from '../people/set-brakes.ts';
 
 export const declarePause: Declare = (parent, withContext) => {
   const command = parent
@@ -23,7 +23,7 @@ export const declarePause: Declare = (parent, withContext) => {
     )
     .action(
       withContext(async (context, cluster: string | undefined, options: PauseCommandOptions) => {
-        const { pauseRequest } = await import('../people/brake-messages.ts');
+        const { pauseRequest } = await import('../approvals/pause-requests.ts');
         return setPaused(context, 'pause', cluster, options.all, async (gateway, each) =>
           pauseCluster(gateway, await pauseRequest(context, each, options)),
         );

@@ -1,6 +1,6 @@
+import { addStatementOptions, type StatementOptions } from '../approvals/options.ts';
+import { approvalMessage, sendMessage } from '../approvals/send-message.ts';
 import { type Declare, examples } from '../declare-command.ts';
-import { addStatementOptions, type StatementOptions } from '../people/options.ts';
-import { sendMessage, approvalMessage } from '../people/send-message.ts';
 
 export const declareReject: Declare = (parent, withContext) => {
   const command = parent

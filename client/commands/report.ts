@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { shortRunId } from '../../domain/run/kept-report.ts';
+import { shortRunId } from '../../domain/run/archived-report.ts';
 import type { Context } from '../context.ts';
 import { type Declare, examples } from '../declare-command.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -9,7 +9,7 @@ import { connectFor } from '../inventory/require-known.ts';
 import { printable } from '../render/text.ts';
 import { formatTime } from '../render/time.ts';
 import { requireRun, requireRunById } from '../runs/find-run.ts';
-import { outcomeLabel } from '../runs/run-exit-code.ts';
+import { outcomeLabel } from '../runs/run-outcome.ts';
 import { isText, printNote, printResult } from '../terminal/output.ts';
 
 export const declareReport: Declare = (parent, withContext) => {
@@ -36,7 +36,8 @@ export const declareReport: Declare = (parent, withContext) => {
         const { run, keptIn, data } = await findReport(context, gateway, cluster, named);
         await printResult(context, {
           data: keptIn === undefined ? data : { ...data, keptIn },
-          text: () => (wantsFullReport(context) ? printable(data.report).trimEnd() : summaryOf(data.report, run)),
+          text: () =>
+            wantsFullReport(context) ? printable(data.report).trimEnd() : summaryOf(data.report, run),
         });
         if (keptIn !== undefined && isText(context))
           printNote(
@@ -85,14 +86,18 @@ async function archivedReports({ options, io }: Context, gateway: Gateway, clust
   const { readReportsDirectory } = await import('../inventory/known-clusters.ts');
   const directory = await readReportsDirectory(options.config, io.env);
   if (directory === undefined) return [];
-  const { listArchivedReports } = await import('../../worker/kept-reports.ts');
+  const { listArchivedReports } = await import('../../worker/storage/archived-reports.ts');
   const retained = await gateway.recentRuns(cluster).catch(() => []);
   const kept = await listArchivedReports(directory, cluster, named);
   return kept.filter(({ runId }) => retained.every((run) => run.runId !== runId));
 }
 
 /** Lists earlier runs, so that a later refused or no-op run does not hide the run that made the repair. */
-async function listEarlierRuns(context: Context, gateway: Gateway, newest: FoundReport['run']): Promise<void> {
+async function listEarlierRuns(
+  context: Context,
+  gateway: Gateway,
+  newest: FoundReport['run'],
+): Promise<void> {
   if (!isText(context)) return;
   const { cluster, runId: shown } = newest;
   const recent = await gateway.recentRuns(cluster).catch(() => []);

@@ -1,10 +1,10 @@
 import { Argument } from 'commander';
 import type { ResolveAction, ResolveStep } from '../../domain/run/run.ts';
+import { addStatementOptions, type StatementOptions } from '../approvals/options.ts';
+import { type Message, sendMessage } from '../approvals/send-message.ts';
 import type { Context } from '../context.ts';
 import { type Declare, examples } from '../declare-command.ts';
 import { failure } from '../failure.ts';
-import { addStatementOptions, type StatementOptions } from '../people/options.ts';
-import { type Message, sendMessage } from '../people/send-message.ts';
 import { printNote } from '../terminal/output.ts';
 
 export const declareResolve: Declare = (parent, withContext) => {

@@ -1,10 +1,10 @@
-import type { PauseReading } from '../../domain/people/brake.ts';
+import type { PauseReading } from '../../domain/approvals/pause.ts';
+import { addPauseOptions, type PauseCommandOptions } from '../approvals/options.ts';
+import { setPaused } from '../approvals/set-paused.ts';
 import { type Declare, examples } from '../declare-command.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { failure } from '../failure.ts';
 import type { Gateway } from '../gateway.ts';
-import { addPauseOptions, type PauseCommandOptions } from '../people/options.ts';
-import { setPaused } from '../people/set-brakes.ts';
 
 export const declareResume: Declare = (parent, withContext) => {
   const command = parent
@@ -27,7 +27,7 @@ export const declareResume: Declare = (parent, withContext) => {
     )
     .action(
       withContext(async (context, cluster: string | undefined, options: PauseCommandOptions) => {
-        const { resumeRequest } = await import('../people/brake-messages.ts');
+        const { resumeRequest } = await import('../approvals/pause-requests.ts');
         return setPaused(context, 'resume', cluster, options.all, async (gateway, each) => {
           const reading = await gateway.brake.read(each);
           const row = { cluster: each, exitCode: exitCodes.done };

@@ -1,4 +1,4 @@
-import type { CopyCheck, StoredCopy } from '../../worker/snapshots.ts';
+import type { CopyCheck, StoredCopy } from '../../worker/storage/snapshots.ts';
 import type { Context } from '../context.ts';
 import { type Declare, examples } from '../declare-command.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -57,7 +57,7 @@ const declareVerify: Declare = (snapshots, withContext) => {
     )
     .action(
       withContext(async (context, cluster: string, { identity }: { identity?: string }) => {
-        const { checkCopy } = await import('../../worker/snapshots.ts');
+        const { checkCopy } = await import('../../worker/storage/snapshots.ts');
         const keys = identity === undefined ? [] : await readKeys(identity);
         const copies = await requireCopies(context, cluster);
         const checks: ({ path: string } & CopyCheck)[] = [];
@@ -89,7 +89,7 @@ const declareDecrypt: Declare = (snapshots, withContext) => {
     .action(
       withContext(
         async (context, cluster: string, options: { identity: string; out: string; run?: string }) => {
-          const { decryptCopy } = await import('../../worker/snapshots.ts');
+          const { decryptCopy } = await import('../../worker/storage/snapshots.ts');
           const keys = await readKeys(options.identity);
           const copy = await chooseCopy(context, cluster, options.run);
           await decryptCopy(copy, keys, options.out).catch((error: Error) => {
@@ -109,7 +109,7 @@ const declareDecrypt: Declare = (snapshots, withContext) => {
 };
 
 async function readKeys(file: string): Promise<string[]> {
-  const { readIdentities } = await import('../../worker/snapshots.ts');
+  const { readIdentities } = await import('../../worker/storage/snapshots.ts');
   return await readIdentities(file).catch((error: Error) => {
     throw failure('BadUsage', { what: `--identity: ${oneLine(error.message)}` });
   });
@@ -125,7 +125,7 @@ async function copiesOf(context: Context, cluster: string): Promise<StoredCopy[]
       next: 'Add `snapshots: { directory, recipient }`. See `cpr explain copies-of-snapshots`.',
     });
   }
-  const { listCopies } = await import('../../worker/snapshots.ts');
+  const { listCopies } = await import('../../worker/storage/snapshots.ts');
   return await listCopies(directory, cluster);
 }
 

@@ -1,5 +1,5 @@
 import type { RunState } from '../../domain/run/run.ts';
-import { timeLeft } from './gate.ts';
+import { timeLeft } from './approval-request.ts';
 import { eventLine } from './run.ts';
 import { titleOfStep, waitingLines } from './steps.ts';
 import { cut, oneLine, PAGE_WIDTH, printable } from './text.ts';

@@ -1,8 +1,8 @@
 import { renderPlan, shortHashes } from '../../domain/pages/plan-text.ts';
-import { headingOf, isDangerous, grantsTemporaryAdmin, summaryOf } from '../../domain/pages/summaries.ts';
+import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from '../../domain/pages/summaries.ts';
 import type { Plan, PlanStep } from '../../domain/run/plan.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { labeled } from './labelled.ts';
+import { labeled } from './labeled.ts';
 import { INDENT, renderSteps, stepStart } from './steps.ts';
 import { oneLine, wrap } from './text.ts';
 import { SHORT_DIGEST, type View } from './view.ts';
@@ -35,7 +35,9 @@ function legend(plan: Plan): string[] {
 }
 
 function dangerLabel({ steps }: Plan): string {
-  return steps.some(grantsTemporaryAdmin) ? 'Irreversible, or temporarily grants cluster-admin' : 'Irreversible';
+  return steps.some(grantsTemporaryAdmin)
+    ? 'Irreversible, or temporarily grants cluster-admin'
+    : 'Irreversible';
 }
 
 function lowerFirst(text: string): string {
@@ -53,14 +55,18 @@ function abortText({ steps }: Plan): string {
 export function renderDangerousSteps(state: RunState, { style }: Pick<View, 'style'>): string {
   const { plan, digest = '' } = state;
   if (!plan) return '';
-  const dangerous = plan.steps.flatMap((step, index) => (isDangerous(step) ? [renderStepDetails(step, index + 1)] : []));
+  const dangerous = plan.steps.flatMap((step, index) =>
+    isDangerous(step) ? [renderStepDetails(step, index + 1)] : [],
+  );
   const abort = abortText(plan);
   return [
     style.bold(oneLine(`${headingOf(state)}, plan ${digest.slice(0, SHORT_DIGEST)}`)),
     '',
     labeled('Plan', summaryOf(plan).plan, style),
     '',
-    ...(dangerous.length > 0 ? [style.yellow(`${dangerLabel(plan)}:`), ...dangerous] : ['No step is irreversible.']),
+    ...(dangerous.length > 0
+      ? [style.yellow(`${dangerLabel(plan)}:`), ...dangerous]
+      : ['No step is irreversible.']),
     ...(abort === '' ? [] : ['', abort]),
   ].join('\n');
 }

@@ -1,6 +1,6 @@
 import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { labeled } from './labelled.ts';
+import { labeled } from './labeled.ts';
 import { PAGE_WIDTH, wrap } from './text.ts';
 import type { View } from './view.ts';
 

@@ -1,6 +1,6 @@
-import { commandOf } from '../../domain/pages/what-now.ts';
+import { commandOf } from '../../domain/pages/next-steps.ts';
 import type { OutcomeStatus, RunState } from '../../domain/run/run.ts';
-import { outcomeLabel } from '../runs/run-exit-code.ts';
+import { outcomeLabel } from '../runs/run-outcome.ts';
 import { renderPlanOf } from './plan.ts';
 import { renderRun, renderWait } from './run.ts';
 import type { View } from './view.ts';

@@ -1,10 +1,10 @@
 import { doneOf, endOf } from '../../domain/pages/run-summary.ts';
 import { headingOf } from '../../domain/pages/summaries.ts';
 import type { Outcome, RunState, StepState } from '../../domain/run/run.ts';
-import { outcomeLabel } from '../runs/run-exit-code.ts';
-import { renderPaused } from './brake.ts';
-import { renderApprovalRequest } from './gate.ts';
-import { labeled } from './labelled.ts';
+import { outcomeLabel } from '../runs/run-outcome.ts';
+import { renderApprovalRequest } from './approval-request.ts';
+import { labeled } from './labeled.ts';
+import { renderPaused } from './pause.ts';
 import { renderPlanOf } from './plan.ts';
 import { renderRefusal } from './refusal.ts';
 import { renderBlocked, renderSteps, waitingLines, withRight } from './steps.ts';
@@ -16,7 +16,12 @@ import type { View } from './view.ts';
 export function renderRun(state: RunState, view: View): string {
   const isWaiting = state.phase === 'waiting-for-approval';
   const parts = view.wide
-    ? [renderPlanOf(state, view), renderHead(state, view), renderStepTable(state), renderTimeline(state, view)]
+    ? [
+        renderPlanOf(state, view),
+        renderHead(state, view),
+        renderStepTable(state),
+        renderTimeline(state, view),
+      ]
     : [isWaiting ? renderPlanOf(state, view) : renderProgress(state, view)];
   return joined([...parts, renderWait(state, view)]);
 }
@@ -46,7 +51,9 @@ function statusOf({ outcome, paused, blocked, phase, steps }: RunState, now: num
   if (blocked && !outcome) return `blocked for ${formatDuration(now - Date.parse(blocked.since))}`;
   if (phase === 'waiting-for-approval') return 'waiting for approval';
   const firstStepStartedAt = steps.flatMap(({ startedAt }) => startedAt ?? []).sort()[0];
-  const spent = formatDuration((outcome ? Date.parse(outcome.endedAt) : now) - Date.parse(firstStepStartedAt ?? ''));
+  const spent = formatDuration(
+    (outcome ? Date.parse(outcome.endedAt) : now) - Date.parse(firstStepStartedAt ?? ''),
+  );
   if (outcome) return outcome.status === 'healed' ? `recovered in ${spent}` : outcomeLabel(outcome.status);
   return firstStepStartedAt === undefined ? phase : `running ${spent}`;
 }

@@ -1,6 +1,6 @@
-import { chooseRunbook, findingsOn } from '../../domain/choose-runbook.ts';
 import { isFixedBy } from '../../domain/diagnosis/causes.ts';
-import { recoveries } from '../../domain/runbooks.ts';
+import { chooseRunbook, findingsOn } from '../../domain/runbooks/choose-runbook.ts';
+import { recoveries } from '../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 import { CommandFailure, failure } from '../failure.ts';
 

@@ -1,8 +1,8 @@
-import { shortRunId } from '../../domain/run/kept-report.ts';
+import { shortRunId } from '../../domain/run/archived-report.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { failure } from '../failure.ts';
 import type { Gateway, RunSummary } from '../gateway.ts';
-import { describeTarget } from '../render/place.ts';
+import { describeTarget } from '../render/temporal-target.ts';
 import { formatTime } from '../render/time.ts';
 
 export async function requireRun(gateway: Gateway, cluster: string): Promise<RunSummary> {

@@ -5,7 +5,7 @@ import type { Gateway, StartedRun } from '../gateway.ts';
 import { renderEnd } from '../render/run-end.ts';
 import { printNote, printResult } from '../terminal/output.ts';
 import { claimedName } from '../user-name.ts';
-import { runExitCode, waitsForPerson } from './run-exit-code.ts';
+import { runExitCode, waitsForPerson } from './run-outcome.ts';
 import { viewOf } from './run-view.ts';
 import type { StartOptions } from './start-options.ts';
 import { watchRun } from './watch-run.ts';

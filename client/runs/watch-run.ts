@@ -37,7 +37,9 @@ export async function watchRun(
   const deadline = timeoutMs === undefined ? [] : [AbortSignal.timeout(timeoutMs)];
   const signal = AbortSignal.any([io.signal, ...deadline]);
   const view = () => viewOf(context, gateway, run);
-  const screen = isText(context) ? createTextScreen(context, view, from) : createStreamScreen(context, stream, from);
+  const screen = isText(context)
+    ? createTextScreen(context, view, from)
+    : createStreamScreen(context, stream, from);
   try {
     for await (const polled of follow(gateway, run, { signal, pollMs })) {
       if ('trouble' in polled) {

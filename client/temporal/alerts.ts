@@ -1,14 +1,14 @@
 import {
   alertsResolvedSignal,
   calledAgainSignal,
-  triggeredCheckId,
   type HealthCheckInput,
   runbookQueue,
+  triggeredCheckId,
 } from '../../workflows/messages.ts';
 import type { RunRef } from '../gateway.ts';
 import type { Session } from './connect.ts';
-import { withinDeadline } from './delivered.ts';
 import { translated } from './errors.ts';
+import { withinDeadline } from './messaging.ts';
 
 /** The running check may finish before the signal arrives; then a new one is started. */
 const MAX_TRIES = 5;

@@ -1,9 +1,13 @@
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
-import { hasSearchAttributes, areUpdatesDisabled, howToEnableUpdates } from '../../worker/check-namespace.ts';
+import {
+  areUpdatesDisabled,
+  hasSearchAttributes,
+  howToEnableUpdates,
+} from '../../worker/temporal/check-namespace.ts';
 import { checkTls } from './check-tls.ts';
 import type { Session } from './connect.ts';
-import { withinDeadline } from './delivered.ts';
 import { translated } from './errors.ts';
+import { withinDeadline } from './messaging.ts';
 import { howToRegister } from './search-attributes.ts';
 
 const DAY_MS = 86_400_000;
@@ -34,7 +38,11 @@ export async function checkTemporal(session: Session): Promise<Check[]> {
     tls,
     checkRetention(session, retentionMs),
     isWithoutUpdates
-      ? warning('updates', 'Updates: disabled, so `cpr approve` works but gets no response', howToEnableUpdates)
+      ? warning(
+          'updates',
+          'Updates: disabled, so `cpr approve` works but gets no response',
+          howToEnableUpdates,
+        )
       : good('updates', 'Updates: enabled, so approvals get a response'),
     checkAttributes(session, hasAttributes),
   ];

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { type Check, good, warning } from '../../domain/check.ts';
-import { dayOf, namesOf, oneLine } from '../../worker/temporal-fault.ts';
-import { clientCertificate, parseAddress, probeTls, type TlsSettings } from '../../worker/temporal-tls.ts';
+import { dayOf, namesOf, oneLine } from '../../worker/temporal/connection-errors.ts';
+import { clientCertificate, parseAddress, probeTls, type TlsSettings } from '../../worker/temporal/tls.ts';
 import type { Session } from './connect.ts';
 
 /** Warn early: certificates are renewed manually, or by automation that may have stopped. */

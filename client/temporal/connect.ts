@@ -5,7 +5,7 @@ import {
   readTemporalProfile,
   type TemporalProfile,
 } from '../../worker/config/temporal-profile.ts';
-import type { TlsSettings } from '../../worker/temporal-tls.ts';
+import type { TlsSettings } from '../../worker/temporal/tls.ts';
 import { failure } from '../failure.ts';
 import type { TemporalTarget } from '../gateway.ts';
 import { hostUser } from '../user-name.ts';
@@ -103,7 +103,7 @@ async function connectFailure(error: unknown, { address }: TemporalTarget, profi
     });
   }
   // Imported lazily: only needed after a failure.
-  const { findFault } = await import('../../worker/temporal-fault.ts');
+  const { findFault } = await import('../../worker/temporal/connection-errors.ts');
   const fault = await findFault(address, profile.connectionOptions.tls);
   if (fault) {
     return failure(fault.isRefusal ? 'NotAuthenticated' : 'TemporalUnreachable', {

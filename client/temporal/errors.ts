@@ -1,6 +1,6 @@
 import { CommandFailure, failure } from '../failure.ts';
 import type { TemporalTarget } from '../gateway.ts';
-import { describeTarget } from '../render/place.ts';
+import { describeTarget } from '../render/temporal-target.ts';
 
 /** The codes of https://grpc.io/docs/guides/status-codes that Temporal's frontend uses. */
 export const grpcCodes = {

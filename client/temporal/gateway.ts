@@ -1,18 +1,18 @@
 import { abortUpdate, reportQuery, resolveStepUpdate, supersedeUpdate } from '../../workflows/messages.ts';
 import type { Gateway } from '../gateway.ts';
-import { requestHealthCheck, notifyAlertsResolved } from './alerts.ts';
-import { pauseGateway } from './brakes.ts';
+import { notifyAlertsResolved, requestHealthCheck } from './alerts.ts';
 import { connect, type ConnectOptions, type Session } from './connect.ts';
 import { doctorGateway } from './doctor.ts';
 import { gather } from './gather.ts';
 import { diagnose } from './health-checks.ts';
-import { listChecks, latestCheckResult } from './newest-looks.ts';
+import { latestCheckResult, listChecks } from './latest-checks.ts';
 import { testNotifiers, undelivered } from './notifications.ts';
+import { pauseGateway } from './pauses.ts';
 import {
-  queryRun,
   isOpen,
   newestRun,
   openRuns,
+  queryRun,
   recentRuns,
   resultOf,
   runWithId,

@@ -1,7 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
-import { fieldsOf } from '../../domain/people/input.ts';
-import type { GatheredObservation } from '../../must-gather/gathered-look.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
+import type { GatheredObservation } from '../../must-gather/gathered-observation.ts';
 import { failure } from '../failure.ts';
 import type { WaitOptions } from '../gateway.ts';
 import type { Session } from './connect.ts';
@@ -20,7 +20,9 @@ export async function gather(
   const { events } = await translated(attempt, () =>
     session.client.workflow.getHandle(workflowId).fetchHistory().catch(noneIfUnknown),
   );
-  const gathered = events?.map((event) => observationIn(event)).find((one) => one?.observation.cluster === cluster);
+  const gathered = events
+    ?.map((event) => observationIn(event))
+    .find((one) => one?.observation.cluster === cluster);
   if (gathered) return gathered;
   throw failure('NoLook', {
     what: `${workflowId} has no observation of ${cluster}.`,
@@ -38,7 +40,9 @@ function noneIfUnknown(error: unknown): { events: HistoryEvent[] } {
 }
 
 /** Extracts the input of the diagnosis activity. */
-function observationIn({ activityTaskScheduledEventAttributes: scheduled }: HistoryEvent): GatheredObservation | undefined {
+function observationIn({
+  activityTaskScheduledEventAttributes: scheduled,
+}: HistoryEvent): GatheredObservation | undefined {
   const [payload] = scheduled?.input?.payloads ?? [];
   if (scheduled?.activityType?.name !== 'diagnoseObservation' || !payload) return undefined;
   const gathered = defaultPayloadConverter.fromPayload<GatheredObservation>(payload);

@@ -1,13 +1,13 @@
-import { notificationIdPrefix } from '../../domain/notices/notice.ts';
-import { testNotification } from '../../domain/notices/words.ts';
+import { notificationIdPrefix } from '../../domain/notifications/notification.ts';
+import { testNotification } from '../../domain/notifications/text.ts';
 import { type Delivery, type NotificationInput, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { Undelivered, WaitOptions } from '../gateway.ts';
 import { formatDuration } from '../render/time.ts';
 import { within } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
-import { withinDeadline } from './delivered.ts';
 import { translated } from './errors.ts';
+import { withinDeadline } from './messaging.ts';
 
 /** Sends a test notification in the same way as a real one: the worker selects the targets and delivers to them. */
 export function testNotifiers(

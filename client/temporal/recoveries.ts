@@ -1,20 +1,20 @@
 import { createHash } from 'node:crypto';
 import type { QueryDefinition, UpdateDefinition } from '@temporalio/common';
 import canonicalize from 'canonicalize';
-import type { ApprovalResponse } from '../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../domain/approvals/approval.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { runbooks } from '../../domain/runbooks.ts';
+import { runbooks } from '../../domain/runbooks/index.ts';
 import {
+  type ApprovalResult,
   type RecoveryResult,
   recoveryWorkflowId,
   stateQuery,
-  type ApprovalResult,
   voteUpdate,
 } from '../../workflows/messages.ts';
 import type { RunRef, RunSummary } from '../gateway.ts';
 import type { Session } from './connect.ts';
-import { sendMessage, sendQuery, withinDeadline } from './delivered.ts';
 import { translate, translated } from './errors.ts';
+import { sendMessage, sendQuery, withinDeadline } from './messaging.ts';
 import { waitingIn } from './waiting.ts';
 
 export function newestRun(session: Session, cluster: string): Promise<RunSummary | undefined> {
@@ -141,7 +141,11 @@ export function send<Answer, Sent>(
  * The update ID is a hash of the entire approval response. A response that is sent or pasted twice counts once, while
  * one that is signed again, or repeated after a withdrawal, counts as new.
  */
-export function vote(session: Session, run: RunRef, cast: ApprovalResponse): Promise<ApprovalResult | string> {
+export function vote(
+  session: Session,
+  run: RunRef,
+  cast: ApprovalResponse,
+): Promise<ApprovalResult | string> {
   const hash = createHash('sha256').update(canonicalize(cast) ?? '');
   return send(session, run, voteUpdate, cast, `vote:${cast.gate}:${hash.digest('hex')}`);
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ScheduleDescription, ScheduleHandle } from '@temporalio/client';
-import { readCheckResult } from '../../worker/scheduled-checks.ts';
+import { readCheckResult } from '../../worker/temporal/scheduled-checks.ts';
 import { type HealthCheckInput, healthCheckScheduleId, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { ScheduleGateway, ScheduleView } from '../gateway.ts';

@@ -1,12 +1,12 @@
 import type { Connection } from '@temporalio/client';
 import { searchAttributeNames } from '../../domain/search-attributes.ts';
-import { hasSearchAttributes } from '../../worker/check-namespace.ts';
-import { registerSearchAttributes } from '../../worker/search-attributes.ts';
+import { hasSearchAttributes } from '../../worker/temporal/check-namespace.ts';
+import { registerSearchAttributes } from '../../worker/temporal/search-attributes.ts';
 import { failure } from '../failure.ts';
 import type { SearchAttributeGateway, TemporalTarget } from '../gateway.ts';
 import type { Session } from './connect.ts';
-import { withinDeadline } from './delivered.ts';
 import { grpcCodes, isGrpcCode, translate, translated } from './errors.ts';
+import { withinDeadline } from './messaging.ts';
 
 export function searchAttributeGateway(session: Session): SearchAttributeGateway {
   const { place, client } = session;

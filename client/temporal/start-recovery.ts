@@ -1,5 +1,5 @@
 import type { RecoveryRequest } from '../../domain/run/run.ts';
-import { runbookNamed } from '../../domain/runbooks.ts';
+import { runbookNamed } from '../../domain/runbooks/index.ts';
 import { recoveryWorkflowId, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { RunSummary, StartedRun } from '../gateway.ts';

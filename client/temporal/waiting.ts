@@ -1,6 +1,6 @@
 import type { WorkflowExecutionDescription } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
-import { fieldsOf } from '../../domain/people/input.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 
 /** What a run's pending activities are waiting for: their last heartbeat details, and the reason for any retry. */
 export function waitingIn({ raw }: Pick<WorkflowExecutionDescription, 'raw'>): string[] {

@@ -1,12 +1,12 @@
-import { isPolling, queueTypes } from '../../worker/pollers.ts';
+import { isPolling, queueTypes } from '../../worker/temporal/pollers.ts';
 import { clusterQueue, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { RunningWorker } from '../gateway.ts';
-import { describeTarget } from '../render/place.ts';
+import { describeTarget } from '../render/temporal-target.ts';
 import { cancelled, sleep } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
-import { withinDeadline } from './delivered.ts';
 import { grpcCodes, isGrpcCode, translate } from './errors.ts';
+import { withinDeadline } from './messaging.ts';
 
 type QueueType = (typeof queueTypes)[keyof typeof queueTypes];
 

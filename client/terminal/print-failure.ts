@@ -2,7 +2,7 @@ import type { GlobalOptions, Io } from '../context.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import type { CommandFailure } from '../failure.ts';
 import { findTopics, readManual } from '../manual.ts';
-import { labeled } from '../render/labelled.ts';
+import { labeled } from '../render/labeled.ts';
 import { printable, type Style, styleFor, wrapKeepingCode } from '../render/text.ts';
 
 /** Prints a failure to stderr in the requested format, and returns its exit code. */

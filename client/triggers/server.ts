@@ -4,10 +4,10 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { failure } from '../failure.ts';
-import { handleRequest, type Service } from './answer-request.ts';
+import { addressOf, unusableTokens } from './authenticate-caller.ts';
 import { readCertificate, watchCertificate } from './certificate.ts';
-import { type Limits, networkOf, tokenBuckets, defaultLimits } from './limits.ts';
-import { addressOf, unusableTokens } from './prove-caller.ts';
+import { handleRequest, type Service } from './handle-request.ts';
+import { defaultLimits, type Limits, networkOf, tokenBuckets } from './limits.ts';
 import { defaultErrorResponse } from './refuse.ts';
 
 export interface ServerOptions extends Omit<Service, 'limits' | 'addressLimiter' | 'callerLimiter'> {

@@ -1,5 +1,5 @@
+import { missingApprovals } from '../../domain/approvals/approval.ts';
 import { phases } from '../../domain/pages/run-summary.ts';
-import { missingApprovals } from '../../domain/people/gate.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { plural } from '../render/text.ts';
 

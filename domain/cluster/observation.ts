@@ -1,5 +1,5 @@
-import type { OverrideTargetName } from '../lease/lease.ts';
-import type { OverrideReading } from '../lease/rules.ts';
+import type { OverrideTargetName } from '../overrides/override.ts';
+import type { OverrideReading } from '../overrides/rules.ts';
 import type { MemberView } from './etcd/member.ts';
 import type { Health } from './health.ts';
 import type { ApiFaults, JournalCounts, KubeletEvidence } from './kubelet-evidence.ts';

@@ -1,4 +1,4 @@
-import { apiAheadMs } from './kubelet/own-requests.ts';
+import { apiAheadMs } from './kubelet/kubelet-csrs.ts';
 import type { MasterObservation, Observation } from './observation.ts';
 import { valueOf } from './reading.ts';
 

@@ -45,7 +45,9 @@ function withCause(finding: Finding, found: Finding[]): Finding {
 /** Follows the first matching cause recursively. Returns the finding itself if it has no cause. */
 function rootCauseOf(finding: Finding, found: Finding[]): Finding {
   const possible = findings[finding.code].causedBy ?? [];
-  const cause = found.find((one) => possible.includes(one.code) && isInScope(one, finding) && !isUnconfirmed(one));
+  const cause = found.find(
+    (one) => possible.includes(one.code) && isInScope(one, finding) && !isUnconfirmed(one),
+  );
   return cause ? rootCauseOf(cause, found) : finding;
 }
 

@@ -6,9 +6,9 @@ import type { Observation } from '../cluster/observation.ts';
 import { type Reading, valueOf } from '../cluster/reading.ts';
 import { sentenceCase } from '../text.ts';
 import { causesFirst } from './causes.ts';
-import type { Occurrence, DiagnosisContext, OpenWork } from './entry.ts';
+import type { DiagnosisContext, Occurrence, OpenWork } from './definition.ts';
 import { type Finding, type FindingCode, findingCodes, findings } from './finding.ts';
-import { observedMembers } from './members.ts';
+import { observedMembers } from './findings/members.ts';
 
 /**
  * Returns all findings, causes first. Symptoms on the faulty node are not separate findings: a lost certificate is one

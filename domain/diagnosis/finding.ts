@@ -1,16 +1,16 @@
-import { apiFindings } from './api.ts';
-import { authenticationFindings } from './authentication.ts';
-import { certificateFindings } from './certificates.ts';
-import { changeFindings } from './changes.ts';
-import type { FindingDefinition, Occurrence } from './entry.ts';
-import { etcdClusterFindings } from './etcd-cluster.ts';
-import { etcdMemberFindings } from './etcd-member.ts';
-import { etcdSpaceFindings } from './etcd-space.ts';
-import { leftoverFindings } from './leftovers.ts';
-import { nodeFindings } from './node.ts';
-import { platformFindings } from './platform.ts';
-import { podFindings } from './pods.ts';
-import { permissionFindings } from './rights.ts';
+import type { FindingDefinition, Occurrence } from './definition.ts';
+import { apiFindings } from './findings/api.ts';
+import { authenticationFindings } from './findings/authentication.ts';
+import { certificateFindings } from './findings/certificates.ts';
+import { changeFindings } from './findings/changes.ts';
+import { etcdClusterFindings } from './findings/etcd-cluster.ts';
+import { etcdMemberFindings } from './findings/etcd-member.ts';
+import { etcdSpaceFindings } from './findings/etcd-space.ts';
+import { leftoverFindings } from './findings/leftovers.ts';
+import { nodeFindings } from './findings/node.ts';
+import { permissionFindings } from './findings/permissions.ts';
+import { platformFindings } from './findings/platform.ts';
+import { podFindings } from './findings/pods.ts';
 
 /** Findings of equal severity are listed in this order. */
 const entries = {

@@ -1,13 +1,19 @@
 import { healthFact } from '../cluster/health-fact.ts';
 import type { MasterObservation } from '../cluster/observation.ts';
 import type { Evidence } from '../cluster/reading.ts';
-import { type FindingDefinition, type Occurrence, type DiagnosisContext, onEachMaster } from './entry.ts';
+import {
+  type DiagnosisContext,
+  type FindingDefinition,
+  type Occurrence,
+  onEachMaster,
+} from './definition.ts';
 
 /** Checks the health of one component, as probed on each master. */
 export function unhealthy(
   part: 'etcd' | 'apiServer',
   what: string,
-  severityOf: (master: MasterObservation, context: DiagnosisContext) => Occurrence['severity'] = () => 'critical',
+  severityOf: (master: MasterObservation, context: DiagnosisContext) => Occurrence['severity'] = () =>
+    'critical',
 ): FindingDefinition['find'] {
   return onEachMaster(({ master }, context) => {
     const reading = master[part];

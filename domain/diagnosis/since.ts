@@ -1,4 +1,4 @@
-import type { Occurrence } from './entry.ts';
+import type { Occurrence } from './definition.ts';
 
 /** The part of a health check result that determines its severity. */
 export interface CheckedFindings {
@@ -19,7 +19,10 @@ export function severityOf({ findings }: Pick<CheckedFindings, 'findings'>): Sev
 }
 
 /** Since when every check has been at least as severe as this one. Undefined if the cluster is healthy. */
-export function unhealthySince(current: CheckedFindings, before: CheckedFindings | undefined): string | undefined {
+export function unhealthySince(
+  current: CheckedFindings,
+  before: CheckedFindings | undefined,
+): string | undefined {
   const severity = severityOf(current);
   if (severity === 'healthy') return undefined;
   const wasAsSevere = before && severities.indexOf(severityOf(before)) >= severities.indexOf(severity);

@@ -1,5 +1,5 @@
 import type { Plan } from '../run/plan.ts';
-import { runbookNamed } from '../runbooks.ts';
+import { runbookNamed } from '../runbooks/index.ts';
 import { renderPlan } from './plan-text.ts';
 
 /** Describes how two plans differ, for approvers of the first. Never empty if the digests differ. */
@@ -99,7 +99,9 @@ function at(table: number[][], row: number, column: number): number {
 
 function collapseUnchanged(lines: string[]): string[] {
   const isNear = (index: number) =>
-    lines.slice(Math.max(0, index - contextLines), index + contextLines + 1).some((line) => !line.startsWith('  '));
+    lines
+      .slice(Math.max(0, index - contextLines), index + contextLines + 1)
+      .some((line) => !line.startsWith('  '));
   const kept: string[] = [];
   let left = 0;
   for (const [index, line] of [...lines.entries(), [lines.length, undefined] as const]) {

@@ -1,8 +1,8 @@
+import type { RecordedResponse } from '../approvals/approval.ts';
+import type { VerifiedSigner } from '../approvals/signed-fields.ts';
 import type { Evidence } from '../cluster/reading.ts';
-import type { RecordedResponse } from '../people/gate.ts';
-import type { VerifiedSigner } from '../people/signed-fields.ts';
 import type { ApprovalMode } from '../run/policy.ts';
-import type { RecoveryPause, Drift, RunState } from '../run/run.ts';
+import type { Drift, RecoveryPause, RunState } from '../run/run.ts';
 import { clock, code, paragraphs, safe, table } from './markdown.ts';
 
 export function signerText(proof: VerifiedSigner | undefined): string {
@@ -10,7 +10,10 @@ export function signerText(proof: VerifiedSigner | undefined): string {
 }
 
 /** `most`: maximum lengths of the fact and the source, for pages with a size limit. */
-export function evidenceTable(evidence: Evidence[], maxLengths: { fact?: number; source?: number } = {}): string {
+export function evidenceTable(
+  evidence: Evidence[],
+  maxLengths: { fact?: number; source?: number } = {},
+): string {
   if (evidence.length === 0) return '';
   return table(
     ['fact', 'source'],

@@ -1,4 +1,4 @@
-import type { ApprovalRequest } from '../people/gate.ts';
+import type { ApprovalRequest } from '../approvals/approval.ts';
 import { changesBeforeReset } from '../run/run-effects.ts';
 import type { RunState, TimelineEntry } from '../run/run.ts';
 import { code, duration, list, paragraphs, safe, span, table } from './markdown.ts';
@@ -51,7 +51,8 @@ function wrapLine(text: string): string {
 /** Warnings for readers who read only the summary. */
 function warnings({ outcome, paused, actedBefore }: RunState): (string | false | undefined)[] {
   return [
-    actedBefore && `**This run was reset, or requested approval again after it had started.** ${changesBeforeReset}`,
+    actedBefore &&
+      `**This run was reset, or requested approval again after it had started.** ${changesBeforeReset}`,
     paused && !outcome && `**Recoveries are paused.** ${pausedText(paused)}`,
   ];
 }
@@ -133,7 +134,8 @@ function done(state: RunState): string {
 
 function phaseTimes(state: RunState): string {
   const first = state.steps.find((step) => step.startedAt !== undefined)?.startedAt;
-  const readOnlyIds = state.plan?.steps.filter(({ changes }) => changes.length === 0).map(({ id }) => id) ?? [];
+  const readOnlyIds =
+    state.plan?.steps.filter(({ changes }) => changes.length === 0).map(({ id }) => id) ?? [];
   const stepsMs = tookMs(state.steps);
   const readOnlyMs = tookMs(state.steps.filter(({ id }) => readOnlyIds.includes(id)));
   const parts = [

@@ -1,11 +1,11 @@
-import { abortPayload, mustSign } from '../people/judge-command.ts';
+import { abortPayload, mustSign } from '../approvals/validate-command.ts';
 import type { ApprovalMode } from '../run/policy.ts';
 import { isAbortable, type Outcome, type RunState, type StepState } from '../run/run.ts';
 import { clock, code, list, paragraphs, safe, span, table } from './markdown.ts';
 import { evidenceTable, refusedMessages } from './parts.ts';
 import { planNotes, planTable } from './plan-text.ts';
 import { briefOf, phases } from './run-summary.ts';
-import { headingOf, isDangerous, grantsTemporaryAdmin, summaryOf } from './summaries.ts';
+import { grantsTemporaryAdmin, headingOf, isDangerous, summaryOf } from './summaries.ts';
 import { shellWord, waitingSections } from './waiting.ts';
 
 export { renderPlan } from './plan-text.ts';

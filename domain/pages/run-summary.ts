@@ -1,9 +1,9 @@
-import type { RecordedResponse } from '../people/gate.ts';
-import { mayHaveMadeChanges, describeRemainingChanges } from '../run/run-effects.ts';
+import type { RecordedResponse } from '../approvals/approval.ts';
+import { describeRemainingChanges, mayHaveMadeChanges } from '../run/run-effects.ts';
 import type { OutcomeStatus, RunState, StepState } from '../run/run.ts';
 import { clock, code, list, safe } from './markdown.ts';
+import { commandOf } from './next-steps.ts';
 import { headingOf, summaryOf } from './summaries.ts';
-import { commandOf } from './what-now.ts';
 
 /** The summary at the top of the report and the run page, suitable for a ticket. Times are UTC for all readers. */
 
@@ -112,7 +112,9 @@ export function doneOf(state: RunState): string | undefined {
 export function endOf(state: RunState): string {
   const { outcome, actedBefore } = state;
   if (!outcome) return '';
-  return actedBefore ? outcome.sentence : outcome.sentence.replace(describeRemainingChanges(state), '').trim();
+  return actedBefore
+    ? outcome.sentence
+    : outcome.sentence.replace(describeRemainingChanges(state), '').trim();
 }
 
 function approvedBy({ outcome, gate }: RunState): string | undefined {

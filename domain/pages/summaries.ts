@@ -1,7 +1,7 @@
 import type { Plan, PlanStep } from '../run/plan.ts';
 import type { PlanSummary } from '../run/runbook.ts';
 import { findStep, type Step } from '../run/step.ts';
-import { runbookNamed } from '../runbooks.ts';
+import { runbookNamed } from '../runbooks/index.ts';
 
 /** For a runbook unknown to this version, falls back to the plan's own text. */
 export function summaryOf(plan: Plan): PlanSummary {

@@ -1,6 +1,6 @@
-import { type ApprovalRequest, missingApprovals } from '../people/gate.ts';
-import { mustSign, payloadFor } from '../people/judge-command.ts';
-import { approvalPayload } from '../people/judge-vote.ts';
+import { type ApprovalRequest, missingApprovals } from '../approvals/approval.ts';
+import { mustSign, payloadFor } from '../approvals/validate-command.ts';
+import { approvalPayload } from '../approvals/validate-response.ts';
 import { changesBeforeReset } from '../run/run-effects.ts';
 import type { BlockedStep, Drift, RunState } from '../run/run.ts';
 import { block, clock, code, paragraphs, safe } from './markdown.ts';

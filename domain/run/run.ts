@@ -1,9 +1,9 @@
+import type { ApprovalRequest, RecordedResponse } from '../approvals/approval.ts';
+import type { SignedFields, VerifiedSigner } from '../approvals/signed-fields.ts';
 import type { Evidence } from '../cluster/reading.ts';
-import type { RestoreChoices } from '../etcd-quorum-restore/choices.ts';
-import type { RecordedResponse, ApprovalRequest } from '../people/gate.ts';
-import type { VerifiedSigner, SignedFields } from '../people/signed-fields.ts';
 import type { Plan } from './plan.ts';
 import type { ApprovalMode } from './policy.ts';
+import type { RestoreChoices } from './restore-choices.ts';
 import type { Verdict } from './verdict.ts';
 
 /** A request to start a recovery. */

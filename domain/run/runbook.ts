@@ -1,11 +1,11 @@
 import type { EtcdObservation } from '../cluster/etcd/observation.ts';
 import type { Observation } from '../cluster/observation.ts';
 import type { Finding } from '../diagnosis/finding.ts';
-import type { EtcdPolicy } from '../etcd-recovery/policy.ts';
+import type { EtcdPolicy } from './etcd-policy.ts';
 import type { Plan } from './plan.ts';
 import type { Policy } from './policy.ts';
 import type { Refusal } from './refusals.ts';
-import type { RequiredFollowUp, RecoveryRequest } from './run.ts';
+import type { RecoveryRequest, RequiredFollowUp } from './run.ts';
 import type { Step } from './step.ts';
 import type { Verdict } from './verdict.ts';
 

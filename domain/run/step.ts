@@ -1,4 +1,4 @@
-import type { ActivityResult } from './acts.ts';
+import type { ActivityResult } from './activities.ts';
 import type { Change, Plan, PlanStep, RunParameters } from './plan.ts';
 
 /**

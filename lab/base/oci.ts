@@ -148,7 +148,8 @@ async function addJson(blobs: string, mediaType: string, value: object): Promise
 async function tarRoot({ rootfs, writable = [], signal }: ImageOptions, out: string): Promise<void> {
   const writablePaths = writable.map((dir) => `./${dir}`);
   await tar(rootfs, out, [...writablePaths.map((dir) => `--exclude=${dir}`), '.'], signal);
-  if (writablePaths.length > 0) await tar(rootfs, out, ['--no-recursion', ...writablePaths], signal, APPEND_WRITABLE);
+  if (writablePaths.length > 0)
+    await tar(rootfs, out, ['--no-recursion', ...writablePaths], signal, APPEND_WRITABLE);
 }
 
 const CREATE = ['--create', '--mode=u=rwX,go=rX'];

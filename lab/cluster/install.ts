@@ -5,7 +5,7 @@ import { addressOf, apiIntName } from '../settings.ts';
 import { missingMirrorPods, notReady, unreachableKubelets } from './api/health.ts';
 import { approvePending } from './api/signing-requests.ts';
 import { makeIdentity } from './cpr-identity.ts';
-import { clusterObjects } from './first-objects.ts';
+import { clusterObjects } from './initial-objects.ts';
 import { ETCD_BOOTSTRAP_MARK } from './node-files/paths.ts';
 
 const LONG_MS = 5 * 60_000;

@@ -15,7 +15,7 @@ import { kubeletAdminIdentity } from './kubelet/admin-identity.ts';
 import { allMastersExpired } from './kubelet/all-masters-expired.ts';
 import { allMastersOff, clusterOff } from './kubelet/all-masters-off.ts';
 import { kubeletAnonymous } from './kubelet/anonymous.ts';
-import { apiUnreachableFaults } from './kubelet/api-out-of-reach.ts';
+import { apiUnreachableFaults } from './kubelet/api-unreachable.ts';
 import { bootstrapAbsent, bootstrapRejected } from './kubelet/bootstrap-credential.ts';
 import { bootstrapSecretMissing } from './kubelet/bootstrap-secret-missing.ts';
 import { kubeletBusy } from './kubelet/busy.ts';

@@ -55,7 +55,8 @@ export async function restore(settings: LabSettings): Promise<void> {
     const path = join('/proc/sys', key);
     if (read(path) !== value) writeFileSync(path, value);
   }
-  for (const [root, before] of Object.entries(saved.subtreeControl)) restoreControllers(root, before.split(' '));
+  for (const [root, before] of Object.entries(saved.subtreeControl))
+    restoreControllers(root, before.split(' '));
   if (!saved.namedNamespaces) await unmountNamespaces();
   rmSync(file);
 }

@@ -33,7 +33,11 @@ export function pathOf(kind: DataKind, name = ''): string {
 }
 
 /** Creates the object or replaces its content, and returns true if it wrote. `before` is the last version read. */
-export async function apply(api: Api, before: DataObject | undefined, desired: DesiredObject): Promise<boolean> {
+export async function apply(
+  api: Api,
+  before: DataObject | undefined,
+  desired: DesiredObject,
+): Promise<boolean> {
   const { kind, name, data, annotations, labels, type } = desired;
   if (before && isCurrent(before, desired)) return false;
   const metadata = {

@@ -19,7 +19,9 @@ export function servingApprover(): Loop {
       const delay = readDelays(lab.settings).servingApprovedAfterSeconds;
       if (delay === 'never') return;
       const hasDelayElapsed = ({ createdAt }: Csr) => now.getTime() - Date.parse(createdAt) >= delay * 1000;
-      const pending = newestPerNode(await listCsrs(lab.api)).filter((csr) => csr.pending && hasDelayElapsed(csr));
+      const pending = newestPerNode(await listCsrs(lab.api)).filter(
+        (csr) => csr.pending && hasDelayElapsed(csr),
+      );
       if (pending.length === 0) return;
       const machines = await listMachines(lab.api);
       for (const csr of pending) {

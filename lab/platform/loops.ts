@@ -41,7 +41,10 @@ interface RepeatOptions {
 }
 
 /** Repeats `work` until the signal aborts. Logs each new error, and the first success after an error. */
-export async function repeat(work: () => Promise<void>, { everyMs, signal, log }: RepeatOptions): Promise<void> {
+export async function repeat(
+  work: () => Promise<void>,
+  { everyMs, signal, log }: RepeatOptions,
+): Promise<void> {
   let lastError = '';
   while (!signal.aborted) {
     try {

@@ -42,7 +42,10 @@ export function staticPodOperatorsFollower(): Loop {
 }
 
 /** Conditions of an operator's own resource, from its masters and the mirror pods of its operand. */
-export function operatorConditions(masters: readonly Master[], operands: readonly MirrorPod[]): ReportedCondition[] {
+export function operatorConditions(
+  masters: readonly Master[],
+  operands: readonly MirrorPod[],
+): ReportedCondition[] {
   // Ignore missing operands on nodes that are not Ready: an anonymous kubelet shows only in the node condition.
   const ready = masters.filter((master) => master.ready);
   const active = operands.filter((operand) => operand.ready).length;
@@ -62,7 +65,11 @@ export function operatorConditions(masters: readonly Master[], operands: readonl
       message: `${active} nodes are active; ${atRevision}`,
     },
     { type: 'UnsupportedConfigOverridesUpgradeable', status: 'True', reason: 'NoUnsupportedConfigOverrides' },
-    ...CONSTANT_CONDITION_TYPES.map((type): ReportedCondition => ({ type, status: 'False', reason: 'AsExpected' })),
+    ...CONSTANT_CONDITION_TYPES.map((type): ReportedCondition => ({
+      type,
+      status: 'False',
+      reason: 'AsExpected',
+    })),
   ];
 }
 

@@ -7,7 +7,7 @@ import { cacheDir } from '../host/cache.ts';
 import { withLock } from '../host/lock.ts';
 import { during, type Progress, silentProgress } from '../host/progress.ts';
 import { resolveTemporalBinary } from './binary.ts';
-import { devServerLockName } from './dev-place.ts';
+import { devServerLockName } from './dev-lock.ts';
 import { isFree } from './ports.ts';
 import { keepClosedRuns } from './retention.ts';
 import { startTemporalServer, type TemporalServer } from './server.ts';

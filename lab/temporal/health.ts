@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from '@temporalio/client';
-import { registerSearchAttributes } from '../../worker/search-attributes.ts';
+import { registerSearchAttributes } from '../../worker/temporal/search-attributes.ts';
 
 const pollMs = 50;
 

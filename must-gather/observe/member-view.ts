@@ -1,5 +1,10 @@
 import { mapReading, parsedReading } from '../../activities/cluster/readings.ts';
-import { parseAlarms, parseMembers, parseReachability, parseStatus } from '../../activities/etcd/parse/etcdctl.ts';
+import {
+  parseAlarms,
+  parseMembers,
+  parseReachability,
+  parseStatus,
+} from '../../activities/etcd/parse/etcdctl.ts';
 import { listIn, parseLossless } from '../../activities/etcd/parse/lossless.ts';
 import { hostsOf, includesHost } from '../../domain/cluster/etcd/addresses.ts';
 import type { EtcdMember, MemberView } from '../../domain/cluster/etcd/member.ts';
@@ -56,7 +61,10 @@ function statusesIn(text: string): StatusResponse[] {
   return (listIn(parseLossless(text)) ?? []).map((one) => parseStatus(JSON.stringify([one])));
 }
 
-function statusOf(member: EtcdMember | undefined, statuses: Reading<StatusResponse[]>): Reading<StatusResponse> {
+function statusOf(
+  member: EtcdMember | undefined,
+  statuses: Reading<StatusResponse[]>,
+): Reading<StatusResponse> {
   if (!statuses.known) return statuses;
   const own = member && statuses.value.find(({ self }) => self.memberId === member.id);
   return own ? known(own, statuses.source) : unknown('the etcd member did not respond', statuses.source);

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { extract } from 'tar-stream';
-import { type Entry, untilDamaged, type ReadHooks } from './entry.ts';
+import { type Entry, type ReadHooks, untilDamaged } from './entry.ts';
 import { inflated } from './gzip.ts';
 
 const CHUNK = 256 * 1024;
@@ -14,7 +14,9 @@ const endMark = 2 * BLOCK;
 export async function* entriesOfArchive(path: string, watch: ReadHooks): AsyncGenerator<Entry> {
   const { size } = await stat(path);
   const files = extract();
-  const tar = Readable.from(untilDamaged(checkTarEnd(inflated(bytesOf(path, size, watch))), 'archive', watch));
+  const tar = Readable.from(
+    untilDamaged(checkTarEnd(inflated(bytesOf(path, size, watch))), 'archive', watch),
+  );
   tar.pipe(files);
   try {
     for await (const file of files) {
@@ -36,7 +38,11 @@ export async function* entriesOfArchive(path: string, watch: ReadHooks): AsyncGe
   watch.signal.throwIfAborted();
 }
 
-async function* bytesOf(path: string, size: number, { signal, progress }: ReadHooks): AsyncGenerator<Uint8Array> {
+async function* bytesOf(
+  path: string,
+  size: number,
+  { signal, progress }: ReadHooks,
+): AsyncGenerator<Uint8Array> {
   let bytes = 0;
   for await (const chunk of createReadStream(path, { highWaterMark: CHUNK, signal })) {
     progress((bytes += (chunk as Buffer).length), size);

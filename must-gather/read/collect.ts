@@ -1,11 +1,11 @@
 import { messageOf } from '../../activities/failure.ts';
 import type { Entry } from './entry.ts';
 import { keepLast } from './etcd-log.ts';
+import { type FileRole, fileRoleOf } from './file-roles.ts';
 import { countLine, type KubeletLog } from './kubelet-log.ts';
 import { isAlreadyLoaded, keepNewest, type ObjectsByKind } from './newest.ts';
 import { objectsIn } from './objects.ts';
-import { recordOperatorLine, type OperatorLog } from './operator-log.ts';
-import { type FileRole, fileRoleOf } from './places.ts';
+import { type OperatorLog, recordOperatorLine } from './operator-log.ts';
 import { forEachLine, textOf } from './text.ts';
 import { recordGatherTime, recordTimes, type Times } from './time.ts';
 

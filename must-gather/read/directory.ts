@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { opendir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { type Entry, untilDamaged, type ReadHooks } from './entry.ts';
+import { type Entry, type ReadHooks, untilDamaged } from './entry.ts';
 
 /** Lists files recursively. Links are not followed, because an extracted archive may link outside its directory. */
 export async function* entriesOfDirectory(root: string, watch: ReadHooks): AsyncGenerator<Entry> {

@@ -91,7 +91,9 @@ function noteFailing({ failing }: KubeletLog, line: string, minute: string): voi
 const MAX_PODS = 200;
 
 function signaturesIn(line: string): LogSignature[] {
-  const own = anySignature.test(line) ? signatures.filter(([, signature]) => signature.test(line)).map(([name]) => name) : [];
+  const own = anySignature.test(line)
+    ? signatures.filter(([, signature]) => signature.test(line)).map(([name]) => name)
+    : [];
   const fault = apiFaults.find(([, signature]) => signature.test(line))?.[0];
   if (fault === undefined || unrelatedCalls.test(line) || !aboutApi.test(line)) return own;
   if (fault === 'certificate') return [...own, fault, 'serverCertificateUntrusted'];
@@ -102,9 +104,14 @@ function signaturesIn(line: string): LogSignature[] {
 export function factsOf({ newest, minutes, failing }: KubeletLog, atMs: number): GatheredLog {
   const isRecent = (minute: string) => minutesBetween(minute, newest) < windowMinutes;
   const recent = [...minutes].filter(([minute]) => isRecent(minute));
-  const sum = (signature: LogSignature) => recent.reduce((total, [, counts]) => total + (counts[signature] ?? 0), 0);
+  const sum = (signature: LogSignature) =>
+    recent.reduce((total, [, counts]) => total + (counts[signature] ?? 0), 0);
   const all = (names: LogSignature[]) => Object.fromEntries(names.map((name) => [name, sum(name)]));
-  const names: LogSignature[] = [...signatures.map(([name]) => name), 'apiUnreachable', 'serverCertificateUntrusted'];
+  const names: LogSignature[] = [
+    ...signatures.map(([name]) => name),
+    'apiUnreachable',
+    'serverCertificateUntrusted',
+  ];
   return {
     journal: { windowMinutes, ...all(names) } as JournalCounts,
     apiFaults: all(apiFaults.map(([name]) => name)) as ApiFaults,

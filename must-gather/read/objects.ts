@@ -56,7 +56,8 @@ function withoutUnusedFields(text: string): string {
   const isKept = (line: string) => {
     const indent = line.search(/\S/);
     // List items have the same indentation as their key.
-    if (skippedIndent >= 0 && (indent < 0 || indent > skippedIndent || line.startsWith('- ', skippedIndent))) return false;
+    if (skippedIndent >= 0 && (indent < 0 || indent > skippedIndent || line.startsWith('- ', skippedIndent)))
+      return false;
     skippedIndent = /^ +(?:fieldsV1|images):$/.test(line) ? indent : -1;
     return skippedIndent < 0;
   };

@@ -1,7 +1,7 @@
 import { decimalId } from '../../domain/cluster/etcd/member-id.ts';
 import type { EtcdAlarm, MemberView } from '../../domain/cluster/etcd/member.ts';
 import { valueOf } from '../../domain/cluster/reading.ts';
-import type { GatheredObservation } from '../gathered-look.ts';
+import type { GatheredObservation } from '../gathered-observation.ts';
 
 /** The members' responses, in the format of `etcdctl -w json`. */
 export function etcdFiles({ observation, etcd }: GatheredObservation): [path: string, text: string][] {
@@ -45,7 +45,10 @@ export function etcdFiles({ observation, etcd }: GatheredObservation): [path: st
     })),
     alarm_list: { header, alarms: alarmsIn(views) },
   };
-  return Object.entries(responses).map(([name, response]) => [`etcd_info/${name}.json`, `${withIds(response)}\n`]);
+  return Object.entries(responses).map(([name, response]) => [
+    `etcd_info/${name}.json`,
+    `${withIds(response)}\n`,
+  ]);
 }
 
 const alarmNumbers: Record<EtcdAlarm['type'], number> = { NOSPACE: 1, CORRUPT: 2, OTHER: 3 };

@@ -7,7 +7,7 @@ import type {
 } from '../../domain/cluster/observation.ts';
 import type { ClusterOperator, StaticPodOperator } from '../../domain/cluster/platform-view.ts';
 import { type Reading, valueOf } from '../../domain/cluster/reading.ts';
-import type { GatheredObservation } from '../gathered-look.ts';
+import type { GatheredObservation } from '../gathered-observation.ts';
 
 /** The observed cluster objects, each at the path that `oc adm must-gather` uses. */
 export function objectFiles({ observation, etcd }: GatheredObservation): [path: string, object: object][] {
@@ -56,7 +56,10 @@ function condition(type: string, status: boolean | string, more: Record<string, 
   return { ...more, status: written, type };
 }
 
-function masterFile({ name, node }: MasterObservation, etcd: GatheredObservation['etcd']): [string, object][] {
+function masterFile(
+  { name, node }: MasterObservation,
+  etcd: GatheredObservation['etcd'],
+): [string, object][] {
   const seen = valueOf(node);
   if (!seen) return [];
   const own = etcd?.masters.find((master) => master.name === name);
@@ -118,7 +121,9 @@ function clusterOperatorObject({ name, available, progressing, degraded, message
     kind: 'ClusterOperator',
     metadata: { name },
     status: {
-      conditions: Object.entries(states).map(([type, is]) => condition(type, is, type === wrong ? details : {})),
+      conditions: Object.entries(states).map(([type, is]) =>
+        condition(type, is, type === wrong ? details : {}),
+      ),
     },
   };
 }

@@ -1,12 +1,15 @@
 import type { ContainerState, EtcdMaster, EtcdPod } from '../../domain/cluster/etcd/observation.ts';
 import type { MasterObservation } from '../../domain/cluster/observation.ts';
 import { type Reading, valueOf } from '../../domain/cluster/reading.ts';
-import type { GatheredObservation } from '../gathered-look.ts';
+import type { GatheredObservation } from '../gathered-observation.ts';
 
 type Pod = { metadata: { namespace: string; name: string } };
 
 /** The static pods, in one list per namespace, and the masters' Machines. */
-export function namespacedFiles({ observation, etcd }: GatheredObservation): [path: string, object: object][] {
+export function namespacedFiles({
+  observation,
+  etcd,
+}: GatheredObservation): [path: string, object: object][] {
   const pods = observation.masters.flatMap((master) => podsOn(master, etcd?.masters));
   const lists = Map.groupBy(pods, ({ metadata }) => metadata.namespace);
   return [

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { stringify } from 'yaml';
-import { type GatheredObservation, observationFile } from '../gathered-look.ts';
+import { type GatheredObservation, observationFile } from '../gathered-observation.ts';
 import { etcdFiles } from './etcd-info.ts';
 import { objectFiles } from './objects.ts';
 import { namespacedFiles } from './pods.ts';

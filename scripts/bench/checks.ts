@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { Agent, request } from 'node:https';
 import type { HealthCheckResult } from '../../workflows/messages.ts';
 import type { Call } from './checks/api.ts';
-import { type Api, CLUSTERS, openEnvironment } from './checks/stage.ts';
+import { type Api, CLUSTERS, openEnvironment } from './checks/environment.ts';
 
 const CONCURRENCY = 10;
 /** The two measurements alternate, so that background load affects both equally. */

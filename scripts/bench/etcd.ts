@@ -17,7 +17,7 @@ import { removeKept } from '../../test/lab-long/support/left-behind.ts';
 import { approve, ended, type Stage } from '../../test/lab/support/stage.ts';
 import type { Recovery } from '../../test/temporal/support/recoveries.ts';
 import { type Share, sharesOf } from './etcd-shares.ts';
-import { watchEtcd } from './etcd-witness.ts';
+import { watchEtcd } from './etcd-watcher.ts';
 import { activityTimes, approvedAt } from './history.ts';
 
 const FAULT = 'etcd-data-lost';
@@ -91,7 +91,9 @@ function bareActions(lab: Lab, survivor: string): Record<string, () => Promise<u
     'await-voter': async () => {
       await until('the operator has added and promoted the member', 15, async () => {
         const list = await lab.etcdctl(survivor, ['member', 'list']);
-        return list.split('\n').some((line) => line.includes(targetPeerUrl) && line.endsWith('false')) || list;
+        return (
+          list.split('\n').some((line) => line.includes(targetPeerUrl) && line.endsWith('false')) || list
+        );
       });
       await untilEtcdHealthy(lab, NODE);
     },

@@ -7,7 +7,7 @@ import type { Lab } from '../../lab/lab.ts';
 import { untilSettled } from '../../test/lab-long/support/etcd-operator.ts';
 import { assertHealed, openEtcdStage, untilEtcdGate } from '../../test/lab-long/support/etcd-recoveries.ts';
 import { ended } from '../../test/lab/support/stage.ts';
-import { approve } from '../../test/temporal/support/people/commands.ts';
+import { approve } from '../../test/temporal/support/approvals/commands.ts';
 import { startRecovery } from '../../test/temporal/support/recoveries.ts';
 import { timesOf } from './runbook.ts';
 
@@ -59,7 +59,8 @@ function bareSteps(lab: Lab): Record<string, () => Promise<unknown>> {
       );
     },
     fence: () => Promise.all(lab.masters.map((node) => sh(node, stop))),
-    restore: () => sh(SURVIVOR, `cd /var/lib/etcd; mv new/member .; rm -r new ${SNAPSHOT}; ${restoreManifest}`),
+    restore: () =>
+      sh(SURVIVOR, `cd /var/lib/etcd; mv new/member .; rm -r new ${SNAPSHOT}; ${restoreManifest}`),
     api: () => until('the API responds', () => lab.api.get(`/api/v1/nodes/${SURVIVOR}`)),
     join: async () => {
       for (const node of lab.masters.filter((master) => master !== SURVIVOR)) {

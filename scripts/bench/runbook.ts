@@ -6,7 +6,7 @@ import { startRecovery } from '../../test/temporal/support/recoveries.ts';
 import { type Share, sharesOf } from './etcd-shares.ts';
 import { approvedAt } from './history.ts';
 import type { Incident } from './incidents.ts';
-import { sampling, healthySince } from './sampling.ts';
+import { healthySince, sampling } from './sampling.ts';
 
 /** From the test policy; the default is one minute. */
 const SOAK_MS = 1_000;

@@ -2,7 +2,7 @@ import { mkdir, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { privateApt } from '../../lab/base/apt.ts';
 import { EXCLUDED, SUITE } from '../../lab/base/recipe.ts';
-import { withAdvice, mmdebstrap } from '../../lab/base/root.ts';
+import { mmdebstrap, withAdvice } from '../../lab/base/root.ts';
 import { buildOnce, cacheDir, keyOf } from '../../lab/host/cache.ts';
 import { during, type Progress, type Step } from '../../lab/host/progress.ts';
 

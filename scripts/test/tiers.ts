@@ -2,7 +2,12 @@ import { chmod, glob, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureTemporalServer } from '../../lab/binaries/ensure.ts';
-import { ensureCommands, type HostCommand, unsupportedHostReason, thisMachine } from '../../lab/host/requirements.ts';
+import {
+  ensureCommands,
+  type HostCommand,
+  thisMachine,
+  unsupportedHostReason,
+} from '../../lab/host/requirements.ts';
 import { labDown, labUp, openLab } from '../../lab/lab.ts';
 import { resolveTemporalBinary } from '../../lab/temporal/binary.ts';
 import { checkAll, CHECKS } from './checks.ts';

@@ -129,7 +129,10 @@ async function compare(
   const isOurs = live.metadata.labels?.[managedBy] === manager;
   const own = isOurs ? labelled(manifest, cluster) : manifest;
   const then = await api.apply<Live>(pathOf(own), own, { manager, dryRun: true });
-  return { manifest: own, change: isDeepStrictEqual(withoutServerFields(live), withoutServerFields(then)) ? 'already so' : 'change' };
+  return {
+    manifest: own,
+    change: isDeepStrictEqual(withoutServerFields(live), withoutServerFields(then)) ? 'already so' : 'change',
+  };
 }
 
 /** Returns the referenced namespaces that exist or are about to be created. */

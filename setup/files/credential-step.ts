@@ -24,7 +24,11 @@ interface DesiredCredential {
 }
 
 /** Plans the worker's kubeconfig, which holds a token for the `cpr` service account. */
-export async function credentialStep(api: Kubernetes, file: string, wanted: DesiredCredential): Promise<Step> {
+export async function credentialStep(
+  api: Kubernetes,
+  file: string,
+  wanted: DesiredCredential,
+): Promise<Step> {
   const bytes = await readIfExists(file);
   const written = bytes && readEndpoint(bytes);
   if (bytes && !written?.madeFor) {

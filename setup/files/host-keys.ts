@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lastLine, runBounded } from '../../activities/connections/bounded-command.ts';
+import { forEachConcurrently } from '../../activities/for-each-concurrently.ts';
 import { redact } from '../../activities/redact.ts';
-import { forEachConcurrently } from '../../activities/side-by-side.ts';
 import { setupError } from '../error.ts';
 import { hopsIn, sshConfigText, type SshSettings } from './ssh-config.ts';
 
@@ -74,7 +74,9 @@ export async function collectHostKeys(
       await probe({ name: port !== '22' ? `[${host}]:${port}` : host, address: host, port }, jump);
     }
     // By default, a jump host's sshd starts dropping connections above ten unauthenticated ones.
-    await forEachConcurrently(Object.entries(nodes), 8, ([name, address]) => probe({ name, address }, settings.jump));
+    await forEachConcurrently(Object.entries(nodes), 8, ([name, address]) =>
+      probe({ name, address }, settings.jump),
+    );
     return { found: found.toSorted((a, b) => a.name.localeCompare(b.name)), missing };
   } finally {
     await rm(directory, { recursive: true, force: true });

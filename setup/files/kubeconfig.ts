@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { parse, stringify } from 'yaml';
-import { fieldsOf } from '../../domain/people/input.ts';
-import { decodeText } from '../../domain/written-text.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
+import { decodeText } from '../../domain/text-file.ts';
 import type { Endpoint } from '../cluster/admin.ts';
 
 /** The kubeconfig of the `cpr` service account. */

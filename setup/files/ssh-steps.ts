@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { setupError } from '../error.ts';
 import { done, type Step } from '../step.ts';
 import { collectHostKeys, fingerprint, type HostKey, hostKeysIn, knownHostsText } from './host-keys.ts';
-import type { ClusterPaths } from './places.ts';
+import type { ClusterPaths } from './paths.ts';
 import { changeFile, readIfExists } from './replace-file.ts';
 import { isOwnSshConfig, settingsIn, sshConfigText } from './ssh-config.ts';
 

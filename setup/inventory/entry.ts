@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parseDocument } from 'yaml';
-import { fieldsOf } from '../../domain/people/input.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import { parseInventory } from '../../worker/config/inventory.ts';
 import { setupError } from '../error.ts';
 import { deleteIn, setIn } from './edit-yaml.ts';

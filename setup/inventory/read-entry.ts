@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import { parseDocument } from 'yaml';
-import { fieldsOf } from '../../domain/people/input.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import { parseInventory, type RealCluster, realClusters } from '../../worker/config/inventory.ts';
-import { type Identity, entryMatchesCluster } from '../cluster/same-cluster.ts';
+import { entryMatchesCluster, type Identity } from '../cluster/same-cluster.ts';
 import { setupError } from '../error.ts';
 import { readIfExists } from '../files/replace-file.ts';
 import { writtenTextOf } from './written-text.ts';

@@ -1,4 +1,4 @@
-import { decodeText, normalizeWhitespace } from '../../domain/written-text.ts';
+import { decodeText, normalizeWhitespace } from '../../domain/text-file.ts';
 
 /**
  * File content that supports partial replacement while preserving every other byte, including UTF-16, a byte-order

@@ -3,11 +3,14 @@ import { failure } from '../../activities/failure.ts';
 import { isRecoveryOver } from '../../activities/temporal/run-over.ts';
 import { snapshotDirectory } from '../../domain/cluster/etcd/names.ts';
 import { quarantineDirectory } from '../../domain/cluster/etcd/quarantine.ts';
-import type { EtcdActivityInput, EtcdRecoveryActivities } from '../../domain/etcd-recovery/acts.ts';
-import type { EtcdParameters } from '../../domain/etcd-recovery/plan/pins.ts';
-import { verifyEtcdRecovered } from '../../domain/etcd-recovery/proof.ts';
-import { change, unchanged } from '../acts.ts';
-import { etcdObservationOf, quorumGuardOf, hashesOf, isRun } from './observe.ts';
+import type {
+  EtcdActivityInput,
+  EtcdRecoveryActivities,
+} from '../../domain/runbooks/etcd-recovery/activities.ts';
+import type { EtcdParameters } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import { verifyEtcdRecovered } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
+import { change, unchanged } from '../actions.ts';
+import { etcdObservationOf, hashesOf, isRun, quorumGuardOf } from './observe.ts';
 import { serving, tick } from './operator.ts';
 import { etcdMasterIn, type EtcdModel } from './state.ts';
 
@@ -76,7 +79,9 @@ function checkGoal(
 }
 
 function conditionResult(holds: boolean, description: string): { proofs: string[]; missing: string[] } {
-  return holds ? { proofs: [description], missing: [] } : { proofs: [], missing: [`waiting until ${description}`] };
+  return holds
+    ? { proofs: [description], missing: [] }
+    : { proofs: [], missing: [`waiting until ${description}`] };
 }
 
 /** Simulated EtcdRecovery actions. Like the real ones, they check first, so they are idempotent. */

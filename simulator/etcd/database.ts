@@ -1,4 +1,4 @@
-import type { KindSize, MemberSpace } from '../../domain/etcd-space/look.ts';
+import type { KindSize, MemberSpace } from '../../domain/runbooks/etcd-space/observation.ts';
 
 const mebibyte = 1024 ** 2;
 

@@ -9,8 +9,8 @@ import type {
 import type { EtcdOperator, Json } from '../../domain/cluster/etcd/operator.ts';
 import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
 import { known, unknown } from '../../domain/cluster/reading.ts';
-import type { DataHash } from '../../domain/etcd-recovery/proof.ts';
-import { readOverrideIn } from '../../domain/lease/rules.ts';
+import { readOverrideIn } from '../../domain/overrides/rules.ts';
+import type { DataHash } from '../../domain/runbooks/etcd-recovery/postconditions.ts';
 import {
   certificatesFor,
   condition,
@@ -20,10 +20,17 @@ import {
   knownValue,
   podOf,
   replaceCondition,
-} from '../looks/etcd.ts';
+} from '../observations/etcd.ts';
 import { kubeletReports } from '../state.ts';
 import { spaceOn } from './database.ts';
-import { hasQuorum, quorumGuardAllows, isRollingOut, overridesOf, isEtcdRunning, serving } from './operator.ts';
+import {
+  hasQuorum,
+  isEtcdRunning,
+  isRollingOut,
+  overridesOf,
+  quorumGuardAllows,
+  serving,
+} from './operator.ts';
 import type { EtcdModel, SimulatedMaster } from './state.ts';
 
 /** The observation at `at`: a healthy cluster, modified by the model's state. */
@@ -59,12 +66,14 @@ function describeMaster(observation: EtcdObservation, cluster: EtcdModel, name: 
   master.certificates = known(
     {
       secrets: secrets === '' ? missing(name) : certificatesFor(name, [secrets], new Date(observation.at)),
-      inAllCerts: inAllCerts === '' ? missing(name) : certificatesFor(name, [inAllCerts], new Date(observation.at)),
+      inAllCerts:
+        inAllCerts === '' ? missing(name) : certificatesFor(name, [inAllCerts], new Date(observation.at)),
     },
     'GET secrets in openshift-etcd',
   );
   describeHost(master, simulated);
-  if (cluster.model.revisions[simulated.revision]?.[name] !== address) knownValue(master.host).log.addressRefused = 4;
+  if (cluster.model.revisions[simulated.revision]?.[name] !== address)
+    knownValue(master.host).log.addressRefused = 4;
   if (!ssh) master.host = unknown('ssh: connect: Connection refused', master.host.source);
   master.view = viewOf(cluster, name);
 }

@@ -1,5 +1,5 @@
 import { quorumOf } from '../../domain/cluster/etcd/assessment/quorum.ts';
-import { overrideTargets } from '../../domain/lease/lease.ts';
+import { overrideTargets } from '../../domain/overrides/override.ts';
 import { kubeletReports } from '../state.ts';
 import type { EtcdModel, SimulatedMaster, SimulatedMember } from './state.ts';
 
@@ -78,7 +78,8 @@ function resetCounter({ model }: EtcdModel, what: string): void {
 function syncMachines(cluster: EtcdModel): void {
   for (const [name, master] of Object.entries(cluster.model.masters)) {
     if (master.machine === master.address) resetCounter(cluster, `machine ${name}`);
-    else if (hasWaited(cluster, `machine ${name}`, cluster.model.lag.machine)) master.machine = master.address;
+    else if (hasWaited(cluster, `machine ${name}`, cluster.model.lag.machine))
+      master.machine = master.address;
   }
 }
 

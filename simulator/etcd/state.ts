@@ -1,5 +1,5 @@
 import type { OperatorKind } from '../../domain/cluster/etcd/operator-kind.ts';
-import { clusterId, memberIds } from '../looks/etcd.ts';
+import { clusterId, memberIds } from '../observations/etcd.ts';
 import type { SimulatedCluster } from '../state.ts';
 import type { SimulatedDatabase } from './database.ts';
 

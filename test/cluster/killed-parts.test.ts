@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { approve } from '../temporal/support/people/commands.ts';
+import { approve } from '../temporal/support/approvals/commands.ts';
 import { ended, startRecovery, untilGate, untilState } from '../temporal/support/recoveries.ts';
 import { cluster, everyActOnce, openSite, type Site } from './support/site.ts';
 

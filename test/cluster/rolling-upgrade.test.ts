@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { checkOutRelease, noRelease } from '../support/released.ts';
-import { pause, resume } from '../temporal/support/people/brakes.ts';
-import { approve } from '../temporal/support/people/commands.ts';
+import { pause, resume } from '../temporal/support/approvals/brakes.ts';
+import { approve } from '../temporal/support/approvals/commands.ts';
 import { ended, startRecovery, untilState } from '../temporal/support/recoveries.ts';
 import { cluster, everyActOnce, openSite, type Site } from './support/site.ts';
 

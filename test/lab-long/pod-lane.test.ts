@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { createPodTransport } from '../../activities/connections/pod/pod-lane.ts';
+import { createPodTransport } from '../../activities/connections/pod/pod-transport.ts';
 import { isFailure } from '../../activities/failure.ts';
 import { observeNode } from '../../activities/kubelet/observe-kubelet.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
@@ -44,8 +44,12 @@ test('a master whose kubelet is anonymous cannot be reached so, and is not taken
   await requireHealthy(lab);
   await whileAlso(lab, 'kubelet-stopped', 'master-1', async () => {
     const clusters = realClusters(await loadInventory(stage.inventory));
-    const transport = createPodTransport(clusters[lab.name] ?? assert.fail('the lab is not in its inventory'));
-    await assert.rejects(observeNode(transport, 'master-1', {}), (error) => isFailure(error, 'NodeUnreachable'));
+    const transport = createPodTransport(
+      clusters[lab.name] ?? assert.fail('the lab is not in its inventory'),
+    );
+    await assert.rejects(observeNode(transport, 'master-1', {}), (error) =>
+      isFailure(error, 'NodeUnreachable'),
+    );
     const { kubelet } = await observeNode(transport, 'master-0', {});
     assert.equal(kubelet.nodeName, 'master-0');
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { createSshTransport } from '../../activities/connections/node/node-lane.ts';
+import { createSshTransport } from '../../activities/connections/node/ssh-transport.ts';
 import { verifyKubeletRecovery } from '../../activities/kubelet/verify-recovery.ts';
 import { apiIntName } from '../../lab/settings.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';

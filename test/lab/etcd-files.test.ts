@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inspectMaster } from '../../activities/etcd-quorum/survey.ts';
+import { inspectMaster } from '../../activities/etcd-quorum/inspect.ts';
 import { parseStatus } from '../../activities/etcd/parse/etcdctl.ts';
 import { transportTo } from '../../activities/index.ts';
 import { on } from '../../lab/faults/shared/node-health.ts';

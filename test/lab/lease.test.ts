@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { overrideTargets } from '../../domain/lease/lease.ts';
-import { overrideAnnotation } from '../../domain/lease/note.ts';
+import { overrideAnnotation } from '../../domain/overrides/annotation.ts';
+import { overrideTargets } from '../../domain/overrides/override.ts';
 import { remove } from '../../lab/cluster/api/client.ts';
 import { waitUntil } from '../../lab/host/wait.ts';
 import { operatorKinds } from '../../lab/platform/crds/operator.ts';
 import { definition } from '../../lab/platform/crds/schema.ts';
-import { workDone } from '../temporal/lease/support/lease-workflows.ts';
-import { leaseBundle, leaseWorker, takeLease, watchdogOf } from '../temporal/lease/support/leases.ts';
+import { workDone } from '../temporal/overrides/support/lease-workflows.ts';
+import { leaseBundle, leaseWorker, takeLease, watchdogOf } from '../temporal/overrides/support/leases.ts';
 import { until } from '../temporal/support/processes.ts';
 import { spawnWorker, type WorkerProcess } from '../temporal/support/worker-process.ts';
 import { writesByCpr } from './support/proof/audit.ts';
@@ -49,7 +49,10 @@ test('a lease is set and taken back, and what others keep in the object is not t
   const found = await contents();
   const run = await take('until-told');
   await untilHeld();
-  assert.match((await contents()).annotations[overrideAnnotation] ?? '', /"before":\{"value":\{"more":"b\\n"/);
+  assert.match(
+    (await contents()).annotations[overrideAnnotation] ?? '',
+    /"before":\{"value":\{"more":"b\\n"/,
+  );
   await stage.lab.api.send('PATCH', path, overriding({ theirs: 'changed', new: 'd' }));
   await run.signal(workDone);
   assert.equal((await run.result()).end.outcome, 'restored');

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { makeUpgradedCopy } from '../activities/support/upgraded-copy.ts';
-import { abort } from '../temporal/support/people/commands.ts';
+import { abort } from '../temporal/support/approvals/commands.ts';
 import type { Recovery } from '../temporal/support/recoveries.ts';
 import { requireHealthy, whileBroken } from './support/broken.ts';
 import { reached } from './support/interrupt/reached.ts';

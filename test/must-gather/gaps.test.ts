@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { known, unknown } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
 import { gapsIn } from '../../must-gather/gaps.ts';
-import { masterOf, masters, unresponsiveNode, unreachableBySsh } from '../support/observations.ts';
+import { masterOf, masters, unreachableBySsh, unresponsiveNode } from '../support/observations.ts';
 import { healthyLook } from './support/archives.ts';
 
 const readySince = '2026-11-22T11:50:00.000Z';

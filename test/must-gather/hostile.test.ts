@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import { observationFile } from '../../must-gather/gathered-look.ts';
+import { observationFile } from '../../must-gather/gathered-observation.ts';
 import { filesOf } from '../../must-gather/write/write.ts';
 import { seeded } from '../support/seeded.ts';
 import { type Files, healthyLook, inDirectory, look, standardFiles } from './support/archives.ts';

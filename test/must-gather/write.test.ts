@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { parse, stringify } from 'yaml';
 import { known, valueOf } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import type { GatheredObservation } from '../../must-gather/gathered-look.ts';
+import type { GatheredObservation } from '../../must-gather/gathered-observation.ts';
 import { writeMustGather } from '../../must-gather/write/write.ts';
 import { addressChanged, memberDown } from '../support/etcd/faults.ts';
 import { healthyCluster } from '../support/etcd/observations.ts';

@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { observeControlPlane } from '../../activities/cluster/observe-control-plane.ts';
 import { known } from '../../domain/cluster/reading.ts';
 import { diagnose } from '../../domain/diagnosis/diagnose.ts';
-import { masters, objectAt, kubeletScriptOutput } from '../../scripts/bench/checks/false-cluster.ts';
+import { kubeletScriptOutput, masters, objectAt } from '../../scripts/bench/checks/fake-cluster.ts';
 import { fakeApi, refused } from '../activities/support/fakes/api.ts';
 import { clusterWith } from '../activities/support/fakes/node.ts';
 import { stubLane } from '../activities/support/stub-lane.ts';

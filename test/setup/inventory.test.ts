@@ -3,7 +3,7 @@ import { chmod, lstat, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { decodeTextFile } from '../../domain/written-text.ts';
+import { decodeTextFile } from '../../domain/text-file.ts';
 import { changeFile } from '../../setup/files/replace-file.ts';
 import { type Entry, withEntry, withoutEntry } from '../../setup/inventory/entry.ts';
 import { parseInventory } from '../../worker/config/inventory.ts';

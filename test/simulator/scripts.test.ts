@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '../../activities/failure.ts';
 import { scriptHashes } from '../../activities/node-scripts/scripts.ts';
-import { simulatedKubeletActions } from '../../simulator/acts.ts';
+import { simulatedKubeletActions } from '../../simulator/actions.ts';
 import { healthyCluster } from '../../simulator/state.ts';
 
 test('an upgraded worker acts with the approved scripts that it has kept, and with no others', async () => {

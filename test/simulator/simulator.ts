@@ -1,7 +1,7 @@
 import type { Activities, RunHistoryActivities, VerifyStatementInput } from '../../activities/contract.ts';
 import { createDecideActivities } from '../../activities/decide/index.ts';
 import { failure } from '../../activities/failure.ts';
-import type { SignatureVerdict } from '../../domain/people/signed-fields.ts';
+import type { SignatureVerdict } from '../../domain/approvals/signed-fields.ts';
 import type { ActivityErrorType } from '../../domain/run/error-types.ts';
 import { activitiesOn } from '../../simulator/activities.ts';
 import type { TestCluster } from './state.ts';

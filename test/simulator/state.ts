@@ -1,4 +1,4 @@
-import { defaultEtcdPolicy, type EtcdPolicy } from '../../domain/etcd-recovery/policy.ts';
+import { defaultEtcdPolicy, type EtcdPolicy } from '../../domain/run/etcd-policy.ts';
 import { defaultPolicy, type Policy } from '../../domain/run/policy.ts';
 import * as simulator from '../../simulator/state.ts';
 import { scripts } from '../support/observations.ts';

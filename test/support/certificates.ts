@@ -1,4 +1,4 @@
-import { newCsr } from '../../simulator/acts.ts';
+import { newCsr } from '../../simulator/actions.ts';
 import { healthyNode } from '../../simulator/state.ts';
 import { healthyCluster, nodeIn, type TestCluster } from '../simulator/state.ts';
 import { scripts } from './observations.ts';

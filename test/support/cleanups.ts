@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { digestOf } from '../../activities/decide/index.ts';
-import { type CleanupDecision, decideCleanup } from '../../domain/cleanup/decide.ts';
-import type { CleanupPlan } from '../../domain/cleanup/pins.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { planOf } from '../../domain/run/plan.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
+import { type CleanupDecision, decideCleanup } from '../../domain/runbooks/cleanup/decide.ts';
+import type { CleanupPlan } from '../../domain/runbooks/cleanup/parameters.ts';
 import { observedAt, scripts } from './observations.ts';
 
 /** The cleanup that asks: it is open itself. */

@@ -1,11 +1,11 @@
 import { digestOf } from '../../activities/decide/index.ts';
 import type { KubeletEvidence, Observation } from '../../domain/cluster/observation.ts';
+import { defaultPolicy } from '../../domain/run/policy.ts';
+import type { Verdict } from '../../domain/run/verdict.ts';
 import {
   decideKubeletAuthRecovery,
   type KubeletDecision,
-} from '../../domain/kubelet-auth-recovery/decide.ts';
-import { defaultPolicy } from '../../domain/run/policy.ts';
-import type { Verdict } from '../../domain/run/verdict.ts';
+} from '../../domain/runbooks/kubelet-auth-recovery/decide.ts';
 import { incidentOn, kubeletOf, scripts } from './observations.ts';
 
 /** Changes one thing about the incident on master-1: what was seen, or how it is asked. */

@@ -1,12 +1,12 @@
 import { digestOf } from '../../activities/decide/index.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { known } from '../../domain/cluster/reading.ts';
-import { decideEtcdSpace, type SpaceDecision } from '../../domain/etcd-space/decide.ts';
-import type { MemberSpace, SpaceMeasured } from '../../domain/etcd-space/look.ts';
-import type { EtcdSpacePlan } from '../../domain/etcd-space/pins.ts';
-import { spaceScripts } from '../../domain/etcd-space/scripts.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
+import { decideEtcdSpace, type SpaceDecision } from '../../domain/runbooks/etcd-space/decide.ts';
+import type { MemberSpace, SpaceMeasured } from '../../domain/runbooks/etcd-space/observation.ts';
+import type { EtcdSpacePlan } from '../../domain/runbooks/etcd-space/parameters.ts';
+import { spaceScripts } from '../../domain/runbooks/etcd-space/scripts.ts';
 import { knownValue } from './etcd/observations.ts';
 import { healthyObservation, masterOf, masters } from './observations.ts';
 

@@ -1,4 +1,4 @@
-import type { RecordedResponse, ApprovalRequest, ApprovalResponse } from '../../domain/people/gate.ts';
+import type { ApprovalRequest, ApprovalResponse, RecordedResponse } from '../../domain/approvals/approval.ts';
 
 /** When the votes of these tests arrive. */
 export const now = '2026-11-22T12:00:00.000Z';

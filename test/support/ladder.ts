@@ -5,8 +5,8 @@ import type {
   KubeletEvidence,
   Observation,
 } from '../../domain/cluster/observation.ts';
-import type { KubeletPlan } from '../../domain/kubelet-auth-recovery/plan/pins.ts';
 import { planOf } from '../../domain/run/plan.ts';
+import type { KubeletPlan } from '../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { type Change, decideChanged } from './decisions.ts';
 import { clientFile, kubeletCsr, observedAt, secondsAfter, server } from './observations.ts';
 

@@ -1,7 +1,7 @@
-import { type RetainedEtcdData, type Observation } from '../../domain/cluster/observation.ts';
+import { type Observation, type RetainedEtcdData } from '../../domain/cluster/observation.ts';
 import { known } from '../../domain/cluster/reading.ts';
-import type { Override } from '../../domain/lease/lease.ts';
-import type { OverrideReading } from '../../domain/lease/rules.ts';
+import type { Override } from '../../domain/overrides/override.ts';
+import type { OverrideReading } from '../../domain/overrides/rules.ts';
 import { observedAt, secondsAfter } from './observations.ts';
 
 export const leftLease: Override = {

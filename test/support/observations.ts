@@ -1,8 +1,8 @@
 import type { NodeStatus, Observation, RunOnNode } from '../../domain/cluster/observation.ts';
-import { masterOf, secondsAfter } from '../../simulator/looks/control-plane.ts';
+import { masterOf, secondsAfter } from '../../simulator/observations/control-plane.ts';
 
 /** The simulator's look at three healthy masters. A test's fixture is this, minus one thing. */
-export * from '../../simulator/looks/control-plane.ts';
+export * from '../../simulator/observations/control-plane.ts';
 
 /** As `readPolicy` gives them: name of a node script, SHA-256 of its text. */
 export const scripts: Record<string, string> = Object.fromEntries(

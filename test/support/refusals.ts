@@ -1,5 +1,5 @@
 import { commonRefusals } from '../../domain/run/refusals.ts';
-import { runbooks } from '../../domain/runbooks.ts';
+import { runbooks } from '../../domain/runbooks/index.ts';
 
 /** Every reason for which a run does nothing. */
 export const refusalReasons = [...new Set(runbooks.flatMap(({ refusals }) => Object.keys(refusals)))];

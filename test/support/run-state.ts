@@ -1,4 +1,4 @@
-import type { ApprovalRequest } from '../../domain/people/gate.ts';
+import type { ApprovalRequest } from '../../domain/approvals/approval.ts';
 import type { BlockedStep, RunState, StepState } from '../../domain/run/run.ts';
 import { decide } from './decisions.ts';
 import { incidentOn, observedAt, secondsAfter } from './observations.ts';

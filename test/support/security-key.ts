@@ -1,5 +1,5 @@
 import { createHash, generateKeyPairSync, sign } from 'node:crypto';
-import { signatureNamespace } from '../../domain/people/signed-fields.ts';
+import { signatureNamespace } from '../../domain/approvals/signed-fields.ts';
 
 /** A FIDO key in software: what `ssh-keygen -t ed25519-sk` makes in hardware, signing as the hardware would. */
 export function softwareSecurityKey(): {

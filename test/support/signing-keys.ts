@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import canonicalize from 'canonicalize';
-import { signatureNamespace, type Statement } from '../../domain/people/signed-fields.ts';
+import { signatureNamespace, type Statement } from '../../domain/approvals/signed-fields.ts';
 
 /** Real keys in a directory of their own, made and used by the system's ssh-keygen. */
 export interface KeyRing {

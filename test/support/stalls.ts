@@ -1,12 +1,19 @@
 import assert from 'node:assert/strict';
 import { digestOf } from '../../activities/decide/index.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
-import { decideKubeletRestart, type KubeletRestartDecision } from '../../domain/kubelet-restart/decide.ts';
-import type { InspectedNode, InspectedKubelet, KubeletsInspection } from '../../domain/kubelet-restart/look.ts';
-import type { KubeletRestartPlan } from '../../domain/kubelet-restart/stage.ts';
 import { planOf } from '../../domain/run/plan.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
+import type { KubeletRestartPlan } from '../../domain/runbooks/kubelet-restart/context.ts';
+import {
+  decideKubeletRestart,
+  type KubeletRestartDecision,
+} from '../../domain/runbooks/kubelet-restart/decide.ts';
+import type {
+  InspectedKubelet,
+  InspectedNode,
+  KubeletsInspection,
+} from '../../domain/runbooks/kubelet-restart/observation.ts';
 import { simulatedKubeletRestart } from '../../simulator/kubelet-restart.ts';
 import { observationOf } from '../../simulator/observe.ts';
 import { nodeIn, type SimulatedNode } from '../../simulator/state.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Plan } from '../../domain/run/plan.ts';
 import { findStep } from '../../domain/run/step.ts';
-import { runbookNamed } from '../../domain/runbooks.ts';
+import { runbookNamed } from '../../domain/runbooks/index.ts';
 
 const nothingIsUndone = /^(not needed|nothing to undo|it is left)/;
 

@@ -5,8 +5,8 @@ import type { Client } from '@temporalio/client';
 import { ApplicationFailure, CancelledFailure, WorkflowNotFoundError } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import { isBlockedByPause } from '../../worker/braked-activities.ts';
-import { guardCluster, guardPayloads, guards } from '../../worker/guards.ts';
+import { guardCluster, guardPayloads, guards } from '../../worker/interceptors/guards.ts';
+import { isBlockedByPause } from '../../worker/interceptors/pausable-activities.ts';
 
 const act = { activityType: 'restartKubelet', attempt: 1 };
 const secret = '-----BEGIN PRIVATE KEY-----\nabc\n-----END PRIVATE KEY-----';

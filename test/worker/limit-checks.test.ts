@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { CancelledFailure } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import { createSemaphore, limitChecks } from '../../worker/limit-checks.ts';
+import { createSemaphore, limitChecks } from '../../worker/interceptors/limit-checks.ts';
 
 const logger = new DefaultLogger('ERROR');
 

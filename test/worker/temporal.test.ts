@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { freePorts } from '../../lab/temporal/ports.ts';
 import { isWorkerError } from '../../worker/errors.ts';
-import { connectToTemporal } from '../../worker/temporal.ts';
+import { connectToTemporal } from '../../worker/temporal/connect.ts';
 
 describe('a worker that cannot reach Temporal says where, with which profile, and what to do', () => {
   let directory: string;

@@ -63,7 +63,8 @@ describe('a change of the workflows does not break a run that is open', () => {
   }
 
   it('no history contains a path of the machine that recorded it', () => {
-    for (const file of recorded) assert.doesNotMatch(read(file), /(?:file:\/\/|[( ])\/(?!cpr\/)\S+\.[jt]s:\d/, file);
+    for (const file of recorded)
+      assert.doesNotMatch(read(file), /(?:file:\/\/|[( ])\/(?!cpr\/)\S+\.[jt]s:\d/, file);
   });
 
   for (const outcome of outcomes) {

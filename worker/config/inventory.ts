@@ -2,11 +2,11 @@ import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { LineCounter, parseDocument } from 'yaml';
 import type { Approvers, ClusterConnection } from '../../activities/connections/cluster.ts';
-import type { EtcdPolicy } from '../../domain/etcd-recovery/policy.ts';
+import type { EtcdPolicy } from '../../domain/run/etcd-policy.ts';
 import type { Policy } from '../../domain/run/policy.ts';
-import { decodeTextFile } from '../../domain/written-text.ts';
-import { masters } from '../../simulator/looks/control-plane.ts';
-import { findMangledValues } from './odd-values.ts';
+import { decodeTextFile } from '../../domain/text-file.ts';
+import { masters } from '../../simulator/observations/control-plane.ts';
+import { findMangledValues } from './mangled-values.ts';
 import { describeIssues, inventoryError } from './problems.ts';
 import { inventorySchema, type WrittenCluster } from './schema.ts';
 import { type Site, toSite } from './site.ts';
@@ -107,7 +107,10 @@ type ReachableCluster = WrittenCluster & {
   [Key in 'api' | 'masters']: NonNullable<WrittenCluster[Key]>;
 };
 
-function toClusterAccess(written: ReachableCluster, baseDir: string): Omit<RealCluster, keyof CommonSettings> {
+function toClusterAccess(
+  written: ReachableCluster,
+  baseDir: string,
+): Omit<RealCluster, keyof CommonSettings> {
   const { api, ssh = { user: 'core' }, snapshots, nodeAccess, nodePod } = written;
   return {
     api: {

@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
 import { bech32 } from '@scure/base';
 import { z } from 'zod';
-import { defaultEtcdPolicy, type SnapshotRetention } from '../../domain/etcd-recovery/policy.ts';
+import { defaultEtcdPolicy, type SnapshotRetention } from '../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../domain/run/policy.ts';
 import { durationExamples, parseDuration } from './duration.ts';
-import { validateReferences, siteKeys, siteKeysOfCluster } from './site-schema.ts';
+import { siteKeys, siteKeysOfCluster, validateReferences } from './site-schema.ts';
 
 /**
  * The inventory file schema. A test checks that docs/configuration.md covers every key. Messages state only what was

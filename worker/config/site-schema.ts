@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { notifierKinds } from '../../domain/notices/notice.ts';
+import { notifierKinds } from '../../domain/notifications/notification.ts';
 
 /**
  * Inventory settings shared by all clusters on a worker host: the Temporal profile, notifiers, trigger callers and the
@@ -60,7 +60,9 @@ const triggers = z
     fromThisHost: flag.default(false),
   })
   .superRefine(({ callers, clientAuthorities }, context) => {
-    const usesClientCertificates = Object.values(callers).some(({ certificate }) => certificate !== undefined);
+    const usesClientCertificates = Object.values(callers).some(
+      ({ certificate }) => certificate !== undefined,
+    );
     if (!usesClientCertificates || clientAuthorities !== undefined) return;
     const message = 'expected the path of the CA bundle that signs client certificates';
     context.addIssue({ code: 'custom', path: ['clientAuthorities'], message });

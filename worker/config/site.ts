@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { z } from 'zod';
 import type { Notifier } from '../../activities/notify/notifier.ts';
-import { notifierKinds } from '../../domain/notices/notice.ts';
+import { notifierKinds } from '../../domain/notifications/notification.ts';
 import type { siteKeys } from './site-schema.ts';
 
 /** Inventory settings shared by all clusters. Paths are absolute. */

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { parse, TomlError } from 'smol-toml';
-import { fieldsOf } from '../../domain/people/input.ts';
-import { curlyQuote, decodeTextFile } from '../../domain/written-text.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
+import { curlyQuote, decodeTextFile } from '../../domain/text-file.ts';
 
 /** A profile as written in `temporal.toml`. */
 export interface WrittenProfile {

@@ -1,7 +1,7 @@
 import { type ClientConnectConfig, loadClientConnectConfig } from '@temporalio/envconfig';
-import { fieldsOf } from '../../domain/people/input.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import { didYouMean } from './did-you-mean.ts';
-import { findProfile, selectedProfile, type ProfileSearch, type WrittenProfile } from './temporal-file.ts';
+import { findProfile, type ProfileSearch, selectedProfile, type WrittenProfile } from './temporal-file.ts';
 
 export interface TemporalProfile extends ClientConnectConfig {
   name: string;
@@ -92,7 +92,9 @@ const legacyVariables = {
 };
 
 function variablesIn(env: NodeJS.ProcessEnv): Record<string, string> {
-  const older = Object.entries(legacyVariables).map(([name, usual]) => [usual, env[name] || undefined] as const);
+  const older = Object.entries(legacyVariables).map(
+    ([name, usual]) => [usual, env[name] || undefined] as const,
+  );
   return Object.fromEntries([...Object.entries(env), ...older].filter(isSet));
 }
 

@@ -22,7 +22,12 @@ interface RenewalOptions {
  * Renews this worker's cluster tokens immediately and then about hourly, until the signal aborts. Never throws:
  * failures are logged as warnings, and the health check reports them in time.
  */
-export async function keepTokensRenewed({ inventory, clusters, logger, signal }: RenewalOptions): Promise<void> {
+export async function keepTokensRenewed({
+  inventory,
+  clusters,
+  logger,
+  signal,
+}: RenewalOptions): Promise<void> {
   const served = Object.values(realClusters(inventory)).filter(
     ({ name }) => !clusters?.length || clusters.includes(name),
   );
@@ -42,7 +47,11 @@ export async function keepTokensRenewed({ inventory, clusters, logger, signal }:
 /** Warns once per error kind until a renewal succeeds. */
 async function renewOrWarn(
   { name, api }: ClusterConnection,
-  { logger, signal, warned }: Pick<RenewalOptions, 'logger' | 'signal'> & { warned: Map<string, Set<string>> },
+  {
+    logger,
+    signal,
+    warned,
+  }: Pick<RenewalOptions, 'logger' | 'signal'> & { warned: Map<string, Set<string>> },
 ): Promise<OwnToken | undefined> {
   try {
     const done = await renewToken(api, signal);

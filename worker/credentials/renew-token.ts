@@ -1,8 +1,8 @@
 import { type FileHandle, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
-import { canI } from '../../activities/cluster/read-powers.ts';
+import { canI } from '../../activities/cluster/read-permissions.ts';
 import { createBudget } from '../../activities/connections/api/budget.ts';
 import { connectKubernetes, type Kubernetes } from '../../activities/connections/api/kubernetes.ts';
-import { readJwt, tokenIn, type EmbeddedToken } from '../../activities/connections/api/own-token.ts';
+import { type EmbeddedToken, readJwt, tokenIn } from '../../activities/connections/api/own-token.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { createToken } from '../../activities/connections/objects/writes.ts';
 import { removeStaleLock } from '../../activities/connections/stale-lock.ts';

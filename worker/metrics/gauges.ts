@@ -1,7 +1,7 @@
 import { Client } from '@temporalio/client';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { clusterQueue } from '../../workflows/messages.ts';
-import { createCheckResultReader } from './looks.ts';
+import { createCheckResultReader } from './check-results.ts';
 import type { ServingWorker } from './serving-worker.ts';
 import { listWaiting } from './waiting.ts';
 

@@ -1,5 +1,5 @@
-import { ownIdentity } from '../identity.ts';
-import { isPolling, queueTypes } from '../pollers.ts';
+import { ownIdentity } from '../temporal/identity.ts';
+import { isPolling, queueTypes } from '../temporal/pollers.ts';
 import type { ServingWorker } from './serving-worker.ts';
 
 const RESPONSE_TIMEOUT_MS = 3000;

@@ -1,6 +1,6 @@
 import { workflowInfo } from '@temporalio/workflow';
+import { fieldsOf } from '../../domain/approvals/input.ts';
 import { type CheckedFindings, unhealthySince } from '../../domain/diagnosis/since.ts';
-import { fieldsOf } from '../../domain/people/input.ts';
 import type { HealthCheckResult } from '../messages.ts';
 
 /** When scheduled checks first found a problem this severe. Only scheduled checks have the previous result. */

@@ -1,14 +1,14 @@
 import type { RecoveryHistory } from '../../activities/contract.ts';
-import type { Choice } from '../../domain/choose-runbook.ts';
 import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
 import type { Observation } from '../../domain/cluster/observation.ts';
 import { safe } from '../../domain/pages/markdown.ts';
 import { dampingReason, dampingReasonBeforePlan, proposalRunId } from '../../domain/run/damping.ts';
 import { type RecoveryRequest, recoveryWorkflowId } from '../../domain/run/run.ts';
+import type { Choice } from '../../domain/runbooks/choose-runbook.ts';
+import { observeDetails } from '../engine/observe/observe-details.ts';
 import type { HealthCheckInput, HealthCheckResult } from '../messages.ts';
-import { observeDetails } from '../run/look/look-closer.ts';
-import { decisionOf, clusterActivities, labelled } from '../temporal/activities.ts';
-import { startDetached } from '../temporal/start-beside.ts';
+import { clusterActivities, decisionOf, labelled } from '../temporal/activities.ts';
+import { startDetached } from '../temporal/start-detached.ts';
 
 export type Proposal = Pick<HealthCheckResult, 'recovery' | 'notProposed'>;
 

@@ -6,19 +6,19 @@ import {
   proxyLocalActivities,
 } from '@temporalio/workflow';
 import type {
-  DetailedObservations,
   DecideActivities,
+  DetailedObservations,
   ObserveActivities,
   RunHistoryActivities,
 } from '../../activities/contract.ts';
 import type { EtcdDecideActivities, EtcdObserveActivities } from '../../activities/etcd/contract.ts';
-import type { QuorumActivities } from '../../domain/etcd-quorum-restore/acts.ts';
-import type { EtcdRecoveryActivities } from '../../domain/etcd-recovery/acts.ts';
-import type { KubeletActivities } from '../../domain/kubelet-auth-recovery/acts.ts';
-import type { PauseReading } from '../../domain/people/brake.ts';
+import type { PauseReading } from '../../domain/approvals/pause.ts';
 import { type ActivityErrorType, type activityErrorTypes } from '../../domain/run/error-types.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
+import type { QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
+import type { EtcdRecoveryActivities } from '../../domain/runbooks/etcd-recovery/activities.ts';
+import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { clusterQueue } from '../messages.ts';
 
 type NonRetryableErrorType = {
@@ -88,7 +88,10 @@ export function clusterActivities(cluster: string) {
   return {
     observe: proxyActivities<ObserveActivities & DetailedObservations>({ ...observeOptions, taskQueue }),
     etcd: proxyActivities<EtcdObserveActivities>({ ...observeOptions, taskQueue }),
-    change: proxyActivities<KubeletActivities & EtcdRecoveryActivities & QuorumActivities>({ ...act, taskQueue }),
+    change: proxyActivities<KubeletActivities & EtcdRecoveryActivities & QuorumActivities>({
+      ...act,
+      taskQueue,
+    }),
   };
 }
 

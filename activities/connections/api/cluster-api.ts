@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../cluster.ts';
-import type { NodeTransport } from '../node/lane.ts';
+import type { NodeTransport } from '../node/transport.ts';
 import { createBudget } from './budget.ts';
 import type { FallbackRoute } from './failover.ts';
 import { connectKubernetes, type Kubernetes, type KubernetesOptions } from './kubernetes.ts';
@@ -19,7 +19,11 @@ type ConnectOptions = Pick<KubernetesOptions, 'budget' | 'signal' | 'timeoutMs' 
 
 /** Connects to the API while `work` runs. Without a budget, only the activity's timeout limits it. */
 export async function withApi<T>(
-  access: { cluster: ClusterConnection; transport: Pick<NodeTransport, 'dial'>; signal?: AbortSignal | undefined },
+  access: {
+    cluster: ClusterConnection;
+    transport: Pick<NodeTransport, 'dial'>;
+    signal?: AbortSignal | undefined;
+  },
   work: (api: Kubernetes) => Promise<T>,
   options: Omit<Partial<ConnectOptions>, 'signal'> = {},
 ): Promise<T> {

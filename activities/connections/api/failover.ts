@@ -3,7 +3,7 @@ import { messageOf } from '../../failure.ts';
 import { redact } from '../../redact.ts';
 import { BudgetExceeded } from './budget.ts';
 import type { ApiRoute } from './route.ts';
-import { anyMediaType, type ApiResponse, type ApiCall, type CallLimits, sendCall } from './send-call.ts';
+import { anyMediaType, type ApiCall, type ApiResponse, type CallLimits, sendCall } from './send-call.ts';
 
 /** A route to the API through a master, used when the endpoint does not respond. */
 export interface FallbackRoute {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Agent, type RequestOptions } from 'node:https';
 import { dirname } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
-import { decodeTextFile } from '../../../domain/written-text.ts';
+import { decodeTextFile } from '../../../domain/text-file.ts';
 import { failure, messageOf } from '../../failure.ts';
 
 const MAX_CONNECTIONS = 8;

@@ -11,7 +11,8 @@ export interface ApiStatusError extends Error {
 export function errorFromStatus(what: string, status: number, text: string): Error {
   const description = `${what}: ${status} ${statusMessage(text)}`;
   if (status === 401 || status === 403) return failure('ApiForbidden', description);
-  if (status === 422 && isPatchConflict(text)) return Object.assign(new Error(messageOf(description)), { status: 409 });
+  if (status === 422 && isPatchConflict(text))
+    return Object.assign(new Error(messageOf(description)), { status: 409 });
   if (status === 404 || status === 409)
     return Object.assign(new Error(messageOf(description)), { status, namesObject: namesObject(text) });
   // Overloaded, shutting down, or etcd has no leader: all are transient.

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { parse } from 'yaml';
 import type { OwnToken } from '../../../domain/cluster/own-token.ts';
-import { decodeTextFile } from '../../../domain/written-text.ts';
+import { decodeTextFile } from '../../../domain/text-file.ts';
 import type { ClusterConnection } from '../cluster.ts';
 
 /** A token embedded in a kubeconfig. */

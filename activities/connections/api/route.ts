@@ -34,7 +34,11 @@ export function endpointRoute(
   probePath: string,
   isOnlyRoute: boolean,
 ): ApiRoute {
-  const address = { url: server, request: { ...tls, agent }, ...(isOnlyRoute ? {} : { connectMs: CONNECT_MS }) };
+  const address = {
+    url: server,
+    request: { ...tls, agent },
+    ...(isOnlyRoute ? {} : { connectMs: CONNECT_MS }),
+  };
   return { address, probe: (limits) => probe(address, probePath, limits, false), close };
 }
 

@@ -4,7 +4,7 @@ import { withApi } from '../api/cluster-api.ts';
 import type { ClusterConnection } from '../cluster.ts';
 import { listMachines } from '../objects/platform-reads.ts';
 import { readNode } from '../objects/reads.ts';
-import type { NodeTransport } from './lane.ts';
+import type { NodeTransport } from './transport.ts';
 
 /** Finds other addresses for a master that does not respond at its inventory address. Throws only on abort. */
 export type FindAddresses = (node: string, signal?: AbortSignal) => Promise<string[]>;

@@ -1,4 +1,4 @@
-import { type CommandResult, type CommandLimits, lastLine } from '../bounded-command.ts';
+import { type CommandLimits, type CommandResult, lastLine } from '../bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
 import type { FindAddresses } from './find-addresses.ts';
 

@@ -76,7 +76,9 @@ export async function listAsTable<T extends { metadata?: ObjectMeta }>(
   if (objects.some((of) => of === undefined)) return listAll(api, path, query, max);
   const all = objects.flatMap((of) => of ?? []);
   const hasFullObjects = pages.every(({ items }) => items !== undefined);
-  const abnormal = hasFullObjects ? [] : all.filter((object) => !view.isRowSufficient(object)).slice(0, MAX_FULL_READS);
+  const abnormal = hasFullObjects
+    ? []
+    : all.filter((object) => !view.isRowSufficient(object)).slice(0, MAX_FULL_READS);
   const full = new Map(
     await Promise.all(abnormal.map(async (one) => [one, await readFull(api, path, query, one)] as const)),
   );
@@ -92,7 +94,10 @@ export async function readAsTable<T>(api: Kubernetes, path: string, view: TableV
 }
 
 /** Undefined when the table lacks a column. */
-function objectsIn<T>({ columnDefinitions = [], rows = [] }: TablePage<T>, view: TableView<T>): T[] | undefined {
+function objectsIn<T>(
+  { columnDefinitions = [], rows = [] }: TablePage<T>,
+  view: TableView<T>,
+): T[] | undefined {
   const names = columnDefinitions.map(({ name = '' }) => name.toLowerCase());
   if (!view.columns.every((column) => names.includes(column))) return undefined;
   return rows.map(({ cells = [], object }) => {
@@ -117,7 +122,11 @@ async function readFull<T extends { metadata?: ObjectMeta }>(
   return found;
 }
 
-async function allPages<P extends AnyPage>(api: Kubernetes, path: string, request: PageRequest): Promise<P[]> {
+async function allPages<P extends AnyPage>(
+  api: Kubernetes,
+  path: string,
+  request: PageRequest,
+): Promise<P[]> {
   const pages: P[] = [];
   for await (const page of eachPage<P>(api, path, request)) pages.push(page);
   return pages;

@@ -1,7 +1,6 @@
 import { etcdNamespace } from '../../../domain/cluster/etcd/names.ts';
 import { failure } from '../../failure.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
-import { clusterOperatorTableView, clusterVersionTableView, hostTableView, podTableView, poolTableView } from './briefs.ts';
 import { listAll, listAsTable, readAsTable } from './lists.ts';
 import type { PodObject, SecretObject } from './objects.ts';
 import type {
@@ -18,6 +17,13 @@ import type {
   StaticPodOperatorObject,
 } from './platform-objects.ts';
 import { orUndefined, readUnlessGone } from './reads.ts';
+import {
+  clusterOperatorTableView,
+  clusterVersionTableView,
+  hostTableView,
+  podTableView,
+  poolTableView,
+} from './table-views.ts';
 
 /** All reads of OpenShift-specific objects. They are also listed in deploy/rbac/README.md. */
 

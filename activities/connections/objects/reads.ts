@@ -6,9 +6,9 @@ import {
 import { failure } from '../../failure.ts';
 import { isNotFound, isObjectGone } from '../api/kubernetes-errors.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
-import { csrTableView, nodeTableView, podTableView } from './briefs.ts';
 import { listAll, listAsTable, pagesOf } from './lists.ts';
 import type { CsrObject, LeaseObject, NodeObject, PodObject, SecretObject } from './objects.ts';
+import { csrTableView, nodeTableView, podTableView } from './table-views.ts';
 
 /** All reads of core Kubernetes objects. They are also listed in deploy/rbac/README.md. */
 

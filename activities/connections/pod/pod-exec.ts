@@ -2,7 +2,7 @@ import { PassThrough, Writable } from 'node:stream';
 import { Exec, type KubeConfig, type V1Status } from '@kubernetes/client-node';
 import { messageOf } from '../../failure.ts';
 import { loadKubeconfig } from '../api/kubeconfig.ts';
-import type { CommandResult, CommandLimits } from '../bounded-command.ts';
+import type { CommandLimits, CommandResult } from '../bounded-command.ts';
 
 export interface ExecTarget {
   kubeconfig: string;
@@ -102,7 +102,11 @@ function createSession(limits: CommandLimits): ExecSession {
   const onAbort = () => fail(limits.signal?.reason);
   const timer = setTimeout(cut, limits.timeoutMs, `timed out after ${limits.timeoutMs / 1000} s`);
   const firstOutputTimeout = limits.silentMs ?? limits.timeoutMs;
-  const firstOutputTimer = setTimeout(cut, firstOutputTimeout, `no output within ${firstOutputTimeout / 1000} s`);
+  const firstOutputTimer = setTimeout(
+    cut,
+    firstOutputTimeout,
+    `no output within ${firstOutputTimeout / 1000} s`,
+  );
   limits.signal?.addEventListener('abort', onAbort, { once: true });
 
   /** Delivers chunks in order, and pauses the socket while the consumer runs. */

@@ -1,28 +1,32 @@
 import type { EtcdOperator } from '../../../domain/cluster/etcd/operator.ts';
-import { rolloutOf } from '../../../domain/cluster/etcd/roll-out.ts';
+import { rolloutOf } from '../../../domain/cluster/etcd/rollout.ts';
 import type { Reading } from '../../../domain/cluster/reading.ts';
+import type { VerificationResult } from '../../../domain/run/postconditions/postcondition.ts';
 import {
   missingForRevision,
   missingForRollout,
   missingForVoter,
   waitsForMachine,
-} from '../../../domain/etcd-recovery/goals.ts';
-import type { GoalParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
-import { type DataHash, verifyEtcdRecovered, unsettledIn } from '../../../domain/etcd-recovery/proof.ts';
-import type { VerificationResult } from '../../../domain/run/proof/claims.ts';
-import { type ApiSession, openApiSession, read } from '../../cluster/api-look.ts';
+} from '../../../domain/runbooks/etcd-recovery/goals.ts';
+import type { GoalParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import {
+  type DataHash,
+  unsettledIn,
+  verifyEtcdRecovered,
+} from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
+import { type ApiSession, openApiSession, read } from '../../cluster/api-session.ts';
 import { createBudget } from '../../connections/api/budget.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
-import type { NodeTransport } from '../../connections/node/lane.ts';
+import type { NodeTransport } from '../../connections/node/transport.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { pause } from '../../heartbeat.ts';
 import { parseEtcdOperator } from '../../platform/parse-platform.ts';
-import { describeUnmet, reportUnmet } from '../../until-held.ts';
+import { describeUnmet, reportUnmet } from '../../wait-until-stable.ts';
 import type { AwaitEtcdInput } from '../contract.ts';
 import { parseEtcdPod } from '../parse/master.ts';
-import { queryMember } from './look-at-member.ts';
 import { observeEtcd, readCertificates, readMaster } from './observe-etcd.ts';
+import { queryMember } from './observe-member.ts';
 import { readHashes } from './read-hashes.ts';
 
 /** Used while only one API object is read. */
@@ -118,7 +122,8 @@ function checkerFor(
   input: AwaitEtcdInput,
   signal: AbortSignal,
 ): Checker {
-  const throughApi = (work: (api: ApiSession) => Promise<CheckResult>) => () => withApiReader(cluster, transport, signal, work);
+  const throughApi = (work: (api: ApiSession) => Promise<CheckResult>) => () =>
+    withApiReader(cluster, transport, signal, work);
   if (input.goal === 'revision') return throughApi((api) => checkRevision(api, input));
   if (input.goal === 'rolled-out') return throughApi((api) => checkRollout(api, input));
   if (input.goal === 'voter')
@@ -173,9 +178,16 @@ function readOperator(api: ApiSession) {
 }
 
 /** Queries only the surviving members. The cause of a delay is investigated only after the timeout. */
-async function checkVoter(transport: NodeTransport, { pins }: AwaitEtcdInput, signal: AbortSignal): Promise<CheckResult> {
+async function checkVoter(
+  transport: NodeTransport,
+  { pins }: AwaitEtcdInput,
+  signal: AbortSignal,
+): Promise<CheckResult> {
   const survivors = await Promise.all(
-    pins.survivors.map(async ({ node: name }) => ({ name, view: await queryMember(transport, name, signal) })),
+    pins.survivors.map(async ({ node: name }) => ({
+      name,
+      view: await queryMember(transport, name, signal),
+    })),
   );
   signal.throwIfAborted();
   return { ...voterAmong(survivors, pins), only: 'survivors' };
@@ -242,7 +254,10 @@ function unsettled({ masters }: ClusterConnection, operator: Reading<EtcdOperato
   return unsettledIn(operator.value, rolloutOf(operator.value, Object.keys(masters)));
 }
 
-function timeoutError({ goal, timeoutMs, soakMs, pins }: AwaitEtcdInput, { missing, machine }: CheckResult): Error {
+function timeoutError(
+  { goal, timeoutMs, soakMs, pins }: AwaitEtcdInput,
+  { missing, machine }: CheckResult,
+): Error {
   const what = `etcd on ${pins.target.node}: ${notReached[goal]} after ${timeoutMs / 1000} s`;
   return machine === undefined
     ? failure('NotYetHealthy', `${what}: ${describeUnmet({ missing }, soakMs)}`)

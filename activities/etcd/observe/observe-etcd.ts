@@ -7,12 +7,12 @@ import type {
 import type { Sighting } from '../../../domain/cluster/etcd/sighting.ts';
 import type { Remediator } from '../../../domain/cluster/platform-view.ts';
 import { known, type Reading, valueOf } from '../../../domain/cluster/reading.ts';
-import { type ApiSession, openApiSession, finalEndpoint, read } from '../../cluster/api-look.ts';
+import { type ApiSession, finalEndpoint, openApiSession, read } from '../../cluster/api-session.ts';
 import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import { createBudget } from '../../connections/api/budget.ts';
 import type { Kubernetes } from '../../connections/api/kubernetes.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
-import type { NodeTransport } from '../../connections/node/lane.ts';
+import type { NodeTransport } from '../../connections/node/transport.ts';
 import type { NodeObject } from '../../connections/objects/objects.ts';
 import type { EtcdPodObject, MachineObject } from '../../connections/objects/platform-objects.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
@@ -26,8 +26,8 @@ import {
 import type { UnreachableEndpoints } from '../contract.ts';
 import { factsInAllCerts, factsOfSecret } from '../parse/certificates.ts';
 import { parseEtcdPod, parseKubeletLease, parseMachine, parseNode } from '../parse/master.ts';
-import { observeMember, type MemberObservation, unknownMember } from './look-at-member.ts';
-import { readCopyDestination } from './read-copy-place.ts';
+import { type MemberObservation, observeMember, unknownMember } from './observe-member.ts';
+import { readCopyDestination } from './read-copy-destination.ts';
 
 /** Three masters need about thirty calls and half a megabyte. */
 const limits = { apiCalls: 120, bytes: 32 * 1024 * 1024 };
@@ -50,7 +50,9 @@ export async function observeEtcd(
   try {
     const [clusterObjects, masters, copies] = await Promise.all([
       readClusterObjects(reader),
-      observeMasters(cluster, reader, silent?.masters ?? {}, (name) => observeMember(transport, name, signal)),
+      observeMasters(cluster, reader, silent?.masters ?? {}, (name) =>
+        observeMember(transport, name, signal),
+      ),
       readCopyDestination(cluster),
     ]);
     signal.throwIfAborted();
@@ -206,7 +208,10 @@ function readAllCerts(reader: ApiSession) {
   return read(reader, `GET secrets/${allCertsSecret}`, (api) => platform.readEtcdSecret(api, allCertsSecret));
 }
 
-export async function readCertificates(reader: ApiSession, node: string): Promise<EtcdMaster['certificates']> {
+export async function readCertificates(
+  reader: ApiSession,
+  node: string,
+): Promise<EtcdMaster['certificates']> {
   const [secrets, allCerts] = await Promise.all([readOwnSecrets(reader, node), readAllCerts(reader)]);
   return certificatesOf(node, secrets, allCerts);
 }

@@ -1,7 +1,7 @@
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { valueOf } from '../../../domain/cluster/reading.ts';
-import type { DataHash } from '../../../domain/etcd-recovery/proof.ts';
-import type { NodeTransport } from '../../connections/node/lane.ts';
+import type { DataHash } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
+import type { NodeTransport } from '../../connections/node/transport.ts';
 import { failure, messageOf } from '../../failure.ts';
 import { parseHash } from '../parse/etcdctl.ts';
 

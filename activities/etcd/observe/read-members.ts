@@ -2,9 +2,9 @@ import { hostsOf } from '../../../domain/cluster/etcd/addresses.ts';
 import { memberId } from '../../../domain/cluster/etcd/member-id.ts';
 import type { EtcdMember } from '../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
-import type { MembersSeen } from '../../../domain/etcd-recovery/before-change.ts';
-import type { EtcdParameters } from '../../../domain/etcd-recovery/plan/pins.ts';
-import type { NodeTransport } from '../../connections/node/lane.ts';
+import type { MembersSeen } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
+import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import type { NodeTransport } from '../../connections/node/transport.ts';
 import { failure, failureTypeOf, messageOf } from '../../failure.ts';
 import { withoutLogLines } from '../parse/lossless.ts';
 

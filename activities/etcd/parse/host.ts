@@ -109,5 +109,7 @@ function parseLog(text: string): EtcdHost['log'] {
       return [name, count(number, name)];
     }),
   );
-  return Object.fromEntries(logSignatures.map((signature) => [signature, counts.get(signature) ?? 0])) as EtcdHost['log'];
+  return Object.fromEntries(
+    logSignatures.map((signature) => [signature, counts.get(signature) ?? 0]),
+  ) as EtcdHost['log'];
 }

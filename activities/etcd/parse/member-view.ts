@@ -4,8 +4,15 @@ import { known, type Reading, unknown, type Unknown } from '../../../domain/clus
 import { mapReading, parsedReading } from '../../cluster/readings.ts';
 import type { Values } from '../../connections/node/script-values.ts';
 import { redact } from '../../redact.ts';
-import { type EtcdctlResponse, parseResponses } from './answers.ts';
-import { parseAlarms, parseMembers, parseReachability, parseRead, parseStatus, type Self } from './etcdctl.ts';
+import {
+  parseAlarms,
+  parseMembers,
+  parseReachability,
+  parseRead,
+  parseStatus,
+  type Self,
+} from './etcdctl.ts';
+import { type EtcdctlResponse, parseResponses } from './responses.ts';
 
 /** Parses the member's responses from the output of `observe-etcd.sh`. Never throws. */
 export function parseView(values: Values, source: string): MemberView {
@@ -32,7 +39,9 @@ export function parseView(values: Values, source: string): MemberView {
     members: mapReading(members, (value) => value.members),
     read: readHealth(responses.get('read'), { source, none }),
     alarms: readResponse('alarms', parseAlarms),
-    reach: members.known ? reachabilityOf(responses.get('reach'), members.value.members, { source, none }) : members,
+    reach: members.known
+      ? reachabilityOf(responses.get('reach'), members.value.members, { source, none })
+      : members,
   };
 }
 
@@ -61,7 +70,8 @@ function readingOf<T>(
 ): Reading<T> {
   if (!response)
     return unknown(none === '' ? 'the query was not sent, or the response was truncated' : none, source);
-  if (response.code !== 0) return unknown(redact(response.error, 300) || `exit code ${response.code}`, source);
+  if (response.code !== 0)
+    return unknown(redact(response.error, 300) || `exit code ${response.code}`, source);
   return parsedReading(() => parse(response.stdout), source);
 }
 
@@ -75,7 +85,10 @@ function readHealth(response: EtcdctlResponse | undefined, from: ResponseOrigin)
     return readingOf(response, () => ({ healthy: false, detail: '' }), from);
   }
   if (response.code !== 0)
-    return known({ healthy: false, detail: redact(response.error, 200) || `exit code ${response.code}` }, source);
+    return known(
+      { healthy: false, detail: redact(response.error, 200) || `exit code ${response.code}` },
+      source,
+    );
   return mapReading(
     parsedReading(() => parseRead(response.stdout), source),
     () => ({ healthy: true, detail: 'responded' }),
@@ -100,7 +113,8 @@ function fromSameMember<T extends { self: { clusterId: string; memberId: string 
 ): Reading<T> {
   if (!list.known || !status.known) return list;
   const [statusSender, listSender] = [status.value.self, list.value.self];
-  if (statusSender.memberId === listSender.memberId && statusSender.clusterId === listSender.clusterId) return list;
+  if (statusSender.memberId === listSender.memberId && statusSender.clusterId === listSender.clusterId)
+    return list;
   return unknown(
     `the status came from ${statusSender.memberId}, but the member list from ${listSender.memberId}`,
     list.source,

@@ -1,7 +1,10 @@
 import { matchCsr } from '../../../domain/cluster/kubelet/csr.ts';
 import type { ClientCsr } from '../../../domain/cluster/observation.ts';
-import type { ApproveCsrInput, KubeletActivities } from '../../../domain/kubelet-auth-recovery/acts.ts';
-import { certificateFault } from '../../../domain/kubelet-auth-recovery/proof.ts';
+import type {
+  ApproveCsrInput,
+  KubeletActivities,
+} from '../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
+import { certificateFault } from '../../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
 import { conditionOf, parseCsr } from '../../cluster/parse-objects.ts';
 import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import { isConflict } from '../../connections/api/kubernetes-errors.ts';
@@ -12,7 +15,7 @@ import { putApproval } from '../../connections/objects/writes.ts';
 import { failure, isFailure } from '../../failure.ts';
 import { pause, reportWaiting } from '../../heartbeat.ts';
 import { observeNode } from '../observe-kubelet.ts';
-import { listParsedClientCsrs } from './read-requests.ts';
+import { listParsedClientCsrs } from './read-csrs.ts';
 
 const POLL_MS = 300;
 const NODE_TIMEOUT_MS = 15_000;
@@ -62,7 +65,10 @@ export async function approveKubeletCsr(
  * The CSR may have been approved manually while the step was blocked. The kubelet then creates no new CSR, so waiting
  * for one would never finish. If the node cannot be checked, continue: the CSR is in the API.
  */
-async function hasOwnCertificate({ transport, signal }: ClusterAccess, { node }: ApproveCsrInput): Promise<boolean> {
+async function hasOwnCertificate(
+  { transport, signal }: ClusterAccess,
+  { node }: ApproveCsrInput,
+): Promise<boolean> {
   try {
     const { kubelet } = await observeNode(transport, node, { signal, timeoutMs: NODE_TIMEOUT_MS });
     return certificateFault(kubelet.clientCertificate, node, kubelet.nodeTime) === undefined;

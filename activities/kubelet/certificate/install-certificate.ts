@@ -1,7 +1,10 @@
 import { manualCsrName } from '../../../domain/cluster/kubelet/names.ts';
-import type { KubeletActivities, ManualCsrInput } from '../../../domain/kubelet-auth-recovery/acts.ts';
-import type { FileWithHash } from '../../../domain/kubelet-auth-recovery/plan/pins.ts';
-import type { RunRef } from '../../../domain/run/acts.ts';
+import type { RunRef } from '../../../domain/run/activities.ts';
+import type {
+  KubeletActivities,
+  ManualCsrInput,
+} from '../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
+import type { FileWithHash } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import { readCsr } from '../../connections/objects/reads.ts';
 import { failure } from '../../failure.ts';

@@ -17,7 +17,9 @@ export function parseCredentials(
 ): Pick<KubeletEvidence, 'identity' | 'clientFiles' | 'adminKubeconfigs'> {
   return {
     identity: parseIdentity(values),
-    clientFiles: numbered(values, 'client', (field) => parseClientFile(field, requireValue(values, 'nodeTime'))),
+    clientFiles: numbered(values, 'client', (field) =>
+      parseClientFile(field, requireValue(values, 'nodeTime')),
+    ),
     adminKubeconfigs: numbered(values, 'admin', parseAdminKubeconfig),
   };
 }

@@ -9,13 +9,20 @@ import type {
   Snapshot,
 } from '../../../domain/cluster/observation.ts';
 import { readCertificate } from '../../cluster/parse-certificates.ts';
-import { count, hash, linesOf, requireValue, time, type Values } from '../../connections/node/script-values.ts';
+import {
+  count,
+  hash,
+  linesOf,
+  requireValue,
+  time,
+  type Values,
+} from '../../connections/node/script-values.ts';
 import { redact, verbatim } from '../../redact.ts';
 import { parseCredentials } from './credentials.ts';
+import { parseLeftovers } from './leftovers.ts';
 import { parseLog } from './log.ts';
 import { parseManifests } from './manifests.ts';
 import { parseMember } from './member.ts';
-import { parseLeftovers } from './traces.ts';
 
 export interface NodeHealth {
   etcd: Health;
@@ -67,7 +74,11 @@ export function parseNodeHealth(values: Values): NodeHealth {
   };
 }
 
-function parseSnapshot({ snapshot, snapshotTaken = '', nodeName = '' }: Values): Pick<NodeObservation, 'snapshot'> {
+function parseSnapshot({
+  snapshot,
+  snapshotTaken = '',
+  nodeName = '',
+}: Values): Pick<NodeObservation, 'snapshot'> {
   if (snapshot === undefined) return {};
   if (snapshot === '') return { snapshot: 'none' };
   if (!/^\d{1,12}$/.test(snapshotTaken)) return {};

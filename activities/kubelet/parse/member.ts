@@ -36,7 +36,8 @@ export function parseMember(values: Values): MemberView | undefined {
 /** Returns why the request failed, or undefined if it succeeded. */
 function requestError(values: Values, name: string): string | undefined {
   const [, status = '', exit = ''] = /^(\d{3}) exit (\d+)$/.exec(values[`member.${name}.code`] ?? '') ?? [];
-  if (exit === '0') return status === '200' ? undefined : errorMessageIn(values[`member.${name}.body`] ?? '', status);
+  if (exit === '0')
+    return status === '200' ? undefined : errorMessageIn(values[`member.${name}.body`] ?? '', status);
   if (exit === '') return 'this master has no etcd certificate to authenticate with';
   if (exit === '7') return 'connection refused';
   return exit === '28' ? 'no response within 4 s' : `curl: exit code ${exit}`;

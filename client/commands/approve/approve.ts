@@ -1,5 +1,5 @@
+import { addStatementOptions } from '../../approvals/options.ts';
 import { type Declare, examples } from '../../declare-command.ts';
-import { addStatementOptions } from '../../people/options.ts';
 import type { ApproveOptions } from './approve-plan.ts';
 
 export const declareApprove: Declare = (parent, withContext) => {

@@ -1,6 +1,6 @@
 import { type Declare, examples } from '../../declare-command.ts';
 import { buildOption, downloadOption } from '../lab/kubernetes-source.ts';
-import type { DemoOptions } from './story.ts';
+import type { DemoOptions } from './run-demo.ts';
 
 export const declareDemo: Declare = (parent, withContext) => {
   parent
@@ -24,7 +24,7 @@ export const declareDemo: Declare = (parent, withContext) => {
     )
     .action(
       withContext(async (context, options: DemoOptions) => {
-        const { demo } = await import('./story.ts');
+        const { demo } = await import('./run-demo.ts');
         return demo(context, options);
       }),
     );

@@ -2,13 +2,17 @@ import { faultNamed } from '../../../lab/faults/index.ts';
 import type { Lab } from '../../../lab/lab.ts';
 import type { Context } from '../../context.ts';
 import { progressOf } from '../lab/lab-work.ts';
+import type { DemoEnvironment } from './environment.ts';
 import type { Narrator } from './narrator.ts';
-import type { DemoEnvironment } from './stage.ts';
 
 export const FAULT = 'kubelet-anonymous';
 export const NODE = 'master-1';
 
-export async function breakKubelet(context: Context, narrator: Narrator, { lab }: DemoEnvironment): Promise<void> {
+export async function breakKubelet(
+  context: Context,
+  narrator: Narrator,
+  { lab }: DemoEnvironment,
+): Promise<void> {
   narrator.chapter(`The incident: the kubelet on ${NODE} loses its credentials`);
   narrator.say(
     `The demo deletes the kubelet client certificate on ${NODE} and replaces the bootstrap credential, which the kubelet needs ` +

@@ -2,12 +2,16 @@ import { dirname, join } from 'node:path';
 import type { Context } from '../../context.ts';
 import { commandFolder } from '../../installation.ts';
 import { sleep } from '../../terminal/interruptible.ts';
+import type { DemoEnvironment } from './environment.ts';
 import { FAULT } from './incident.ts';
 import type { Narrator } from './narrator.ts';
-import { STATE_FILE } from './simulated-stage.ts';
-import type { DemoEnvironment } from './stage.ts';
+import { STATE_FILE } from './simulated-environment.ts';
 
-export async function keepRunning(context: Context, narrator: Narrator, stage: DemoEnvironment): Promise<void> {
+export async function keepRunning(
+  context: Context,
+  narrator: Narrator,
+  stage: DemoEnvironment,
+): Promise<void> {
   const { cluster, inventory, temporal, lab } = stage;
   narrator.chapter('Running until you press Ctrl-C');
   narrator.say('To continue in another terminal:');

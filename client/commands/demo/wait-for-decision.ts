@@ -9,7 +9,10 @@ export async function waitForDecision(context: Context, gateway: Gateway, run: R
   const decided = new AbortController();
   const signal = AbortSignal.any([context.io.signal, decided.signal]);
   try {
-    return await Promise.race([keyPressed(context, signal), respondedElsewhere(context, gateway, run, signal)]);
+    return await Promise.race([
+      keyPressed(context, signal),
+      respondedElsewhere(context, gateway, run, signal),
+    ]);
   } finally {
     decided.abort();
   }

@@ -34,7 +34,10 @@ export const declareDiagnose: Declare = (parent, withContext) => {
         if (isPath(cluster)) {
           const { diagnoseMustGather, renderMustGather } = await import('./must-gather.ts');
           const diagnosis = await diagnoseMustGather(context, cluster);
-          await printResult(context, { data: diagnosis, text: () => renderMustGather(diagnosis, viewOf(context)) });
+          await printResult(context, {
+            data: diagnosis,
+            text: () => renderMustGather(diagnosis, viewOf(context)),
+          });
           return exitCodeOf(diagnosis);
         }
         const gateway = await connectFor(context, cluster);

@@ -1,10 +1,10 @@
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
 import { sentenceCase } from '../../../domain/text.ts';
 import { type Gap, gapsIn } from '../../../must-gather/gaps.ts';
-import { readMustGather } from '../../../must-gather/look.ts';
+import { readMustGather } from '../../../must-gather/read-must-gather.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { Context } from '../../context.ts';
-import { labeled } from '../../render/labelled.ts';
+import { labeled } from '../../render/labeled.ts';
 import { formatBytes } from '../../render/text.ts';
 import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';

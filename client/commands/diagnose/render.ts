@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
-import { chooseRunbook } from '../../../domain/choose-runbook.ts';
 import { isCause, isCausedBy, isFixedBy } from '../../../domain/diagnosis/causes.ts';
 import { type Finding, headlineOf } from '../../../domain/diagnosis/finding.ts';
-import { commandOf } from '../../../domain/pages/what-now.ts';
-import { runbookNamed, runbooks } from '../../../domain/runbooks.ts';
+import { commandOf } from '../../../domain/pages/next-steps.ts';
+import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
+import { runbookNamed, runbooks } from '../../../domain/runbooks/index.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
-import { pausedLine } from '../../render/brake.ts';
-import { labeled } from '../../render/labelled.ts';
+import { labeled } from '../../render/labeled.ts';
+import { pausedLine } from '../../render/pause.ts';
 import { oneLine, PAGE_WIDTH, type Style, wrap } from '../../render/text.ts';
 import { withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
@@ -127,7 +127,9 @@ function renderOthers(result: DisplayedResult, others: Finding[], style: Style):
   );
   return [...byCommand]
     .map(([command, findings]) =>
-      labeled('Also', `${joinAsSentence(headlinesOf(findings), '; ')}${runbooksFor(findings)}`, style, [command]),
+      labeled('Also', `${joinAsSentence(headlinesOf(findings), '; ')}${runbooksFor(findings)}`, style, [
+        command,
+      ]),
     )
     .join('\n');
 }
@@ -140,7 +142,10 @@ function runbooksFor(findings: Finding[]): string {
 }
 
 /** Adds `--node` only if there is more than one candidate. */
-function commandFor({ cluster: name, findings, mustGather }: DisplayedResult, { node, remedy }: Finding): string {
+function commandFor(
+  { cluster: name, findings, mustGather }: DisplayedResult,
+  { node, remedy }: Finding,
+): string {
   if ('page' in remedy) return '';
   // A must-gather does not record the cluster's inventory name.
   const cluster = mustGather ? '<cluster>' : name;

@@ -48,13 +48,17 @@ async function checkSchedule({ io }: Context, gateway: Gateway, cluster: string)
   try {
     return evaluateSchedule(await gateway.schedule.show(cluster), io.now());
   } catch (error) {
-    if (!(error instanceof CommandFailure) || error.code !== 'NoSchedule') return checkFromError('schedule', error);
+    if (!(error instanceof CommandFailure) || error.code !== 'NoSchedule')
+      return checkFromError('schedule', error);
     const remedy = `Run \`cpr schedule set ${cluster} --every 5m\` to detect faults and prepare plans automatically.`;
     return warning('schedule', 'No scheduled health check', remedy);
   }
 }
 
-function evaluateSchedule({ cluster, everyMs, paused, note, recent, said }: ScheduleView, now: number): Check {
+function evaluateSchedule(
+  { cluster, everyMs, paused, note, recent, said }: ScheduleView,
+  now: number,
+): Check {
   const name = 'schedule';
   const every = `Health check every ${formatDuration(everyMs)}`;
   if (paused) return warning(name, `${every}: paused (${note})`, `Run \`cpr schedule resume ${cluster}\`.`);

@@ -2,7 +2,7 @@ import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
-import { mapConcurrently } from '../status/partial-answer.ts';
+import { mapConcurrently } from '../status/partial-reader.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkInventory, checkServer } from './check-site.ts';
 import { type Group, renderSummary } from './render.ts';

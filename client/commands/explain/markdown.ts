@@ -96,7 +96,8 @@ function inline(text: string, link: Link): string {
   return text
     .replace(
       /\[([^\]]*)\]\(([^)]*)\)/g,
-      (_, linkText: string, target: string, at: number) => link(target, linkText, text.slice(0, at)) ?? linkText,
+      (_, linkText: string, target: string, at: number) =>
+        link(target, linkText, text.slice(0, at)) ?? linkText,
     )
     .split(/(`[^`]*`)/)
     .map((part, index) =>

@@ -1,9 +1,9 @@
-import type { GatheredObservation } from '../../../must-gather/gathered-look.ts';
+import type { GatheredObservation } from '../../../must-gather/gathered-observation.ts';
 import { type Declare, durationOption, examples } from '../../declare-command.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
 import { connectFor } from '../../inventory/require-known.ts';
-import { labeled } from '../../render/labelled.ts';
+import { labeled } from '../../render/labeled.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
 

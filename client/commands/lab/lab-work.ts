@@ -1,6 +1,6 @@
 import { messageOf } from '../../../lab/host/message.ts';
 import { type Progress, silentProgress, terminalProgress } from '../../../lab/host/progress.ts';
-import { unsupportedHostReason, thisMachine } from '../../../lab/host/requirements.ts';
+import { thisMachine, unsupportedHostReason } from '../../../lab/host/requirements.ts';
 import type { Context, Io } from '../../context.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import { cancelled } from '../../terminal/interruptible.ts';

@@ -1,4 +1,4 @@
-import type { NotifierKind } from '../../../domain/notices/notice.ts';
+import type { NotifierKind } from '../../../domain/notifications/notification.ts';
 import type { Delivery } from '../../../workflows/messages.ts';
 import type { KnownNotifier } from '../../context.ts';
 import type { Undelivered } from '../../gateway.ts';

@@ -1,4 +1,4 @@
-import { recoveries } from '../../../domain/runbooks.ts';
+import { recoveries } from '../../../domain/runbooks/index.ts';
 import type { Context } from '../../context.ts';
 import type { Gateway } from '../../gateway.ts';
 import { chooseRecovery, DIAGNOSIS_MINUTES } from '../../runs/choose-recovery.ts';

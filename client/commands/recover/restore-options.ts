@@ -1,5 +1,9 @@
 import type { Command } from 'commander';
-import { validateRestoreChoices, type RestoreChoices, restoreMethods } from '../../../domain/etcd-quorum-restore/choices.ts';
+import {
+  type RestoreChoices,
+  restoreMethods,
+  validateRestoreChoices,
+} from '../../../domain/run/restore-choices.ts';
 import { failure } from '../../failure.ts';
 
 export const restoreRunbook = 'EtcdQuorumRestore';

@@ -1,5 +1,5 @@
-import type { RestoreChoices } from '../../../domain/etcd-quorum-restore/choices.ts';
-import { recoveries, runbookNamed } from '../../../domain/runbooks.ts';
+import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
+import { recoveries, runbookNamed } from '../../../domain/runbooks/index.ts';
 import type { Context } from '../../context.ts';
 import type { ExitCode } from '../../exit-codes.ts';
 import { failure } from '../../failure.ts';
@@ -32,7 +32,8 @@ export async function startRecovery(
   const runbook = named ?? (await chooseRunbook(context, gateway, cluster, options));
   // The inventory lists only masters. The run itself checks whether a worker node exists.
   const errorSuffix = named ? '' : ', and no worker node with that name is known to need recovery';
-  if (!runbookNamed(runbook)?.includesWorkers) await requireKnown(context, cluster, options.node, errorSuffix);
+  if (!runbookNamed(runbook)?.includesWorkers)
+    await requireKnown(context, cluster, options.node, errorSuffix);
   if (options.supersede) await supersedeOpenRun(context, gateway, cluster, options);
   else if (restore) await requireNoneOpen(gateway, cluster);
   return startRun(context, runbook, cluster, { ...options, ...(restore && { restore }) });

@@ -1,8 +1,8 @@
 import type { AbortRequest, RunState } from '../../../domain/run/run.ts';
+import { buildStatement, SHORT_EXPIRY_MS } from '../../approvals/statement.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
-import { SHORT_EXPIRY_MS, buildStatement } from '../../people/statement.ts';
 import { sleep } from '../../terminal/interruptible.ts';
 import { printNote } from '../../terminal/output.ts';
 

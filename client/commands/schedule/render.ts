@@ -1,8 +1,6 @@
 import type { ScheduleView } from '../../gateway.ts';
-import { oneLine, type Style } from '../../render/text.ts';
-import { wrap } from '../../render/text.ts';
-import { formatDuration, formatRelative, formatTime } from '../../render/time.ts';
-import { withLocalTimes } from '../../render/time.ts';
+import { oneLine, type Style, wrap } from '../../render/text.ts';
+import { formatDuration, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 
 export function renderSchedule(schedule: ScheduleView, now: number, style: Style): string {
   const { cluster, everyMs, paused, note, recent, next, said } = schedule;

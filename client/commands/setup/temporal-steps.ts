@@ -1,5 +1,5 @@
-import { followUpWorkflowId } from '../../../domain/kubelet-auth-recovery/debt.ts';
-import { watchdogId } from '../../../domain/lease/lease.ts';
+import { watchdogId } from '../../../domain/overrides/override.ts';
+import { followUpWorkflowId } from '../../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
 import type { Step } from '../../../setup/step.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';

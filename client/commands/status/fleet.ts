@@ -1,9 +1,9 @@
-import type { PauseReading } from '../../../domain/people/brake.ts';
+import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { ClusterChecks, Gateway, RunSummary } from '../../gateway.ts';
 import { stateOf } from '../../runs/find-run.ts';
-import { createPartialReader, type PartialReader, mapConcurrently } from './partial-answer.ts';
+import { createPartialReader, mapConcurrently, type PartialReader } from './partial-reader.ts';
 
 /** The status of one cluster, as recorded in Temporal. */
 export interface ClusterStatus {

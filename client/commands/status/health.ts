@@ -1,7 +1,7 @@
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { type Severity, severityOf } from '../../../domain/diagnosis/since.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
-import { outcomeLabel } from '../../runs/run-exit-code.ts';
+import { outcomeLabel } from '../../runs/run-outcome.ts';
 import type { ClusterStatus } from './fleet.ts';
 
 /** A cluster's health according to its latest health check. */

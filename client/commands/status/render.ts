@@ -1,11 +1,11 @@
-import type { PauseReading } from '../../../domain/people/brake.ts';
+import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { currentActivity } from '../../render/new-events.ts';
 import { PAGE_WIDTH, plural, type Style, WIDE, wrapKeepingCode } from '../../render/text.ts';
 import { formatDuration, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
-import { outcomeLabel } from '../../runs/run-exit-code.ts';
+import { outcomeLabel } from '../../runs/run-outcome.ts';
 import { needsPerson, type StatusRow, worstFirst } from './health.ts';
 
 const NO_CLUSTERS = 'No clusters found: no open recoveries, scheduled checks or inventory entries.';

@@ -4,7 +4,7 @@ import { connectFor } from '../../inventory/require-known.ts';
 import { renderEnd } from '../../render/run-end.ts';
 import { renderRun } from '../../render/run.ts';
 import { requireRun, stateOf } from '../../runs/find-run.ts';
-import { runExitCode } from '../../runs/run-exit-code.ts';
+import { runExitCode } from '../../runs/run-outcome.ts';
 import { viewOf } from '../../runs/run-view.ts';
 import { watchRun } from '../../runs/watch-run.ts';
 import { isText, printItem, printResult } from '../../terminal/output.ts';

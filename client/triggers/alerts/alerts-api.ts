@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { shortListOf } from '../../../domain/text.ts';
 import type { Gateway } from '../../gateway.ts';
-import type { ApiResponse, Api, ApiRequest, ApiDependencies, Problem } from '../api.ts';
-import { firstValidationError, defaultErrorResponse } from '../refuse.ts';
-import { matchAlerts } from './belonging.ts';
+import type { Api, ApiDependencies, ApiRequest, ApiResponse, Problem } from '../api.ts';
+import { defaultErrorResponse, firstValidationError } from '../refuse.ts';
+import { matchAlerts } from './match-alerts.ts';
 
 /** The fields used from an Alertmanager webhook payload, version 4. Other fields are allowed. */
 const notification = z.object({
@@ -31,7 +31,10 @@ function refuse(problem: Problem, sentence: string): ApiResponse {
   return retryable.includes(problem) ? { ...refused, status: 503 } : refused;
 }
 
-async function receive({ method, body, caller }: ApiRequest, { clusters, connect }: ApiDependencies): Promise<ApiResponse> {
+async function receive(
+  { method, body, caller }: ApiRequest,
+  { clusters, connect }: ApiDependencies,
+): Promise<ApiResponse> {
   if (method !== 'POST')
     return { ...refuse('WrongMethod', 'Alerts must be sent with POST.'), headers: { allow: 'POST' } };
   const read = notification.safeParse(body);

@@ -1,11 +1,11 @@
-import { etcdRecovery } from '../../../domain/etcd-recovery/runbook.ts';
+import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
 import type { Gateway, StartedRun } from '../../gateway.ts';
 import { wrap } from '../../render/text.ts';
-import type { ApiResponse, Api, ApiRequest, ApiDependencies } from '../api.ts';
+import type { Api, ApiDependencies, ApiRequest, ApiResponse } from '../api.ts';
 import { errorResponse, refuse } from './errors.ts';
 import { refuseTask } from './maintenance-task.ts';
 import { openRecovery, operationOf } from './operation.ts';
-import { isAdminPath, type AdminRoute, parseRoute, regionOf, subscriptionOf } from './paths.ts';
+import { type AdminRoute, isAdminPath, parseRoute, regionOf, subscriptionOf } from './paths.ts';
 import { type Azure, operationUrl, resourceResponse } from './resource.ts';
 
 /** The admin API that Azure Red Hat OpenShift operators use to request an etcd recovery (docs/admin-api.md). */
@@ -48,7 +48,11 @@ async function patch(cluster: AzureCluster, call: ApiRequest, gateway: Gateway):
   return resourceResponse(cluster.azure, call, { provisioningState: 'AdminUpdating', recovery }, run.runId);
 }
 
-async function showCluster({ name, azure }: AzureCluster, call: ApiRequest, gateway: Gateway): Promise<ApiResponse> {
+async function showCluster(
+  { name, azure }: AzureCluster,
+  call: ApiRequest,
+  gateway: Gateway,
+): Promise<ApiResponse> {
   const run = await gateway.newestRun(name);
   if (run?.runbook !== etcdRecovery.name) {
     if (run?.status !== 'RUNNING') return resourceResponse(azure, call, { provisioningState: 'Succeeded' });
@@ -65,7 +69,11 @@ async function showCluster({ name, azure }: AzureCluster, call: ApiRequest, gate
 }
 
 /** In the original API this endpoint does the work and returns its log, so the response is meant for people. */
-async function recover(cluster: AzureCluster, call: ApiRequest, { connect }: ApiDependencies): Promise<ApiResponse> {
+async function recover(
+  cluster: AzureCluster,
+  call: ApiRequest,
+  { connect }: ApiDependencies,
+): Promise<ApiResponse> {
   // The original API documents PATCH but implements POST.
   if (call.method !== 'POST' && call.method !== 'PATCH') return wrongMethod(call, 'POST, PATCH');
   const gateway = await connect();

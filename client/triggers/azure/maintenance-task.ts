@@ -1,4 +1,4 @@
-import { fieldsOf } from '../../../domain/people/input.ts';
+import { fieldsOf } from '../../../domain/approvals/input.ts';
 import type { ApiResponse } from '../api.ts';
 import { errorResponse } from './errors.ts';
 

@@ -1,6 +1,6 @@
-import { etcdRecovery } from '../../../domain/etcd-recovery/runbook.ts';
+import { etcdRecovery } from '../../../domain/runbooks/etcd-recovery/runbook.ts';
 import type { ClusterConfig } from '../../../worker/config/inventory.ts';
-import type { ApiResponse, ApiRequest } from '../api.ts';
+import type { ApiRequest, ApiResponse } from '../api.ts';
 import type { Recovery } from './operation.ts';
 import { operationPath, resourceType } from './paths.ts';
 
@@ -15,7 +15,12 @@ interface Properties {
 }
 
 /** `operation` is the ID of the `EtcdRecovery` run that the properties describe. */
-export function resourceResponse(azure: Azure, call: ApiRequest, properties: Properties, operation?: string): ApiResponse {
+export function resourceResponse(
+  azure: Azure,
+  call: ApiRequest,
+  properties: Properties,
+  operation?: string,
+): ApiResponse {
   const { resourceId: id, location } = azure;
   const document = { id, name: id.split('/').at(-1), type: resourceType, location };
   if (operation === undefined) return { status: 200, body: { ...document, properties } };

@@ -1,6 +1,11 @@
 import { z } from 'zod';
 import { version } from '../../installation.ts';
-import { recoveryListSchema, recoveryResponseSchema, recoveryRequestSchema, errorResponseSchema } from './forms.ts';
+import {
+  errorResponseSchema,
+  recoveryListSchema,
+  recoveryRequestSchema,
+  recoveryResponseSchema,
+} from './schemas.ts';
 
 /** Describes the recoveries API in OpenAPI 3.1, which uses JSON Schema. */
 export function describeApi(server: string): object {

@@ -1,12 +1,12 @@
 import { failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
 import { followReset } from '../after-reset.ts';
-import type { ApiResponse, Api, ApiRequest, ApiDependencies } from '../api.ts';
-import { firstValidationError, defaultErrorResponse } from '../refuse.ts';
-import { recoveryRequestSchema } from './forms.ts';
+import type { Api, ApiDependencies, ApiRequest, ApiResponse } from '../api.ts';
+import { defaultErrorResponse, firstValidationError } from '../refuse.ts';
+import { describeRecovery, summarizeRecovery } from './describe-recovery.ts';
 import { describeApi } from './openapi.ts';
+import { recoveryRequestSchema } from './schemas.ts';
 import { startRequestedRecovery } from './start-recovery.ts';
-import { summarizeRecovery, describeRecovery } from './tell-recovery.ts';
 
 /** The general-purpose recoveries API. See docs/triggers.md. */
 export const recoveriesApi: Api = {
@@ -28,7 +28,9 @@ async function answer(call: ApiRequest, dependencies: ApiDependencies): Promise<
   if (!Object.hasOwn(dependencies.clusters, cluster))
     return defaultErrorResponse('NotFound', `Cluster ${cluster} is not in this server's inventory.`);
   if (id !== undefined)
-    return routeByMethod(call, { GET: async () => getRecovery(call, await dependencies.connect(), cluster, id) });
+    return routeByMethod(call, {
+      GET: async () => getRecovery(call, await dependencies.connect(), cluster, id),
+    });
   return routeByMethod(call, {
     GET: async () => listRecoveries(call, await dependencies.connect(), cluster),
     POST: () => start(call, dependencies, cluster),
@@ -42,7 +44,10 @@ async function routeByMethod(
   const work = Object.hasOwn(methods, method) ? methods[method] : undefined;
   if (work) return work();
   const allow = Object.keys(methods).join(', ');
-  return { ...defaultErrorResponse('WrongMethod', `${path} accepts ${allow}, not ${method}.`), headers: { allow } };
+  return {
+    ...defaultErrorResponse('WrongMethod', `${path} accepts ${allow}, not ${method}.`),
+    headers: { allow },
+  };
 }
 
 async function listRecoveries({ base }: ApiRequest, gateway: Gateway, cluster: string): Promise<ApiResponse> {
@@ -50,7 +55,12 @@ async function listRecoveries({ base }: ApiRequest, gateway: Gateway, cluster: s
   return { status: 200, body: { recoveries: runs.map((run) => summarizeRecovery(gateway, run, base)) } };
 }
 
-async function getRecovery({ base }: ApiRequest, gateway: Gateway, cluster: string, id: string): Promise<ApiResponse> {
+async function getRecovery(
+  { base }: ApiRequest,
+  gateway: Gateway,
+  cluster: string,
+  id: string,
+): Promise<ApiResponse> {
   const run = await gateway.runWithId(cluster, id);
   if (!run)
     return defaultErrorResponse(
@@ -62,7 +72,8 @@ async function getRecovery({ base }: ApiRequest, gateway: Gateway, cluster: stri
 
 async function start(call: ApiRequest, dependencies: ApiDependencies, cluster: string): Promise<ApiResponse> {
   const parsed = recoveryRequestSchema.safeParse(call.body ?? {});
-  if (!parsed.success) return defaultErrorResponse('BadRequest', `Invalid request body: ${firstValidationError(parsed.error)}.`);
+  if (!parsed.success)
+    return defaultErrorResponse('BadRequest', `Invalid request body: ${firstValidationError(parsed.error)}.`);
   requireMaster(dependencies, cluster, parsed.data.node);
   const gateway = await dependencies.connect();
   const { started, ...run } = await startRequestedRecovery(gateway, cluster, call.caller, parsed.data);

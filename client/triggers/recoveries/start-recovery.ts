@@ -1,9 +1,9 @@
 import type { z } from 'zod';
 import type { RecoveryRequest } from '../../../domain/run/run.ts';
-import { recoveries } from '../../../domain/runbooks.ts';
+import { recoveries } from '../../../domain/runbooks/index.ts';
 import type { Gateway, StartedRun } from '../../gateway.ts';
 import { chooseRecovery } from '../../runs/choose-recovery.ts';
-import type { recoveryRequestSchema } from './forms.ts';
+import type { recoveryRequestSchema } from './schemas.ts';
 
 /** The client waits for the diagnosis, and most clients time out after 30 seconds. */
 const DIAGNOSIS_TIMEOUT_MS = 20_000;

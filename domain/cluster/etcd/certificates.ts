@@ -35,7 +35,11 @@ interface CheckOptions {
   at: string;
 }
 
-function faultOf(name: string, found: CertificateFacts[], options: CheckOptions): CertificateFault | undefined {
+function faultOf(
+  name: string,
+  found: CertificateFacts[],
+  options: CheckOptions,
+): CertificateFault | undefined {
   const { where, addresses, at } = options;
   const certificate = found.find((one) => one.name === name) ?? { name, state: 'missing' as const };
   const place = where === 'secret' ? `secret ${name}` : `${name} in ${allCertsSecret}`;

@@ -1,6 +1,5 @@
 import { type Evidence, factOf, type Reading, valueOf } from '../reading.ts';
-import type { MemberState } from './assessment/standing.ts';
-import { memberStateText } from './assessment/standing.ts';
+import { type MemberState, memberStateText } from './assessment/member-state.ts';
 import type { EtcdMaster, EtcdObservation } from './observation.ts';
 
 /** The state of each master's member, one line each. */

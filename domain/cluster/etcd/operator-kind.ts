@@ -90,7 +90,10 @@ function activeGuards({ conditions }: EtcdOperator) {
  * Whether the quorum guard is active, with the operator's message. Any known condition counts, because it varies by
  * release. `unknown`: the operator does not report the state, so the guard must not be disabled.
  */
-export function quorumGuardOf(operator: EtcdOperator): { gate: 'open' | 'shut' | 'unknown'; because: string } {
+export function quorumGuardOf(operator: EtcdOperator): {
+  gate: 'open' | 'shut' | 'unknown';
+  because: string;
+} {
   const [active] = activeGuards(operator);
   if (active) return { gate: 'shut', because: describeCondition(active.condition) };
   const found = guardConditions.map(({ type }) => ({

@@ -1,4 +1,4 @@
-import type { OverrideReading } from '../../lease/rules.ts';
+import type { OverrideReading } from '../../overrides/rules.ts';
 
 /** The etcd operator and other components that change masters. */
 

@@ -13,12 +13,18 @@ export function canQuarantineBeside(host: EtcdHost | undefined): boolean {
   return host?.data.ownMount === false;
 }
 
-export function quarantineDirectory({ runId, quarantineBeside = [] }: QuarantineParameters, node: string): string {
+export function quarantineDirectory(
+  { runId, quarantineBeside = [] }: QuarantineParameters,
+  node: string,
+): string {
   return `/var/lib/etcd${quarantineBeside.includes(node) ? '-' : '/'}quarantine-${runId}`;
 }
 
 /** Groups the nodes by quarantine directory. */
-export function quarantinesOn(pins: QuarantineParameters, nodes: string[]): [directory: string, nodes: string][] {
+export function quarantinesOn(
+  pins: QuarantineParameters,
+  nodes: string[],
+): [directory: string, nodes: string][] {
   const directories = new Set(nodes.map((node) => quarantineDirectory(pins, node)));
   return [...directories].map((path) => [
     path,

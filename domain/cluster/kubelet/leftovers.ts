@@ -1,4 +1,4 @@
-import type { BootstrapFile, RetainedEtcdData, KubeletEvidence, RunOnNode } from '../observation.ts';
+import type { BootstrapFile, KubeletEvidence, RetainedEtcdData, RunOnNode } from '../observation.ts';
 import { backupDirectory, bootstrapRequester } from './names.ts';
 
 /** What terminated runs left on a node. A run directory with a recorded outcome is a backup, not a leftover. */

@@ -1,7 +1,7 @@
-import type { Remediator, PlannedRemediator } from '../../cluster/platform-view.ts';
-import { pointer, valueAt, versionOf } from '../../lease/note.ts';
-import type { JsonPatch } from '../../lease/rules.ts';
-import { remediatedBy } from './begun.ts';
+import type { PlannedRemediator, Remediator } from '../../cluster/platform-view.ts';
+import { pointer, valueAt, versionOf } from '../../overrides/annotation.ts';
+import type { JsonPatch } from '../../overrides/rules.ts';
+import { remediatedBy } from './in-progress.ts';
 
 /** How each kind of remediator is paused. All decisions are based on the object as it was read. */
 
@@ -117,7 +117,8 @@ export function decideResume(kind: Kind, object: unknown, runId: string): PauseD
     const at = list.indexOf(ownEntry);
     if (at < 0) return { is: 'so' };
     // An empty list would have the same effect, but the run must leave nothing behind in the object.
-    if (list.length === 1) return { is: 'open', patch: [testResourceVersion(object), ...removalPatch(requests, list)] };
+    if (list.length === 1)
+      return { is: 'open', patch: [testResourceVersion(object), ...removalPatch(requests, list)] };
     const path = `${pointer(requests)}/${at}`;
     return {
       is: 'open',

@@ -1,8 +1,8 @@
 import type { PlannedRemediator } from '../../cluster/platform-view.ts';
 import type { RunParameters } from '../plan.ts';
 import type { Step, StepText } from '../step.ts';
-import type { RemediatorActivities } from './acts.ts';
-import { remediatorName, describePauseState } from './pausing.ts';
+import type { RemediatorActivities } from './activities.ts';
+import { describePauseState, remediatorName } from './pausing.ts';
 
 interface PausingPlanInput {
   pins: RunParameters & { remediators?: PlannedRemediator[] };

@@ -87,7 +87,8 @@ export async function untilReady<T>(
     try {
       return await call();
     } catch (error) {
-      const shouldRetry = error instanceof ApiError && error.status === TOO_MANY_REQUESTS && attempt < attempts;
+      const shouldRetry =
+        error instanceof ApiError && error.status === TOO_MANY_REQUESTS && attempt < attempts;
       if (!shouldRetry) throw error;
     }
     await sleep(everyMs);

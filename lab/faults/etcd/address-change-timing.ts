@@ -5,7 +5,7 @@ import { showWaiting } from '../../host/wait.ts';
 import { addressOf } from '../../settings.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import { on } from '../shared/node-health.ts';
-import { startRollout } from '../shared/roll-out.ts';
+import { startRollout } from '../shared/rollout.ts';
 import { changeAddress, etcdAddressChange } from './address-change.ts';
 
 /** Too short for the operator to detect: its member cache still has three healthy members when the node returns. */

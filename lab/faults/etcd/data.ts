@@ -4,7 +4,7 @@ import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import { isEtcdHealthy } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
-import { restoreManifest, removeManifest } from '../shared/manifest.ts';
+import { removeManifest, restoreManifest } from '../shared/manifest.ts';
 import { on, untilHealthy } from '../shared/node-health.ts';
 
 /** Shell command for a node whose etcd is stopped. */

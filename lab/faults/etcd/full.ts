@@ -105,7 +105,11 @@ async function restartEtcd(lab: Lab, node: string, signal: AbortSignal | undefin
 }
 
 /** Writes until etcd rejects a write. */
-async function fillUp({ api }: Lab, fill: QuotaFault['fill'], signal: AbortSignal | undefined): Promise<void> {
+async function fillUp(
+  { api }: Lab,
+  fill: QuotaFault['fill'],
+  signal: AbortSignal | undefined,
+): Promise<void> {
   try {
     const write = await fill(api);
     for (let number = 0; number < MAX_WRITES; number++) {

@@ -1,7 +1,7 @@
 import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
 import { untilEtcdHealthy } from '../shared/etcd-members.ts';
-import { type ManifestFault, restoreManifest, removeManifest } from '../shared/manifest.ts';
+import { type ManifestFault, removeManifest, restoreManifest } from '../shared/manifest.ts';
 import { untilHealthy } from '../shared/node-health.ts';
 
 const MANIFEST: ManifestFault = { fault: 'etcd-member-stopped', file: 'etcd-pod.yaml', container: 'etcd' };

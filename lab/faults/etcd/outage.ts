@@ -2,9 +2,15 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
+import {
+  backUpData,
+  deleteDataBackup,
+  hasDataBackup,
+  restoreData,
+  stillDamaged,
+} from '../shared/data-backup.ts';
 import { isEtcdHealthy, untilEtcdHealthy } from '../shared/etcd-members.ts';
-import { deleteDataBackup, hasDataBackup, backUpData, restoreData, stillDamaged } from '../shared/kept-data.ts';
-import { type ManifestFault, restoreManifest, removeManifest } from '../shared/manifest.ts';
+import { type ManifestFault, removeManifest, restoreManifest } from '../shared/manifest.ts';
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 import { OVERWRITE_DATABASE } from './data.ts';
 

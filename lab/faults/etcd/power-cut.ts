@@ -1,8 +1,8 @@
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import type { Fault } from '../fault.ts';
+import { backUpData, deleteDataBackup, eraseData, restoreData, stillDamaged } from '../shared/data-backup.ts';
 import { untilEtcdHealthy } from '../shared/etcd-members.ts';
-import { eraseData, deleteDataBackup, backUpData, restoreData, stillDamaged } from '../shared/kept-data.ts';
 import { powerOff, powerOn } from '../shared/power.ts';
 
 export const powerCutOneDisk = powerCut((_, node) => [node], {

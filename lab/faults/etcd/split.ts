@@ -4,7 +4,7 @@ import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { isEtcdHealthy, parseMembers, peerUrlOf, untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { rejoin } from '../shared/etcd-rejoin.ts';
-import { type ManifestFault, restoreManifest, removeManifest } from '../shared/manifest.ts';
+import { type ManifestFault, removeManifest, restoreManifest } from '../shared/manifest.ts';
 import { crictl, on, untilHealthy } from '../shared/node-health.ts';
 
 const MANIFEST: ManifestFault = { fault: 'etcd-split', file: 'etcd-pod.yaml', container: 'etcd' };

@@ -3,7 +3,12 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
-import { restoreCredential, pemPath, removeCertificates, saveCredential } from '../shared/kubelet-credential.ts';
+import {
+  pemPath,
+  removeCertificates,
+  restoreCredential,
+  saveCredential,
+} from '../shared/kubelet-credential.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
 import { readText, writeSecret } from '../shared/node-files.ts';
 import { leaseOf, on } from '../shared/node-health.ts';

@@ -11,10 +11,10 @@ import { showWaiting } from '../../host/wait.ts';
 import type { Fault, FaultOptions } from '../fault.ts';
 import {
   CURRENT_PEM,
-  restoreCredential,
   pemPath,
   putCertificate,
   removeCertificates,
+  restoreCredential,
   saveCredential,
 } from '../shared/kubelet-credential.ts';
 import { startKubelet, stopKubelet } from '../shared/kubelet-unit.ts';
@@ -178,7 +178,10 @@ async function issueForNode(lab: Lab, node: string, dates: Partial<Request> = {}
 /** Backdates the certificate, because the nodes share the host's clock. */
 function expired(lab: Lab, node: string): Promise<KeyPair> {
   const now = Date.now();
-  return issueForNode(lab, node, { notBefore: new Date(now - 31 * DAY_MS), notAfter: new Date(now - DAY_MS) });
+  return issueForNode(lab, node, {
+    notBefore: new Date(now - 31 * DAY_MS),
+    notAfter: new Date(now - DAY_MS),
+  });
 }
 
 function otherThan(lab: Lab, node: string): string {

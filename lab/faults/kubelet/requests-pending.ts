@@ -5,7 +5,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
-import { restoreCredential, removeCertificates, saveCredential } from '../shared/kubelet-credential.ts';
+import { removeCertificates, restoreCredential, saveCredential } from '../shared/kubelet-credential.ts';
 import { restartKubelet } from '../shared/kubelet-unit.ts';
 
 const REQUESTS = 2;

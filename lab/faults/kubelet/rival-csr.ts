@@ -123,7 +123,11 @@ interface CsrSubmission {
 
 async function submitCsr(lab: Lab, { fault, brokenOn, subject, as }: CsrSubmission): Promise<SubmittedCsr> {
   const requester = openApi(lab.settings, lab.pki.read('kube-apiserver-server-ca.crt'), as);
-  const { metadata } = await requester.send<{ metadata: SubmittedCsr }>('POST', CSRS, await clientRequest(subject));
+  const { metadata } = await requester.send<{ metadata: SubmittedCsr }>(
+    'POST',
+    CSRS,
+    await clientRequest(subject),
+  );
   const dir = savedDir(lab, fault, brokenOn);
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   writeFileSync(join(dir, metadata.name), '');

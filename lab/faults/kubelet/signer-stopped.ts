@@ -3,7 +3,7 @@ import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
 import { showWaiting, waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
-import { type ManifestFault, restoreManifest, removeManifest } from '../shared/manifest.ts';
+import { type ManifestFault, removeManifest, restoreManifest } from '../shared/manifest.ts';
 import { leaseOf } from '../shared/node-health.ts';
 
 const MANIFEST: ManifestFault = {

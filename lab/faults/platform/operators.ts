@@ -8,7 +8,7 @@ import { changeDelays, resetDelays } from '../../platform/delays.ts';
 import { CLUSTER_OPERATORS } from '../../platform/objects/cluster.ts';
 import type { Fault } from '../fault.ts';
 import { platformState } from '../shared/platform-state.ts';
-import { startRollout } from '../shared/roll-out.ts';
+import { startRollout } from '../shared/rollout.ts';
 
 const AUTHENTICATION = `${CLUSTER_OPERATORS}/authentication`;
 const SLOW = 'disk metrics exceeded';

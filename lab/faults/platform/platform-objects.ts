@@ -83,7 +83,12 @@ async function upgrade(lab: Lab): Promise<void> {
   const now = new Date();
   const { desired } = clusterVersionStatus(next, now);
   const { history, conditions, ...rest } = clusterVersionStatus(release, now);
-  const partialUpdate = { ...(desired as object), state: 'Partial', startedTime: seconds(now), completionTime: null };
+  const partialUpdate = {
+    ...(desired as object),
+    state: 'Partial',
+    startedTime: seconds(now),
+    completionTime: null,
+  };
   const progressing: ReportedCondition = {
     type: 'Progressing',
     status: 'True',

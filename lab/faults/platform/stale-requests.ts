@@ -90,7 +90,10 @@ async function submitCsrs(api: Api, node: string): Promise<void> {
   for (let made = 0; made < CSRS_PER_NODE; made++) await api.send('POST', CSRS, request);
 }
 
-async function runConcurrently(work: readonly (() => Promise<void>)[], signal: AbortSignal | undefined): Promise<void> {
+async function runConcurrently(
+  work: readonly (() => Promise<void>)[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
   const left = [...work];
   const one = async () => {
     for (let next = left.shift(); next; next = left.shift()) {

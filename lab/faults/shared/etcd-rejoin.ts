@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../../handle.ts';
 import { membersWithout, peerUrlOf, survivorOf, untilEtcdHealthy } from './etcd-members.ts';
-import { type ManifestFault, restoreManifest, removeManifest } from './manifest.ts';
+import { type ManifestFault, removeManifest, restoreManifest } from './manifest.ts';
 import { on } from './node-health.ts';
 
 const DATA = '/var/lib/etcd';

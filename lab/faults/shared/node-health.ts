@@ -59,7 +59,11 @@ async function until(
   await showWaiting(progress, `${node}: healthy`, probe, options);
 }
 
-async function isHealthy(lab: Lab, node: string, { since, isPodHealthy }: HealthCriteria): Promise<true | string> {
+async function isHealthy(
+  lab: Lab,
+  node: string,
+  { since, isPodHealthy }: HealthCriteria,
+): Promise<true | string> {
   const lease = await leaseOf(lab, 'kube-node-lease', node);
   if (!lease.renewTime || new Date(lease.renewTime) < since) return 'the lease has not been renewed';
   const ready = await notReady(lab.api, [node]);

@@ -63,7 +63,8 @@ async function fetchAll(url: string, part: string, options: DownloadOptions): Pr
       if (isDiskFull(error)) await rm(part, { force: true });
       if (error instanceof PermanentFailure || isDiskFull(error)) throw error;
       stalledAttempts = (await sizeOf(part)) > before ? 0 : stalledAttempts + 1;
-      if (stalledAttempts === MAX_STALLED_ATTEMPTS) throw new Error(networkErrorMessage(url, error), { cause: error });
+      if (stalledAttempts === MAX_STALLED_ATTEMPTS)
+        throw new Error(networkErrorMessage(url, error), { cause: error });
     }
   }
 }
@@ -121,7 +122,9 @@ function get(
   const headers = from > 0 ? { range: `bytes=${from}-` } : {};
   return new Promise((resolve, reject) => {
     const outgoing = send(url, { agent, headers, signal, timeout: IDLE_TIMEOUT_MS }, resolve);
-    outgoing.on('timeout', () => outgoing.destroy(new Error(`no data received for ${IDLE_TIMEOUT_MS / 1000} s`)));
+    outgoing.on('timeout', () =>
+      outgoing.destroy(new Error(`no data received for ${IDLE_TIMEOUT_MS / 1000} s`)),
+    );
     outgoing.on('error', reject);
   });
 }

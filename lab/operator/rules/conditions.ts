@@ -43,7 +43,11 @@ export function seconds(time: Date): string {
  * Returns the list with the reported condition merged in. Only a status change updates the transition time, so a
  * condition that has been False for hours may have a new message.
  */
-export function withCondition(list: readonly Condition[], reported: ReportedCondition, now: string): Condition[] {
+export function withCondition(
+  list: readonly Condition[],
+  reported: ReportedCondition,
+  now: string,
+): Condition[] {
   const before = list.find(({ type }) => type === reported.type);
   const lastTransitionTime = before?.status === reported.status ? before.lastTransitionTime : now;
   const after = { ...reported, lastTransitionTime };
@@ -139,7 +143,10 @@ export interface PendingInstaller {
 const PENDING_MS = 5 * 60_000;
 
 /** Depends on `status.startTime`, which only a kubelet writes, so it never becomes True while the kubelet is down. */
-export function pendingInstallerCondition(pending: readonly PendingInstaller[], now: Date): ReportedCondition {
+export function pendingInstallerCondition(
+  pending: readonly PendingInstaller[],
+  now: Date,
+): ReportedCondition {
   const type = 'InstallerPodPendingDegraded';
   const late = pending.filter(
     ({ startedAt }) => startedAt !== undefined && now.getTime() - Date.parse(startedAt) > PENDING_MS,

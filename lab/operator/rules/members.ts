@@ -83,6 +83,11 @@ export function endpointsOf(
   return Object.fromEntries(masters.map(({ name, address }) => [name, address]));
 }
 
-function verdict(type: string, status: ReportedCondition['status'], reason: string, message: string): ReportedCondition {
+function verdict(
+  type: string,
+  status: ReportedCondition['status'],
+  reason: string,
+  message: string,
+): ReportedCondition {
   return { type, status, reason, message };
 }

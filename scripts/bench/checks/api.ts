@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { servingCertificate } from '../../../test/activities/support/certificates.ts';
-import { objectAt } from './false-cluster.ts';
+import { objectAt } from './fake-cluster.ts';
 
 /** One API call of an observation, to be replayed without the worker. */
 export interface Call {

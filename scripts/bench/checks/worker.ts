@@ -1,4 +1,4 @@
-import { createSshTransport } from '../../../activities/connections/node/node-lane.ts';
+import { createSshTransport } from '../../../activities/connections/node/ssh-transport.ts';
 import { createClusterActivities } from '../../../activities/index.ts';
 import { createActivities } from '../../../worker/activities.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { checkClusterAccess } from '../../../activities/access/reach.ts';
+import { checkClusterAccess } from '../../../activities/access/check-cluster-access.ts';
 import type { ClusterConnection } from '../../../activities/connections/cluster.ts';
 import type { Check } from '../../../domain/check.ts';
 import { type FakeAnswer, fakeApi, type FakeCall, refused } from '../support/fakes/api.ts';

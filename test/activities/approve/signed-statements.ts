@@ -3,7 +3,7 @@ import { after, before } from 'node:test';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createApproveActivities } from '../../../activities/approve/index.ts';
 import type { Approvers } from '../../../activities/connections/cluster.ts';
-import type { SignatureVerdict, Statement } from '../../../domain/people/signed-fields.ts';
+import type { SignatureVerdict, Statement } from '../../../domain/approvals/signed-fields.ts';
 import { keyRing } from '../../support/signing-keys.ts';
 import { clusterWith } from '../support/fakes/node.ts';
 

@@ -174,7 +174,11 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
           path.endsWith('/kube-controller-manager') ? { body: { spec: spec() } } : undefined,
         ),
       );
-      const { signer } = await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal);
+      const { signer } = await observeControlPlane(
+        clusterWith('master-1', api.kubeconfig),
+        transport,
+        signal,
+      );
       assert.equal(signer.known && signer.value.alive, alive);
     });
   }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { NodeTransport } from '../../../activities/connections/node/lane.ts';
+import type { NodeTransport } from '../../../activities/connections/node/transport.ts';
 import { admitNext } from '../../../activities/etcd-quorum/admit.ts';
-import { noteLoss } from '../../../activities/etcd-quorum/note-loss.ts';
+import { noteLoss } from '../../../activities/etcd-quorum/list-lost-changes.ts';
 import { parseHost } from '../../../activities/etcd/parse/host.ts';
 import { quorumPlan, surveyed } from '../../support/etcd/quorum.ts';
 import { containersOf } from '../support/etcd-node.ts';

@@ -1,5 +1,5 @@
 import type { TestContext } from 'node:test';
-import { inspectMaster } from '../../../activities/etcd-quorum/survey.ts';
+import { inspectMaster } from '../../../activities/etcd-quorum/inspect.ts';
 import type { NodeScriptName } from '../../../activities/node-scripts/scripts.ts';
 import { entry, logOf } from '../support/etcd-files.ts';
 import { clusterWith, fakeNode } from '../support/fakes/node.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { NodeScriptCall } from '../../../activities/connections/node/lane.ts';
-import { verifySpace } from '../../../activities/etcd-space/prove.ts';
+import type { NodeScriptCall } from '../../../activities/connections/node/transport.ts';
+import { verifySpace } from '../../../activities/etcd-space/verify.ts';
 import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
 import { fails } from '../support/failures.ts';
 import { fakeApi, refused } from '../support/fakes/api.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { ClusterConnection } from '../../../activities/connections/cluster.ts';
-import type { NodeScriptCall } from '../../../activities/connections/node/lane.ts';
+import type { NodeScriptCall } from '../../../activities/connections/node/transport.ts';
 import { failure } from '../../../activities/failure.ts';
 import { examineKubelets } from '../../../activities/kubelet-restart/examine-kubelets.ts';
 import { restartStalledKubelet } from '../../../activities/kubelet-restart/restart.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, it, type TestContext } from 'node:test';
-import type { NodeTransport } from '../../../activities/connections/node/lane.ts';
+import type { NodeTransport } from '../../../activities/connections/node/transport.ts';
 import { isFailure } from '../../../activities/failure.ts';
 import { backUpKubelet } from '../../../activities/kubelet/back-up.ts';
 import { claimsOf } from '../../../activities/kubelet/bootstrap-file.ts';
@@ -50,7 +50,10 @@ async function world(t: TestContext, accepts = true): Promise<World> {
 
 function install({ cluster, node, expected }: World, change = {}) {
   const input = { ...pins, expectedBootstrapSha256: expected, ...change };
-  return installBootstrapCredential({ cluster: cluster.connection, transport: node.transport, signal }, input);
+  return installBootstrapCredential(
+    { cluster: cluster.connection, transport: node.transport, signal },
+    input,
+  );
 }
 
 function graduate({ cluster, node }: World) {
@@ -159,7 +162,10 @@ describe('what is found on the node decides', { concurrency: 4 }, () => {
       const cluster = await fakeCluster(t);
       const { transport, written } = nodeSaying(said);
       const input = { ...pins, expectedBootstrapSha256: incident.sha256 };
-      const installing = installBootstrapCredential({ cluster: cluster.connection, transport, signal }, input);
+      const installing = installBootstrapCredential(
+        { cluster: cluster.connection, transport, signal },
+        input,
+      );
       if (type === undefined) assert.equal((await installing).changed, true);
       else await assert.rejects(installing, fails(type));
       assert.equal(cluster.minted.length, minted);
@@ -173,7 +179,8 @@ describe('what is given out by the API decides', { concurrency: 4 }, () => {
     const cluster = await fakeCluster(t);
     const { transport, written } = nodeSaying({});
     const input = { ...pins, expectedBootstrapSha256: incident.sha256 };
-    const attempt = () => installBootstrapCredential({ cluster: cluster.connection, transport, signal }, input);
+    const attempt = () =>
+      installBootstrapCredential({ cluster: cluster.connection, transport, signal }, input);
     cluster.interfere = ({ path }) => (path.endsWith('/token') ? 'after' : undefined);
     await assert.rejects(attempt(), fails('ApiUnreachable'));
     cluster.interfere = () => undefined;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { NodeScriptCall } from '../../../activities/connections/node/lane.ts';
+import type { NodeScriptCall } from '../../../activities/connections/node/transport.ts';
 import { failure } from '../../../activities/failure.ts';
-import { observeBeforeRestart } from '../../../activities/kubelet/look-before-restart.ts';
+import { observeBeforeRestart } from '../../../activities/kubelet/observe-before-restart.ts';
 import { observeNodeHealth } from '../../../activities/kubelet/observe-kubelet.ts';
-import { checkBeforeRestart } from '../../../domain/kubelet-auth-recovery/before-restart.ts';
+import { checkBeforeRestart } from '../../../domain/runbooks/kubelet-auth-recovery/before-restart.ts';
 import { fakeApi } from '../support/fakes/api.ts';
 import { clusterWith, fakeNode } from '../support/fakes/node.ts';
 import { healthyWords, stubLane } from '../support/stub-lane.ts';

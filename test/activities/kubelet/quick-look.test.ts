@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { approvedOnly } from '../../../activities/connections/node/lane.ts';
+import { approvedOnly } from '../../../activities/connections/node/transport.ts';
 import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import { bootstrapRequester } from '../../../domain/cluster/kubelet/names.ts';
+import { releasedHashes } from '../../support/released.ts';
 import { certificate, token } from '../support/certificates.ts';
 import {
   accept,
@@ -15,7 +16,6 @@ import {
   put,
   withAdminKubeconfigs,
 } from '../support/credentials.ts';
-import { releasedHashes } from '../../support/released.ts';
 import { bootstrapFile, fakeNode, type FakeNode, kubeconfigText, nodeServer } from '../support/fakes/node.ts';
 
 /** The first release asked everything one by one, with a process for each. */

@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import type { NodeScriptCall } from '../../../activities/connections/node/lane.ts';
+import type { NodeScriptCall } from '../../../activities/connections/node/transport.ts';
 import type { CsrObject } from '../../../activities/connections/objects/objects.ts';
 import { failure } from '../../../activities/failure.ts';
 import { createNodeCertificateActivities } from '../../../activities/node-certificates/activities.ts';

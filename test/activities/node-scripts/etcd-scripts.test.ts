@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { parseHash } from '../../../activities/etcd/parse/etcdctl.ts';
-import { parseHost, parseFreeSpace } from '../../../activities/etcd/parse/host.ts';
+import { parseFreeSpace, parseHost } from '../../../activities/etcd/parse/host.ts';
 import { parseView } from '../../../activities/etcd/parse/member-view.ts';
 import type { EtcdHost } from '../../../domain/cluster/etcd/observation.ts';
 import { certificate } from '../support/certificates.ts';

@@ -8,7 +8,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import type { Notifier } from '../../../activities/notify/notifier.ts';
 import { createNotifyActivities } from '../../../activities/notify/notify.ts';
-import { testNotification } from '../../../domain/notices/words.ts';
+import { testNotification } from '../../../domain/notifications/text.ts';
 import { type Answer, says, secretPart, secretQuery, startReceiver } from '../../support/receiver.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cpr-notify-'));

@@ -105,7 +105,11 @@ describe('reports under git', () => {
     const names = ['a', 'b', 'c', 'd', 'e', 'f'];
     await Promise.all(
       names.map((name, index) =>
-        saveReport({ directory: join(clones[index % 2] ?? '', 'reports'), git: true }, reportOf(name), signal),
+        saveReport(
+          { directory: join(clones[index % 2] ?? '', 'reports'), git: true },
+          reportOf(name),
+          signal,
+        ),
       ),
     );
     const there = files(bare, 'main').filter((name) => name.endsWith('.md'));

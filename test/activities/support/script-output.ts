@@ -1,4 +1,4 @@
-import type { NodeScriptCall } from '../../../activities/connections/node/lane.ts';
+import type { NodeScriptCall } from '../../../activities/connections/node/transport.ts';
 
 /** What a node script prints, as shell text. `$nonce` is the nonce that it was sent. */
 

@@ -1,4 +1,4 @@
-import type { NodeTransport, NodeScriptCall } from '../../../activities/connections/node/lane.ts';
+import type { NodeScriptCall, NodeTransport } from '../../../activities/connections/node/transport.ts';
 import { failure } from '../../../activities/failure.ts';
 
 /** What `observe-kubelet.sh` says of a healthy master-1 of the lab. */

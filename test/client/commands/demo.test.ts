@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { describe, it } from 'node:test';
+import type { DemoEnvironment } from '../../../client/commands/demo/environment.ts';
 import { createNarrator } from '../../../client/commands/demo/narrator.ts';
+import { demoContext } from '../../../client/commands/demo/run-command.ts';
 import { saveReport } from '../../../client/commands/demo/save-report.ts';
-import type { DemoEnvironment } from '../../../client/commands/demo/stage.ts';
-import { demoContext } from '../../../client/commands/demo/type-command.ts';
 import { waitForDecision } from '../../../client/commands/demo/wait-for-decision.ts';
 import type { Context } from '../../../client/context.ts';
 import type { Gateway } from '../../../client/gateway.ts';

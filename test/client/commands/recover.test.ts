@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { failure } from '../../../client/failure.ts';
 import type { Gateway } from '../../../client/gateway.ts';
 import type { AbortRequest, RecoveryRequest } from '../../../domain/run/run.ts';
-import { recoveries } from '../../../domain/runbooks.ts';
+import { recoveries } from '../../../domain/runbooks/index.ts';
 import { cpr } from '../support/console.ts';
 import { run, runThrough } from '../support/runs.ts';
 import { acting, ended, observing, waiting } from '../support/states.ts';

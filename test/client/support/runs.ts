@@ -1,5 +1,5 @@
 import type { Gateway, RunSummary } from '../../../client/gateway.ts';
-import type { ApprovalResponse } from '../../../domain/people/gate.ts';
+import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import type { AbortRequest, ResolveStep, RunState } from '../../../domain/run/run.ts';
 import { healthCheck, incident, startedAt } from './states.ts';
 

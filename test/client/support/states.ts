@@ -1,7 +1,7 @@
+import type { ApprovalRequest } from '../../../domain/approvals/approval.ts';
 import type { Finding } from '../../../domain/diagnosis/finding.ts';
-import type { KubeletPlan } from '../../../domain/kubelet-auth-recovery/plan/pins.ts';
-import type { ApprovalRequest } from '../../../domain/people/gate.ts';
 import type { Outcome, RunState, StepState } from '../../../domain/run/run.ts';
+import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 
 // Times are shown in the reader's time zone.

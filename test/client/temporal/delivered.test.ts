@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { sendQuery } from '../../../client/temporal/delivered.ts';
 import { grpcCodes } from '../../../client/temporal/errors.ts';
+import { sendQuery } from '../../../client/temporal/messaging.ts';
 import { sessionWith } from '../support/temporal.ts';
 
 describe('a query to a run', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chooseRunbook } from '../../../domain/choose-runbook.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
+import { chooseRunbook } from '../../../domain/runbooks/choose-runbook.ts';
 import {
   addressChanged,
   certificateBroken,

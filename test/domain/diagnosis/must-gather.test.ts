@@ -8,8 +8,8 @@ import {
   kubeletOf,
   masterOf,
   masters,
-  unresponsiveNode,
   unreachableBySsh,
+  unresponsiveNode,
 } from '../../support/observations.ts';
 
 /** Nobody has looked at a node, nor asked who signs. */

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type CheckedFindings, type Severity, severityOf, unhealthySince } from '../../../domain/diagnosis/since.ts';
+import {
+  type CheckedFindings,
+  type Severity,
+  severityOf,
+  unhealthySince,
+} from '../../../domain/diagnosis/since.ts';
 
 function look(at: string, severity: Severity | 'info', since?: string): CheckedFindings {
   const findings = severity === 'healthy' ? [] : [{ severity }];

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { KubeletPlan } from '../../../domain/kubelet-auth-recovery/plan/pins.ts';
 import { driftLines, whatChanged } from '../../../domain/pages/drift.ts';
 import { renderPlan } from '../../../domain/pages/plan-text.ts';
 import { planOf } from '../../../domain/run/plan.ts';
+import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { decide } from '../../support/decisions.ts';
 import { incidentOn } from '../../support/observations.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { validateResolve } from '../../../domain/approvals/validate-command.ts';
+import { validateResponse } from '../../../domain/approvals/validate-response.ts';
 import { renderDetails, renderPlan } from '../../../domain/pages/run-page.ts';
-import { validateResolve } from '../../../domain/people/judge-command.ts';
-import { validateResponse } from '../../../domain/people/judge-vote.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { observedAt, secondsAfter } from '../../support/observations.ts';
 import { blockedRun, healedRun, runState, waitingRun } from '../../support/run-state.ts';

@@ -6,9 +6,9 @@ import {
   compiledPackage,
   compileProgress,
   downloadedModule,
+  networkErrorOf,
   requiredVersion,
   spaceFor,
-  networkErrorOf,
 } from '../../../lab/binaries/go.ts';
 
 describe('the output of go build -v', () => {

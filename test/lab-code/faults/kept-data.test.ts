@@ -3,7 +3,12 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { deleteDataBackup, hasDataBackup, backUpData, restoreData } from '../../../lab/faults/shared/kept-data.ts';
+import {
+  backUpData,
+  deleteDataBackup,
+  hasDataBackup,
+  restoreData,
+} from '../../../lab/faults/shared/data-backup.ts';
 import type { Lab } from '../../../lab/lab.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'kept-data-'));

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { cannotInstall, type Machine, missingPackages, unsupportedHostReason } from '../../../lab/host/requirements.ts';
+import {
+  cannotInstall,
+  type Machine,
+  missingPackages,
+  unsupportedHostReason,
+} from '../../../lab/host/requirements.ts';
 
 const fit: Machine = { platform: 'linux', uid: 0, has: () => true };
 
@@ -22,7 +27,10 @@ describe('what a machine lacks for the lab', () => {
   });
 
   it('is root, for anybody else', () => {
-    assert.match(unsupportedHostReason({ ...fit, uid: 1000 }) ?? '', /needs root.*run the same command as root/);
+    assert.match(
+      unsupportedHostReason({ ...fit, uid: 1000 }) ?? '',
+      /needs root.*run the same command as root/,
+    );
   });
 
   it('is the package that brings a missing command, named once for several', () => {

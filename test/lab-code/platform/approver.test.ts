@@ -66,7 +66,10 @@ test('a kubelet gets its serving certificate when its Machine has every name in 
 
 test('a request for an address that the Machine does not have stays pending', () => {
   const old = { ...machine.status, addresses: [{ type: 'InternalIP', address: '10.78.0.13' }] };
-  assert.match(reasonNotToApprove(csr(), [{ ...machine, status: old }]) ?? '', /does not have 10\.78\.0\.23, master-2/);
+  assert.match(
+    reasonNotToApprove(csr(), [{ ...machine, status: old }]) ?? '',
+    /does not have 10\.78\.0\.23, master-2/,
+  );
 });
 
 test('a name that is not the node’s own stays pending', async () => {

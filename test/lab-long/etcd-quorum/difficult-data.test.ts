@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { API_POD } from '../../../lab/cluster/node-files/paths.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
-import { startRollout } from '../../../lab/faults/shared/roll-out.ts';
+import { startRollout } from '../../../lab/faults/shared/rollout.ts';
 import { changeDelays, readDelays, resetDelays } from '../../../lab/platform/delays.ts';
 import { runCpr } from '../../lab/support/cpr.ts';
 import { startWriter } from '../../lab/support/writer.ts';

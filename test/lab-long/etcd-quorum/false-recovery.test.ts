@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { verifyQuorumServes } from '../../../activities/etcd-quorum/prove.ts';
+import { verifyQuorumServes } from '../../../activities/etcd-quorum/verify.ts';
 import { transportTo } from '../../../activities/index.ts';
 import { peerUrlOf, untilEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';

@@ -5,7 +5,7 @@ import { untilEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import { powerOff, powerOn } from '../../../lab/faults/shared/power.ts';
 import { whileAlso } from '../../lab/support/broken.ts';
-import { checkHealth } from '../../temporal/support/people/health-checks.ts';
+import { checkHealth } from '../../temporal/support/approvals/health-checks.ts';
 import { untilEtcdGate } from '../support/etcd-recoveries.ts';
 import { keptOn } from '../support/left-behind.ts';
 import { openNight } from './support/night.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EtcdPlan } from '../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { isEtcdHealthy } from '../../../lab/faults/shared/etcd-members.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';

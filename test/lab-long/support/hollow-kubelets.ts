@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeScriptCall } from '../../../activities/connections/node/lane.ts';
+import type { NodeScriptCall } from '../../../activities/connections/node/transport.ts';
 import { openApi } from '../../../lab/cluster/api/client.ts';
 import { CLIENT_SIGNER, CSRS, SERVING_SIGNER } from '../../../lab/cluster/api/signing-requests.ts';
 import { issue, loadSigner, type Signer } from '../../../lab/cluster/certificates/issue.ts';

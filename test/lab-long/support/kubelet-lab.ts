@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import type { KubeletPlan } from '../../../domain/kubelet-auth-recovery/plan/pins.ts';
 import { planOf } from '../../../domain/run/plan.ts';
+import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { type Lab, labDown, labUp, openLab } from '../../../lab/lab.ts';
 import type { Platform } from '../../../lab/platforms.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { inspectMaster } from '../../../activities/etcd-quorum/survey.ts';
+import { inspectMaster } from '../../../activities/etcd-quorum/inspect.ts';
 import { transportTo } from '../../../activities/index.ts';
 import { on } from '../../../lab/faults/shared/node-health.ts';
 import type { Lab } from '../../../lab/lab.ts';

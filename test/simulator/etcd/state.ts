@@ -1,4 +1,4 @@
-import { defaultEtcdPolicy, type EtcdPolicy } from '../../../domain/etcd-recovery/policy.ts';
+import { defaultEtcdPolicy, type EtcdPolicy } from '../../../domain/run/etcd-policy.ts';
 import type { Policy } from '../../../domain/run/policy.ts';
 import { fillDatabase } from '../../../simulator/etcd/database.ts';
 import {

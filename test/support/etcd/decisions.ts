@@ -1,13 +1,13 @@
 import { digestOf } from '../../../activities/decide/index.ts';
 import { sightingOf } from '../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
+import { defaultEtcdPolicy } from '../../../domain/run/etcd-policy.ts';
 import {
   decideEtcdRecovery,
   type EtcdDecision,
   type EtcdVerdict,
-} from '../../../domain/etcd-recovery/decide.ts';
-import type { EtcdPlan } from '../../../domain/etcd-recovery/plan/pins.ts';
-import { defaultEtcdPolicy } from '../../../domain/etcd-recovery/policy.ts';
+} from '../../../domain/runbooks/etcd-recovery/decide.ts';
+import type { EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { secondsAfter } from '../observations.ts';
 
 export const etcdScripts = {

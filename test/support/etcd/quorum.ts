@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { digestOf } from '../../../activities/decide/index.ts';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
-import type { RestoreChoices } from '../../../domain/etcd-quorum-restore/choices.ts';
-import { decideQuorumRestore, type QuorumDecision } from '../../../domain/etcd-quorum-restore/decide.ts';
-import type { SnapshotFile, Inspection } from '../../../domain/etcd-quorum-restore/survey.ts';
-import { defaultEtcdPolicy } from '../../../domain/etcd-recovery/policy.ts';
+import { defaultEtcdPolicy } from '../../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../../domain/run/policy.ts';
-import { inspectionOf } from '../../../simulator/etcd/survey.ts';
-import { knownValue } from '../../../simulator/looks/etcd.ts';
+import type { RestoreChoices } from '../../../domain/run/restore-choices.ts';
+import {
+  decideQuorumRestore,
+  type QuorumDecision,
+} from '../../../domain/runbooks/etcd-quorum-restore/decide.ts';
+import type { Inspection, SnapshotFile } from '../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import { inspectionOf } from '../../../simulator/etcd/inspect.ts';
+import { knownValue } from '../../../simulator/observations/etcd.ts';
 import { etcdMasterIn, healthyEtcd } from '../../simulator/etcd/state.ts';
 
 export const fates = {

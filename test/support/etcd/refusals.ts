@@ -1,17 +1,27 @@
 import type { EtcdObservation } from '../../../domain/cluster/etcd/observation.ts';
 import { known, unknown } from '../../../domain/cluster/reading.ts';
-import type { EtcdDecision } from '../../../domain/etcd-recovery/decide.ts';
+import type { EtcdDecision } from '../../../domain/runbooks/etcd-recovery/decide.ts';
 import { secondsAfter } from '../observations.ts';
 import { memberDown } from './faults.ts';
-import { etcdMaster, knownValue, etcdObservedAt, memberOf, podOf } from './observations.ts';
+import { etcdMaster, etcdObservedAt, knownValue, memberOf, podOf } from './observations.ts';
 
 type Change = (observation: EtcdObservation) => unknown;
 
 /** Each is the address change on master-2 and one thing more. */
 export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] = [
   ['the API answers through nobody', 'ApiUnreachable', (seen) => (seen.api = unknown('ECONNREFUSED', ''))],
-  ['the look is eleven minutes old', 'EvidenceIncomplete', () => {}, { now: secondsAfter(etcdObservedAt, 660) }],
-  ['the look comes from the future', 'EvidenceIncomplete', () => {}, { now: secondsAfter(etcdObservedAt, -660) }],
+  [
+    'the look is eleven minutes old',
+    'EvidenceIncomplete',
+    () => {},
+    { now: secondsAfter(etcdObservedAt, 660) },
+  ],
+  [
+    'the look comes from the future',
+    'EvidenceIncomplete',
+    () => {},
+    { now: secondsAfter(etcdObservedAt, -660) },
+  ],
   ['only two masters are known', 'EvidenceIncomplete', (seen) => seen.masters.shift()],
   [
     'the named node is not in the inventory',

@@ -11,8 +11,8 @@ import {
   nodeOf,
   observedAt,
   secondsAfter,
-  unresponsiveNode,
   unreachableBySsh,
+  unresponsiveNode,
 } from '../observations.ts';
 import type { Fault } from './faults.ts';
 

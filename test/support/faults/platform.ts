@@ -8,8 +8,8 @@ import {
   nodeOf,
   observedAt,
   secondsAfter,
-  unresponsiveNode,
   unreachableBySsh,
+  unresponsiveNode,
 } from '../observations.ts';
 import type { Fault } from './faults.ts';
 
@@ -22,7 +22,10 @@ export const platformFaults: Fault[] = [
     (observation) => {
       updating(observation);
       configures(observation);
-      masterOf(observation, 'master-1').node = known({ ...unresponsiveNode(), readySince: ago(200) }, 'GET nodes');
+      masterOf(observation, 'master-1').node = known(
+        { ...unresponsiveNode(), readySince: ago(200) },
+        'GET nodes',
+      );
     },
   ],
   [

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { RunState } from '../../../domain/run/run.ts';
 import type { Ran } from '../../client/support/console.ts';
 import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
-import { typeCommand } from '../support/people/command-line.ts';
+import { typeCommand } from '../support/approvals/command-line.ts';
 import { until } from '../support/processes.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 

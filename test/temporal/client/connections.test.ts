@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { issue, makeSigner } from '../../../lab/cluster/certificates/issue.ts';
 import { isWorkerError } from '../../../worker/errors.ts';
-import { connectToTemporal } from '../../../worker/temporal.ts';
+import { connectToTemporal } from '../../../worker/temporal/connect.ts';
 import type { Ran } from '../../client/support/console.ts';
-import { typeCommand } from '../support/people/command-line.ts';
+import { typeCommand } from '../support/approvals/command-line.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { startTlsFront } from '../support/tls-front.ts';
 

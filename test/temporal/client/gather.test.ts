@@ -7,7 +7,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { type HealthCheckResult, runbookQueue } from '../../../workflows/messages.ts';
 import type { Ran } from '../../client/support/console.ts';
 import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
-import { typeCommand } from '../support/people/command-line.ts';
+import { typeCommand } from '../support/approvals/command-line.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
 function newFile(t: TestContext): string {

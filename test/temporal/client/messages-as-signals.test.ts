@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { gatewayOf } from '../../../client/temporal/gateway.ts';
 import { brokenCluster } from '../../simulator/state.ts';
-import { castVote, voteAt, votesNeeded } from '../support/people/commands.ts';
+import { castVote, voteAt, votesNeeded } from '../support/approvals/commands.ts';
 import { ended, type Recovery, untilGate } from '../support/recoveries.ts';
 import { type Recoveries, serveClusters } from '../support/served-clusters.ts';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ApprovalResponse } from '../../../domain/people/gate.ts';
-import { approvalPayload } from '../../../domain/people/judge-vote.ts';
+import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
+import { approvalPayload } from '../../../domain/approvals/validate-response.ts';
 import type { Ran } from '../../client/support/console.ts';
-import { typeCommand } from '../support/people/command-line.ts';
-import { castVote } from '../support/people/commands.ts';
-import { hostSigned, makeApprovers } from '../support/people/signed-votes.ts';
+import { typeCommand } from '../support/approvals/command-line.ts';
+import { castVote } from '../support/approvals/commands.ts';
+import { hostSigned, makeApprovers } from '../support/approvals/signed-votes.ts';
 import { ended, untilGate } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { heartbeating } from '../../../activities/heartbeat.ts';
-import { waitUntilStable } from '../../../activities/until-held.ts';
+import { waitUntilStable } from '../../../activities/wait-until-stable.ts';
 import { waitingIn } from '../../../client/temporal/waiting.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
 import { fillsUp, healthyEtcd } from '../../simulator/etcd/state.ts';
-import { approve } from '../support/people/commands.ts';
+import { approve } from '../support/approvals/commands.ts';
 import { ended } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { runCommandLine } from '../../../client/command-line.ts';
-import { connectToTemporal } from '../../../worker/temporal.ts';
+import { connectToTemporal } from '../../../worker/temporal/connect.ts';
 import { fakeConsole, type Ran } from '../../client/support/console.ts';
-import { typeCommand } from '../support/people/command-line.ts';
+import { typeCommand } from '../support/approvals/command-line.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 
 describe('where Temporal is', { timeout: 300_000 }, () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { brokenCluster, healthyCluster, nodeIn } from '../../simulator/state.ts';
-import { castVote, voteAt } from '../support/people/commands.ts';
-import { checkHealth, latestRun } from '../support/people/health-checks.ts';
+import { castVote, voteAt } from '../support/approvals/commands.ts';
+import { checkHealth, latestRun } from '../support/approvals/health-checks.ts';
 import { until } from '../support/processes.ts';
 import { ended, type Recovery, untilGate } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Connection } from '@temporalio/client';
 import { isHeld } from '../../../lab/host/lock.ts';
-import { devServerLockName } from '../../../lab/temporal/dev-place.ts';
+import { devServerLockName } from '../../../lab/temporal/dev-lock.ts';
 import { isAlive, serversNaming, until } from '../support/processes.ts';
 import { launch, spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 

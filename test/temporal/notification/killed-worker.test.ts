@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
 import { startReceiver } from '../../support/receiver.ts';
-import { abort } from '../support/people/commands.ts';
+import { abort } from '../support/approvals/commands.ts';
 import { until } from '../support/processes.ts';
 import { startRecovery } from '../support/recoveries.ts';
 import { startTestTemporal } from '../support/temporal.ts';

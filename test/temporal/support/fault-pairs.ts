@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { scriptHashes } from '../../../activities/node-scripts/scripts.ts';
 import { chooseRecovery } from '../../../client/runs/choose-recovery.ts';
-import { guardWorkflowId } from '../../../domain/etcd-quorum-restore/plan/pins.ts';
-import { newCsr } from '../../../simulator/acts.ts';
+import { guardWorkflowId } from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { newCsr } from '../../../simulator/actions.ts';
 import { hasQuorum } from '../../../simulator/etcd/operator.ts';
 import { breakKubelet, healthyNode, nodeIn } from '../../../simulator/state.ts';
 import {
@@ -15,8 +15,8 @@ import {
   healthyEtcd,
   type TestEtcd,
 } from '../../simulator/etcd/state.ts';
-import { castVote, voteAt } from './people/commands.ts';
-import { checkHealth, codesOf } from './people/health-checks.ts';
+import { castVote, voteAt } from './approvals/commands.ts';
+import { checkHealth, codesOf } from './approvals/health-checks.ts';
 import { ended, type Runbook, untilState } from './recoveries.ts';
 import { type Recoveries, serveClusters } from './served-clusters.ts';
 

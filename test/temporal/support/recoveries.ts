@@ -3,13 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type WorkflowHandleWithFirstExecutionRunId, WorkflowUpdateFailedError } from '@temporalio/client';
 import { ApplicationFailure } from '@temporalio/common';
 import type { BlockedStep, RecoveryRequest, RunState } from '../../../domain/run/run.ts';
-import type { KubeletAuthRecovery } from '../../../workflows/kubelet-auth-recovery.ts';
 import {
   type RecoveryResult,
   recoveryWorkflowId,
   runbookQueue,
   stateQuery,
 } from '../../../workflows/messages.ts';
+import type { KubeletAuthRecovery } from '../../../workflows/runbooks/kubelet-auth-recovery.ts';
 import type { TestTemporal } from './temporal.ts';
 
 export type Recovery = WorkflowHandleWithFirstExecutionRunId<typeof KubeletAuthRecovery>;

@@ -1,4 +1,4 @@
-import { awaitBrake, readBrake } from '../../../activities/temporal/brake.ts';
+import { awaitBrake, readBrake } from '../../../activities/temporal/pause.ts';
 import { recoveryHistory } from '../../../activities/temporal/recovery-history.ts';
 import { awaitRunOver } from '../../../activities/temporal/run-over.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, Connection, type WorkflowClientInterceptor } from '@temporalio/client';
 import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker';
-import { retryIfDiscarded } from '../../../client/temporal/delivered.ts';
+import { retryIfDiscarded } from '../../../client/temporal/messaging.ts';
 import { terminalProgress } from '../../../lab/host/progress.ts';
 import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
 import { startTemporalServer, type TemporalServer } from '../../../lab/temporal/server.ts';
@@ -60,7 +60,9 @@ export async function startTestTemporal(settings: readonly string[] = []): Promi
 }
 
 /** As `cpr` does: when an activity completes at the moment in which an update ends the run, the server drops both. */
-const asCpr: WorkflowClientInterceptor = { startUpdate: (input, next) => retryIfDiscarded(() => next(input)) };
+const asCpr: WorkflowClientInterceptor = {
+  startUpdate: (input, next) => retryIfDiscarded(() => next(input)),
+};
 
 let installed = false;
 

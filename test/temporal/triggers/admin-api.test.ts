@@ -14,7 +14,7 @@ import {
 import { serve, type Served } from '../../client/triggers/support/serve.ts';
 import { dataGoes, healthyEtcd } from '../../simulator/etcd/state.ts';
 import { brokenCluster } from '../../simulator/state.ts';
-import { abort, approve } from '../support/people/commands.ts';
+import { abort, approve } from '../support/approvals/commands.ts';
 import { type Recovery, untilGate } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 import { testInventory } from '../support/workers.ts';

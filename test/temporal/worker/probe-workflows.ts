@@ -6,7 +6,7 @@ import {
   upsertSearchAttributes,
 } from '@temporalio/workflow';
 import type { DecideActivities } from '../../../activities/contract.ts';
-import type { KubeletActivities } from '../../../domain/kubelet-auth-recovery/acts.ts';
+import type { KubeletActivities } from '../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { clusterQueue } from '../../../workflows/messages.ts';
 
 /** A workflow that uses only what the worker itself provides: queues, heartbeats, search attributes and signals. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RunState, StepState } from '../../../domain/run/run.ts';
-import { approvalsNotConfigured, expired, healed, stopped } from '../../../workflows/run/endings.ts';
+import { approvalsNotConfigured, expired, healed, stopped } from '../../../workflows/engine/endings.ts';
 import { observedAt } from '../../support/observations.ts';
 import { healedRun, waitingRun } from '../../support/run-state.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { readRequest } from '../../../workflows/run/request.ts';
+import { readRequest } from '../../../workflows/engine/request.ts';
 
 const good = { cluster: 'prod-eu-1', requester: 'ada', origin: 'cli' };
 const id = 'recovery/prod-eu-1';

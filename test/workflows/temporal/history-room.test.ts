@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { intervalForHistory } from '../../../workflows/temporal/history-room.ts';
+import { intervalForHistory } from '../../../workflows/temporal/history-limits.ts';
 
 const secondMs = 1000;
 const dayMs = 86_400 * secondMs;

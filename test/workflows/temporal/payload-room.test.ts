@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { truncateToFit } from '../../../workflows/temporal/payload-room.ts';
+import { truncateToFit } from '../../../workflows/temporal/payload-limits.ts';
 
 const bytesOf = (value: object) => Buffer.byteLength(JSON.stringify(value));
 

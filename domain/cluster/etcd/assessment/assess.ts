@@ -1,9 +1,9 @@
 import type { EtcdObservation } from '../observation.ts';
-import { type Rollout, rolloutOf } from '../roll-out.ts';
+import { type Rollout, rolloutOf } from '../rollout.ts';
 import { nextSighting, type Sighting } from '../sighting.ts';
+import { type ClusterView, clusterViewOf } from './cluster-view.ts';
 import { type Fault, faultOf } from './fault.ts';
-import { type MemberState, memberStatesOf } from './standing.ts';
-import { type ClusterView, clusterViewOf } from './survey.ts';
+import { type MemberState, memberStatesOf } from './member-state.ts';
 
 /** What one observation shows. Preflight checks decide whether anything may be done about it. */
 export interface Assessment {

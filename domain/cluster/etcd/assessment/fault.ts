@@ -3,6 +3,8 @@ import { valueOf } from '../../reading.ts';
 import { hostsOf, replacementAddress } from '../addresses.ts';
 import { specMismatches } from '../mismatch.ts';
 import type { EtcdMember, EtcdObservation } from '../observation.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { MemberState } from './member-state.ts';
 import {
   addressSignals,
   certificateSignals,
@@ -16,8 +18,6 @@ import {
   podSignals,
   type Signal,
 } from './signals.ts';
-import type { MemberState } from './standing.ts';
-import type { ClusterView } from './survey.ts';
 
 /**
  * Why a member will not recover on its own.

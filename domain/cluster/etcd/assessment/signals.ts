@@ -3,8 +3,8 @@ import { hostsOf, includesHost } from '../addresses.ts';
 import { certificateFaults } from '../certificates.ts';
 import { specMismatches } from '../mismatch.ts';
 import type { ContainerState, EtcdHost, EtcdMaster, EtcdObservation } from '../observation.ts';
-import type { MemberState } from './standing.ts';
-import type { ClusterView } from './survey.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { MemberState } from './member-state.ts';
 
 /**
  * A piece of evidence and its origin. Two signals are independent only if their origins differ: two wrong values in one
@@ -40,7 +40,8 @@ export function addressSignals(
     source,
   }));
   const machine = valueOf(master.machine);
-  const old = orphaned && member ? hostsOf(member.peerUrls) : [...new Set(relevant.map(({ address }) => address))];
+  const old =
+    orphaned && member ? hostsOf(member.peerUrls) : [...new Set(relevant.map(({ address }) => address))];
   if (
     machine?.state === 'present' &&
     !machine.addresses.some((one) => old.some((host) => includesHost([one], host)))
@@ -116,7 +117,11 @@ function logSignals({ name, host }: OnNode['master'], signatures: (keyof EtcdHos
   if (!log) return [];
   return signatures
     .filter((signature) => log[signature] > 0)
-    .map((signature) => ({ origin: 'log', fact: `etcd on ${name} logs: ${logMessages[signature]}`, source: host.source }));
+    .map((signature) => ({
+      origin: 'log',
+      fact: `etcd on ${name} logs: ${logMessages[signature]}`,
+      source: host.source,
+    }));
 }
 
 const logMessages: Record<keyof EtcdHost['log'], string> = {

@@ -3,13 +3,13 @@ import { valueOf } from '../../reading.ts';
 import { clientFileFault, needsReplacement, reusableFiles } from '../certificate.ts';
 import { kubeletFacts } from '../facts.ts';
 import { isLeaseFresh, isOwnSubject, mastersGroup } from '../identity.ts';
+import { kubeletCsrs } from '../kubelet-csrs.ts';
 import { mirrorGaps } from '../mirror-pods.ts';
 import { bootstrapRequester, isRemovable } from '../names.ts';
-import { kubeletCsrs } from '../own-requests.ts';
-import type { Classification, KubeletClass, ObservedKubelet, KubeletStatus } from './classes.ts';
+import { apiUnreachableReason } from './api-connectivity.ts';
+import type { Classification, KubeletClass, KubeletStatus, ObservedKubelet } from './classes.ts';
 import { consequencesOf } from './consequences.ts';
-import { apiUnreachableReason } from './cut-off.ts';
-import { classifyFromMustGather } from './from-files.ts';
+import { classifyFromMustGather } from './from-must-gather.ts';
 import { ruledOut } from './ruled-out.ts';
 
 type Assessment = Pick<Classification, 'standing' | 'class' | 'fault' | 'sentence'>;
@@ -50,7 +50,8 @@ function assess(observed: ObservedKubelet): Assessment {
   const node = valueOf(master.node);
   if (!node) return unknownBecause(`could not read Node ${master.name}`);
   // With a valid certificate, a kubelet that just started and has not renewed its Lease yet is not faulty.
-  const hasValidCertificate = clientFileFault(kubelet) === undefined && foreignSubject(observed) === undefined;
+  const hasValidCertificate =
+    clientFileFault(kubelet) === undefined && foreignSubject(observed) === undefined;
   const since = hasValidCertificate ? undefined : kubelet.unit.startedAt;
   const authenticates = isLeaseFresh(node.leaseRenewedAt, kubelet.nodeTime, since);
   const foreign = foreignIdentity(observed, authenticates);

@@ -1,9 +1,8 @@
 import { valueOf } from '../../reading.ts';
 import { clientFileFault, needsReplacement, reusableFiles } from '../certificate.ts';
 import { isOwnSubject } from '../identity.ts';
-import { kubeletCsrs } from '../own-requests.ts';
-import type { KubeletClass, ObservedKubelet } from './classes.ts';
-import { kubeletClassNames } from './classes.ts';
+import { kubeletCsrs } from '../kubelet-csrs.ts';
+import { type KubeletClass, type ObservedKubelet, kubeletClassNames } from './classes.ts';
 
 /** The other fault classes an operator would check next, each with the fact that excludes it, if there is one. */
 export function ruledOut(observed: ObservedKubelet, found: KubeletClass | undefined): string[] {
@@ -34,7 +33,11 @@ function wrongCertificate(kubelet: ObservedKubelet['kubelet']): string | undefin
   return fault && `the client certificate is ${fault}`;
 }
 
-function noCsr(observed: ObservedKubelet, state: 'Pending' | 'Approved', description: string): string | undefined {
+function noCsr(
+  observed: ObservedKubelet,
+  state: 'Pending' | 'Approved',
+  description: string,
+): string | undefined {
   if (!observed.observation.csrs.known) return undefined;
   const found = kubeletCsrs(observed).some((csr) => csr.state === state && !csr.issued);
   return found ? undefined : `no CSR created since the kubelet started ${description}`;

@@ -8,8 +8,8 @@ import {
   type FindAddresses,
   findAddressesInCluster,
 } from '../../../../activities/connections/node/find-addresses.ts';
-import type { NodeTransport, NodeScriptCall } from '../../../../activities/connections/node/lane.ts';
-import { createSshTransport } from '../../../../activities/connections/node/node-lane.ts';
+import { createSshTransport } from '../../../../activities/connections/node/ssh-transport.ts';
+import type { NodeScriptCall, NodeTransport } from '../../../../activities/connections/node/transport.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeApi, refused } from '../../support/fakes/api.ts';
 import { clusterWith } from '../../support/fakes/node.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { approvedOnly } from '../../../../activities/connections/node/lane.ts';
+import { approvedOnly } from '../../../../activities/connections/node/transport.ts';
 import { codeOf, scriptHashes, scriptText } from '../../../../activities/node-scripts/scripts.ts';
 import type { ActivityErrorType } from '../../../../domain/run/error-types.ts';
 import { fails } from '../../support/failures.ts';

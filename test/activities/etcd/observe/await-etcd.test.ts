@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeScriptCall } from '../../../../activities/connections/node/lane.ts';
+import type { NodeScriptCall } from '../../../../activities/connections/node/transport.ts';
 import type { AwaitEtcdInput } from '../../../../activities/etcd/contract.ts';
 import { awaitEtcd, pollDelayMs } from '../../../../activities/etcd/observe/await-etcd.ts';
-import { readQuorumGuard } from '../../../../activities/etcd/observe/gate.ts';
+import { readQuorumGuard } from '../../../../activities/etcd/observe/quorum-guard.ts';
 import { isFailure } from '../../../../activities/failure.ts';
-import type { EtcdParameters } from '../../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdParameters } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { machineObject, operatorObject, podObject } from '../../support/etcd-platform.ts';
 import { fails } from '../../support/failures.ts';
 import { type FakeAnswer, type FakeCall, refused } from '../../support/fakes/api.ts';
@@ -55,7 +55,12 @@ async function waiting(
   const whole = { cluster: 'fake', pins, goal: 'recovered' as const, soakMs: 0, timeoutMs: 60_000, ...input };
   return {
     fake,
-    waited: awaitEtcd(fake.cluster, fake.transport, whole, input.soakMs === -1 ? AbortSignal.abort() : signal),
+    waited: awaitEtcd(
+      fake.cluster,
+      fake.transport,
+      whole,
+      input.soakMs === -1 ? AbortSignal.abort() : signal,
+    ),
   };
 }
 

@@ -5,8 +5,8 @@ import { failure } from '../../../../activities/failure.ts';
 import { sightingOf } from '../../../../domain/cluster/etcd/assessment/assess.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
 import { type Reading, unknown, valueOf } from '../../../../domain/cluster/reading.ts';
-import { decideEtcdRecovery } from '../../../../domain/etcd-recovery/decide.ts';
-import { defaultEtcdPolicy } from '../../../../domain/etcd-recovery/policy.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
+import { decideEtcdRecovery } from '../../../../domain/runbooks/etcd-recovery/decide.ts';
 import { refused } from '../../support/fakes/api.ts';
 import { fakeEtcd, type FakeEtcd, gone, lookWords, secretKey } from '../../support/fakes/etcd.ts';
 

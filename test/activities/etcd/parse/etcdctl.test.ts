@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseResponses } from '../../../../activities/etcd/parse/answers.ts';
 import {
   parseAlarms,
   parseHash,
@@ -9,6 +8,7 @@ import {
   parseStatus,
 } from '../../../../activities/etcd/parse/etcdctl.ts';
 import { parseView } from '../../../../activities/etcd/parse/member-view.ts';
+import { parseResponses } from '../../../../activities/etcd/parse/responses.ts';
 import { isMemberId } from '../../../../domain/cluster/etcd/member-id.ts';
 import { alarms, members, memberWords, reach, status } from '../../support/etcd-words.ts';
 

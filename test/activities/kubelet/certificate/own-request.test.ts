@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { fileKubeletRequest } from '../../../../activities/kubelet/certificate/own-request.ts';
+import { fileKubeletRequest } from '../../../../activities/kubelet/certificate/manual-csr.ts';
 import { bootstrapRequester, manualCsrName } from '../../../../domain/cluster/kubelet/names.ts';
-import type { ManualCsrInput } from '../../../../domain/kubelet-auth-recovery/acts.ts';
+import type { ManualCsrInput } from '../../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { fails } from '../../support/failures.ts';
 import { fakeCluster, kubeletRequest } from '../../support/fakes/cluster.ts';
 import { stubLane } from '../../support/stub-lane.ts';

@@ -66,7 +66,8 @@ describe('the lines of the journal that tell one loss from another', () => {
         'fake/journal',
         `${lines.map((line) => `E1122 12:00:00.000000    1234 ${line}`).join('\n')}\n`,
       );
-      const { windowMinutes: _, ...counts } = (await observeNode(node.transport, 'master-1', {})).kubelet.journal;
+      const { windowMinutes: _, ...counts } = (await observeNode(node.transport, 'master-1', {})).kubelet
+        .journal;
       const seen = Object.fromEntries(Object.entries(counts).filter(([, count]) => count !== 0));
       const also = name === 'clientCertificateExpired' ? { exitingServerResponsive: 1 } : {};
       assert.deepEqual(seen, { [name]: lines.length, ...also });

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import type { TestContext } from 'node:test';
 import { SubjectAlternativeNameExtension } from '@peculiar/x509';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';
-import type { NodeTransport, NodeScriptCall } from '../../../../activities/connections/node/lane.ts';
+import type { NodeScriptCall, NodeTransport } from '../../../../activities/connections/node/transport.ts';
 import { certificateSecrets } from '../../../../domain/cluster/etcd/names.ts';
 import { certificate } from '../certificates.ts';
 import { database } from '../etcd-node.ts';

@@ -1,7 +1,7 @@
 import type { TestContext } from 'node:test';
 import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
 import { decimalId } from '../../../../domain/cluster/etcd/member-id.ts';
-import type { EtcdSpaceParameters } from '../../../../domain/etcd-space/pins.ts';
+import type { EtcdSpaceParameters } from '../../../../domain/runbooks/etcd-space/parameters.ts';
 import { pins as etcdPins, fakeMasters, type FakeMasters, memberIds, runId } from './masters.ts';
 import { clusterWith } from './node.ts';
 

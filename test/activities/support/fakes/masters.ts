@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { NodeTransport } from '../../../../activities/connections/node/lane.ts';
+import type { NodeTransport } from '../../../../activities/connections/node/transport.ts';
 import { scriptHashes } from '../../../../activities/node-scripts/scripts.ts';
 import { decimalId } from '../../../../domain/cluster/etcd/member-id.ts';
-import type { EtcdParameters } from '../../../../domain/etcd-recovery/plan/pins.ts';
+import type { EtcdParameters } from '../../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { fakeNode, type FakeNode } from './node.ts';
 
 export const runId = 'er-7f3a-master-2';

@@ -5,9 +5,9 @@ import type { TestContext } from 'node:test';
 import { stringify } from 'yaml';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';
 import { createControlSockets } from '../../../../activities/connections/node/control-sockets.ts';
-import type { NodeTransport } from '../../../../activities/connections/node/lane.ts';
-import { createSshTransport } from '../../../../activities/connections/node/node-lane.ts';
-import { defaultEtcdPolicy } from '../../../../domain/etcd-recovery/policy.ts';
+import { createSshTransport } from '../../../../activities/connections/node/ssh-transport.ts';
+import type { NodeTransport } from '../../../../activities/connections/node/transport.ts';
+import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../../../domain/run/policy.ts';
 
 /**

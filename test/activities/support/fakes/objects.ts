@@ -1,6 +1,6 @@
 import type { TestContext } from 'node:test';
 import type { ClusterConnection } from '../../../../activities/connections/cluster.ts';
-import type { JsonPatch } from '../../../../domain/lease/rules.ts';
+import type { JsonPatch } from '../../../../domain/overrides/rules.ts';
 import { patched } from '../../../../simulator/json-patch.ts';
 import { type FakeAnswer, fakeApi, type FakeCall, interferable, type Interfere } from './api.ts';
 import { clusterWith } from './node.ts';

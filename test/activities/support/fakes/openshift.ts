@@ -1,4 +1,4 @@
-import type { NodeTransport } from '../../../../activities/connections/node/lane.ts';
+import type { NodeTransport } from '../../../../activities/connections/node/transport.ts';
 import { clientCertificatePath, nodeCommonName } from '../../../../domain/cluster/kubelet/names.ts';
 import { certificate } from '../certificates.ts';
 import { healthyWords, stubLane } from '../stub-lane.ts';
@@ -105,7 +105,10 @@ function mirrorPods(fieldSelector: string): FakeAnswer {
 }
 
 /** Masters whose kubelet, API server and member of etcd are well. `looks` counts how often each was looked at. */
-export function wellMasters(change: Record<string, string> = {}): { transport: NodeTransport; looks: string[] } {
+export function wellMasters(change: Record<string, string> = {}): {
+  transport: NodeTransport;
+  looks: string[];
+} {
   const looks: string[] = [];
   const transport = stubLane(async ({ node }) => {
     looks.push(node);

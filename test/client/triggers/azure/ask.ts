@@ -32,7 +32,10 @@ interface Body extends Record<string, unknown> {
 }
 
 /** Answers a call that is right but for `change`; `gateway` has only what the claim is about. */
-export async function ask(change: Partial<ApiRequest> & { version?: string } = {}, gateway: Partial<Gateway> = {}) {
+export async function ask(
+  change: Partial<ApiRequest> & { version?: string } = {},
+  gateway: Partial<Gateway> = {},
+) {
   const { version = 'admin', ...more } = change;
   const call: ApiRequest = {
     method: 'GET',

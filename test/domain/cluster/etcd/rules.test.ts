@@ -8,26 +8,26 @@ import {
   replacementAddress,
 } from '../../../../domain/cluster/etcd/addresses.ts';
 import {
-  describeQuorumImpact,
   checkVoterCount,
+  describeQuorumImpact,
   quorumOf,
   toleranceOf,
 } from '../../../../domain/cluster/etcd/assessment/quorum.ts';
 import { isMemberId, memberId } from '../../../../domain/cluster/etcd/member-id.ts';
 import { certificateSecrets, ipVariable } from '../../../../domain/cluster/etcd/names.ts';
-import { quorumGuardOf, operatorKind } from '../../../../domain/cluster/etcd/operator-kind.ts';
-import { isBlockedBy, rolloutOf } from '../../../../domain/cluster/etcd/roll-out.ts';
+import { operatorKind, quorumGuardOf } from '../../../../domain/cluster/etcd/operator-kind.ts';
+import { isBlockedBy, rolloutOf } from '../../../../domain/cluster/etcd/rollout.ts';
 import { nextSighting } from '../../../../domain/cluster/etcd/sighting.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
-import { snapshotFault } from '../../../../domain/etcd-recovery/snapshots/snapshot-fault.ts';
+import { snapshotFault } from '../../../../domain/runbooks/etcd-recovery/snapshots/snapshot-fault.ts';
 import { answerOf, decideEtcd, planFor } from '../../../support/etcd/decisions.ts';
 import { addressChanged } from '../../../support/etcd/faults.ts';
 import {
   condition,
   etcdMaster,
+  etcdObservedAt,
   healthyCluster,
   knownValue,
-  etcdObservedAt,
   podOf,
   replaceCondition,
 } from '../../../support/etcd/observations.ts';

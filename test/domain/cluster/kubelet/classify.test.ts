@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { KubeletClass, KubeletStatus } from '../../../../domain/cluster/kubelet/classification/classes.ts';
+import type {
+  KubeletClass,
+  KubeletStatus,
+} from '../../../../domain/cluster/kubelet/classification/classes.ts';
 import { classify } from '../../../../domain/cluster/kubelet/classification/classify.ts';
 import type { KubeletEvidence, Observation } from '../../../../domain/cluster/observation.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { Observation } from '../../../../domain/cluster/observation.ts';
 import type { ClusterOperator, StaticPodOperator } from '../../../../domain/cluster/platform-view.ts';
 import { known, unknown } from '../../../../domain/cluster/reading.ts';
-import type { KubeletPlan } from '../../../../domain/kubelet-auth-recovery/plan/pins.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
-import { verifyPlatformOperators } from '../../../../domain/run/proof/platform.ts';
+import { verifyPlatformOperators } from '../../../../domain/run/postconditions/platform.ts';
+import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { decide } from '../../../support/decisions.ts';
 import {
   healthyObservation,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, type TestContext } from 'node:test';
-import type { QuorumPlan } from '../../../../domain/etcd-quorum-restore/plan/pins.ts';
 import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
+import type { QuorumPlan } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { faultNamed } from '../../../../lab/faults/index.ts';
 import { silentProgress } from '../../../../lab/host/progress.ts';
 import { changeDelays } from '../../../../lab/platform/delays.ts';

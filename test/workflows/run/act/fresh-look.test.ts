@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ApplicationFailure } from '@temporalio/common';
-import { ensureFreshObservation, maxObservationAgeMs } from '../../../../workflows/run/act/fresh-look.ts';
+import {
+  ensureFreshObservation,
+  maxObservationAgeMs,
+} from '../../../../workflows/engine/execute/fresh-observation.ts';
 
 /** Looks that take so long each, by a clock of the test's own; holds as it is told. */
 function looking({ took, held = [] }: { took: number[]; held?: boolean[] }) {

@@ -1,0 +1,78 @@
+import { known, type Reading } from '../../domain/cluster/reading.ts';
+import type { EtcdNodeState, Inspection } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import { readingOf } from '../cluster/readings.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
+import { listCopies } from '../connections/copy-store.ts';
+import { readNode } from '../connections/objects/reads.ts';
+import { observeMember } from '../etcd/observe/observe-member.ts';
+import { parseNodeState } from './parse-inspection.ts';
+
+/** An observation must complete within one minute. */
+const INSPECT_TIMEOUT_MS = 50_000;
+
+interface InspectOptions {
+  /** See `survey-etcd.sh`. */
+  scope: 'member' | 'data' | 'all';
+  runId: string;
+  snapshot?: string | undefined;
+}
+
+/** Unreadable values are returned as unknown, with the reason. Throws only if `signal` aborts. */
+export async function inspectEtcd(access: ClusterAccess, options: InspectOptions): Promise<Inspection> {
+  const { name: cluster, masters: all, snapshots } = access.cluster;
+  const at = new Date().toISOString();
+  const [masters, read, [copy]] = await Promise.all([
+    Promise.all(
+      Object.keys(all).map(async (name) => ({ name, seen: await observeMaster(access, name, options) })),
+    ),
+    // Uses only the API endpoint. Reachable masters report their leader directly.
+    readingOf(readFromEtcd({ ...access, transport: {} }), 'the API'),
+    snapshots ? listCopies(snapshots.directory, cluster).catch(() => []) : [],
+  ]);
+  access.signal.throwIfAborted();
+  const encryptedCopy = copy && { path: copy.path, revision: copy.record.revision, until: copy.record.time };
+  return { cluster, at, masters, apiReads: read.known, ...(encryptedCopy && { encryptedCopy }) };
+}
+
+/** A GET without a resourceVersion is never served from the API server's cache. */
+export function readFromEtcd(access: Parameters<typeof withApi>[0]): Promise<unknown> {
+  return withApi(access, (api) => readNode(api, Object.keys(access.cluster.masters)[0] ?? ''));
+}
+
+async function observeMaster(
+  access: ClusterAccess,
+  node: string,
+  options: InspectOptions,
+): Promise<Reading<EtcdNodeState>> {
+  const [seen, member] = await Promise.all([
+    readingOf(inspectMaster(access, node, options), `${node}: survey-etcd.sh`),
+    options.scope === 'all' ? observeMember(access.transport, node, access.signal) : undefined,
+  ]);
+  if (!member) return seen;
+  const { host } = member;
+  // A master that responded to either script does not count as unreachable.
+  if (!seen.known) return host.known ? { ...seen, cause: 'OutcomeUnknown' } : seen;
+  return host.known
+    ? known({ ...seen.value, host: host.value }, seen.source)
+    : { ...host, cause: 'OutcomeUnknown' };
+}
+
+/** Transport errors propagate. */
+export async function inspectMaster(
+  { cluster, transport, signal }: ClusterAccess,
+  node: string,
+  { scope, runId, snapshot = '' }: InspectOptions,
+): Promise<EtcdNodeState> {
+  const masters = Object.keys(cluster.masters);
+  const args = [node, scope, masters.join('|'), snapshot];
+  const startedAt = Date.now();
+  const values = await transport.run({
+    node,
+    script: 'survey-etcd.sh',
+    runId,
+    args,
+    timeoutMs: INSPECT_TIMEOUT_MS,
+    signal,
+  });
+  return parseNodeState(values, masters, startedAt);
+}

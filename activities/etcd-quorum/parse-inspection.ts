@@ -1,0 +1,172 @@
+import { hostOf } from '../../domain/cluster/etcd/addresses.ts';
+import { urlHostVariable } from '../../domain/cluster/etcd/names.ts';
+import type {
+  Contents,
+  Directory,
+  EtcdNodeState,
+  SnapshotFile,
+} from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import { count, linesOf, requireValue, type Values } from '../connections/node/script-values.ts';
+import { parseStatus } from '../etcd/parse/etcdctl.ts';
+import { verbatim } from '../redact.ts';
+
+/** Parses the output of `survey-etcd.sh`. Throws on a missing or invalid value, so partial output is never used. */
+export function parseNodeState(values: Values, masters: string[], nowMs: number): EtcdNodeState {
+  const is = (key: string) => oneOf(requireValue(values, key), ['yes', 'no']) === 'yes';
+  const numbered = (kind: string) =>
+    Object.keys(values)
+      .filter((key) => key.startsWith(`${kind}.`))
+      .map((key) => parseFacts(requireValue(values, key)));
+  const status = requireValue(values, 'status');
+  const lastWriteAt = isoTimestamp(Date.parse(values['lastWrite'] ?? '') / 1000);
+  return {
+    bootedAt: new Date(nowMs - 1000 * count(requireValue(values, 'uptime'), 'uptime')).toISOString(),
+    kubeletRuns: is('kubelet'),
+    unmounted: is('unmounted'),
+    listening: is('listening'),
+    hasApiServer: is('apiServer'),
+    installed: is('installed'),
+    manifest: oneOf(requireValue(values, 'manifest'), ['in-place', 'held', 'missing']),
+    run: oneOf(requireValue(values, 'run'), ['open', 'started', 'aborted']),
+    restoredAt: count(requireValue(values, 'restoredAt') || '0', 'restoredAt'),
+    ...(status && { answer: parseMemberStatus(status) }),
+    peers: parsePeers(requireValue(values, 'peers'), masters),
+    directories: numbered('directory').map(directoryOf),
+    snapshots: numbered('snapshot').map(snapshotOf),
+    ...(lastWriteAt && { lastWriteAt }),
+    ...parsePreflight(values),
+  };
+}
+
+/** Only the inspection before planning reports these values. */
+function parsePreflight({
+  arbiter,
+  stalled,
+  clientCertificate,
+  encryptionKeys,
+  images,
+}: Values): Partial<EtcdNodeState> {
+  return {
+    ...(arbiter === 'yes' && { isArbiter: true }),
+    ...(stalled && { stalled: oneOf(stalled, ['kubelet', 'runtime']) }),
+    ...(clientCertificate === 'no' && { unauthenticated: true }),
+    ...(encryptionKeys && { encryptionKeys: keyNames(linesOf(encryptionKeys)) }),
+    ...(images && { images: verbatim(images, 12) }),
+  };
+}
+
+function keyNames(lines: string[]): string[] {
+  return lines.map((line) => verbatim(line)).toSorted();
+}
+
+function alarmsIn(lines: string[]): Pick<Contents, 'alarms'> {
+  const alarms = (['NOSPACE', 'CORRUPT'] as const).filter((alarm) =>
+    lines.some((line) => line.includes(alarm)),
+  );
+  return alarms.length > 0 ? { alarms } : {};
+}
+
+function oneOf<const Choice extends string>(text: string, choices: Choice[]): Choice {
+  const choice = choices.find((one) => one === text);
+  if (choice === undefined) throw new Error(`expected ${choices.join(' or ')}, got '${verbatim(text, 40)}'`);
+  return choice;
+}
+
+function isoTimestamp(seconds: number): string | undefined {
+  return seconds > 0 ? new Date(Math.floor(seconds) * 1000).toISOString() : undefined;
+}
+
+function parseMemberStatus(text: string): NonNullable<EtcdNodeState['answer']> {
+  const { self, status } = parseStatus(`[{"Status":${text}}]`);
+  // A learner keeps reporting its last leader indefinitely.
+  const hasLeader = status.leader !== '0' && !status.learner;
+  return {
+    clusterId: self.clusterId,
+    hasLeader,
+    revision: status.revision,
+    bytes: status.dbSizeBytes,
+    ...alarmsIn(status.errors),
+  };
+}
+
+function parsePeers(text: string, masters: string[]): EtcdNodeState['peers'] {
+  const lines = linesOf(text).map((line) => line.split(' '));
+  return masters.flatMap((node) => {
+    const [, host = '', port = ''] = lines.find(([name]) => name === urlHostVariable(node)) ?? [];
+    return /^[\w.:[\]-]+$/.test(host)
+      ? [{ node, host, port: oneOf(port, ['open', 'refused', 'silent']) }]
+      : [];
+  });
+}
+
+type Facts = ReturnType<typeof parseFacts>;
+
+/** Parses `name value` lines. Truncated output is rejected, because it would make valid data look unreadable. */
+function parseFacts(text: string) {
+  const all = (name: string) =>
+    linesOf(text)
+      .filter((line) => line.startsWith(`${name} `))
+      .map((line) => line.slice(name.length + 1));
+  const first = (name: string) => verbatim(all(name)[0] ?? '');
+  if (first('end') !== 'yes') throw new Error(`${first('path')} was not read completely`);
+  return { all, first, number: (name: string) => count(first(name) || '0', name) };
+}
+
+function fileOf({ all, first, number }: Facts) {
+  const release = first('release');
+  const contents: Contents = {
+    ...alarmsIn(all('alarm')),
+    ...(first('keys') === 'checked' && { requiredKeys: keyNames(all('key')) }),
+    ...((release === 'same' || release === 'other') && { release }),
+  };
+  const until = isoTimestamp(number('heartbeat'));
+  return {
+    path: first('path'),
+    bytes: number('bytes'),
+    ...(number('revision') > 0 && { contents }),
+    ...(until && { until }),
+  };
+}
+
+function directoryOf(facts: Facts): Directory {
+  const { all, first, number } = facts;
+  const log = {
+    clusterId: first('cluster'),
+    memberId: first('member'),
+    term: number('term'),
+    index: number('index'),
+    commit: number('commit'),
+  };
+  const removed = all('removed').map((id) => verbatim(id, 16));
+  const [until, bytes] = [isoTimestamp(number('databaseHeartbeat')), number('databaseBytes')];
+  const database = {
+    revision: number('revision'),
+    members: membersIn(facts),
+    removed,
+    ...(until && { until }),
+    ...(bytes > 0 && { bytes }),
+  };
+  return {
+    ...fileOf(facts),
+    ...(log.clusterId !== '' && log.index > 0 && { log }),
+    ...(database.revision > 0 && { database }),
+  };
+}
+
+function snapshotOf(facts: Facts): SnapshotFile {
+  return {
+    ...fileOf(facts),
+    revision: facts.number('revision'),
+    trailer: facts.first('trailer'),
+    whole: oneOf(facts.first('whole'), ['yes', 'no', 'unchecked']),
+    hosts: membersIn(facts).map(({ host }) => host),
+  };
+}
+
+/** Each line has a member ID and etcd's JSON, which may be malformed in a damaged database. */
+function membersIn({ all }: Facts): { id: string; host: string }[] {
+  return all('listed').flatMap((line) => {
+    const [, id, url = ''] = /^([0-9a-f]{1,16}) .*"peerURLs":\["([^"]{1,300})"/.exec(line) ?? [];
+    return id === undefined ? [] : [{ id, host: hostOf(url) }];
+  });
+}

@@ -1,0 +1,128 @@
+import { decimalId } from '../../../domain/cluster/etcd/member-id.ts';
+import type { ActivityResult } from '../../../domain/run/activities.ts';
+import {
+  type Membership,
+  membershipOf,
+  type MembersSeen,
+} from '../../../domain/runbooks/etcd-recovery/before-change.ts';
+import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import type { NodeTransport } from '../../connections/node/transport.ts';
+import { failure, isFailure, messageOf } from '../../failure.ts';
+import { pause, reportWaiting } from '../../heartbeat.ts';
+import { readAllMembers } from '../observe/read-members.ts';
+
+/** A follower may lag briefly. */
+const MAX_READS = 5;
+const PAUSE_MS = 1000;
+const CHANGE_MS = 60_000;
+
+/** Removes only the approved member, and returns once no surviving member lists it. */
+export async function removeMember(
+  transport: NodeTransport,
+  pins: EtcdParameters,
+  signal: AbortSignal,
+): Promise<ActivityResult> {
+  const { member, node } = pins.target;
+  if (!member) return { changed: false, sentence: `${node} had no member, so there is nothing to remove` };
+  const from = member.peerUrls;
+  const changed = await change(transport, pins, { how: 'remove', from, to: [], wanted: 'removed' }, signal);
+  const listed = `${namesOf(pins)} no longer list it`;
+  const sentence = changed
+    ? `removed member ${member.id} of ${node} through ${pins.executor.node}: ${listed}`
+    : `member ${member.id} of ${node} was already removed: ${listed}`;
+  return { changed, sentence };
+}
+
+/** Sets the approved member's peer URLs to `to`: either the planned URL or, for a rollback, the original URLs. */
+export async function updateMember(
+  transport: NodeTransport,
+  pins: EtcdParameters,
+  to: string[],
+  signal: AbortSignal,
+): Promise<ActivityResult> {
+  const { member, newPeerUrl } = pins.target;
+  const planned = newPeerUrl === undefined ? [] : [newPeerUrl];
+  const forward = sameUrls(to, planned);
+  if (!member || planned.length === 0 || !(forward || sameUrls(to, member.peerUrls)))
+    throw failure('PreconditionFailed', `${to.join(', ')} is not a peer URL in the plan`);
+  const from = forward ? member.peerUrls : planned;
+  const wanted = forward ? 'updated' : 'listed';
+  const how = forward ? 'update' : 'restore';
+  const changed = await change(transport, pins, { how, from, to, wanted }, signal);
+  const sentence = `member ${member.id} of ${pins.target.node} ${changed ? 'now' : 'already'} has the peer URL ${to.join(', ')}: confirmed by ${namesOf(pins)}`;
+  return { changed, sentence };
+}
+
+interface Change {
+  how: 'remove' | 'update' | 'restore';
+  from: string[];
+  to: string[];
+  wanted: Membership;
+}
+
+/**
+ * The script rechecks the ID and peer URL immediately before the change. All surviving members are then queried
+ * regardless of the script's result: a removal whose response was lost must be neither repeated nor assumed.
+ */
+async function change(
+  transport: NodeTransport,
+  pins: EtcdParameters,
+  { how, from, to, wanted }: Change,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { executor, target, clusterId, runId } = pins;
+  const id = target.member?.id ?? '';
+  if (executor.node === target.node || executor.memberId === id)
+    throw failure('PreconditionFailed', 'a member must not change itself');
+  const ids = [decimalId(clusterId), decimalId(executor.memberId), how, decimalId(id)];
+  const args = [executor.node, ...ids, from.join(','), to.join(',')];
+  const outcome = await transport
+    .run({ node: executor.node, script: 'change-member.sh', runId, args, timeoutMs: CHANGE_MS, signal })
+    .then(
+      (values) => ({ changed: values['changed'] === 'yes' }),
+      (error: unknown) => ({ error }),
+    );
+  signal.throwIfAborted();
+  if ('error' in outcome && isFailure(outcome.error, 'PreconditionFailed')) throw outcome.error;
+  const { membership, seen } = await readBack(transport, pins, wanted, signal);
+  if (membership === wanted) return 'error' in outcome || outcome.changed;
+  if (membership === 'unclear') throw membershipUnclearError(id, seen);
+  // All surviving members list the member unchanged, so the next attempt can safely retry.
+  if ('error' in outcome) throw outcome.error;
+  throw membershipUnclearError(id, seen);
+}
+
+async function readBack(
+  transport: NodeTransport,
+  pins: EtcdParameters,
+  wanted: Membership,
+  signal: AbortSignal,
+): Promise<{ membership: Membership; seen: MembersSeen[] }> {
+  for (let tries = 1; ; tries++) {
+    const seen = await readAllMembers(transport, pins, signal);
+    const membership = membershipOf(seen, pins);
+    if (membership === wanted || tries === MAX_READS) return { membership, seen };
+    reportWaiting([`not every healthy member reports the member as ${wanted} yet`]);
+    await pause(PAUSE_MS, signal);
+  }
+}
+
+function membershipUnclearError(id: string, seen: MembersSeen[]): Error {
+  const reports = seen.map(({ name, view: { members } }) => {
+    if (!members.known) return `${name} does not respond (${messageOf(new Error(members.why))})`;
+    const member = members.value.find((one) => one.id === id);
+    return `${name} ${member ? `lists it at ${member.peerUrls.join(', ')}` : 'no longer lists it'}`;
+  });
+  return failure(
+    'MembershipUnclear',
+    `could not determine whether member ${id} was changed: ${reports.join('; ')}`,
+  );
+}
+
+function sameUrls(left: string[], right: string[]): boolean {
+  return left.length > 0 && left.toSorted().join(' ') === right.toSorted().join(' ');
+}
+
+function namesOf({ survivors }: EtcdParameters): string {
+  return survivors.map(({ node }) => node).join(' and ');
+}

@@ -1,0 +1,67 @@
+import type { EtcdHost, MemberView } from '../../../domain/cluster/etcd/observation.ts';
+import { type Reading, type Unknown, unknown } from '../../../domain/cluster/reading.ts';
+import { parsedReading, unreadable } from '../../cluster/readings.ts';
+import type { Values } from '../../connections/node/script-values.ts';
+import type { NodeTransport } from '../../connections/node/transport.ts';
+import { messageOf } from '../../failure.ts';
+import { parseFreeSpace, parseHost } from '../parse/host.ts';
+import { parseView, unknownView } from '../parse/member-view.ts';
+
+export interface MemberObservation {
+  view: MemberView;
+  host: Reading<EtcdHost>;
+  room: Reading<{ freeBytes: number }>;
+}
+
+/** Longer than the sum of the script's timeouts: an unresponsive member gets four seconds per query. */
+const TIMEOUT_MS = 35_000;
+
+/** Queries only the member on one master. Throws only if `signal` aborts. */
+export async function queryMember(
+  transport: NodeTransport,
+  node: string,
+  signal: AbortSignal,
+): Promise<MemberView> {
+  try {
+    return parseView(await observe(transport, [node, 'member'], signal), `etcdctl on ${node}`);
+  } catch (error) {
+    signal.throwIfAborted();
+    return unknownView(unreadable(error, `${node}: observe-etcd.sh`));
+  }
+}
+
+/** Queries the member on one master and inspects its disk. Throws only if `signal` aborts. */
+export async function observeMember(
+  transport: NodeTransport,
+  node: string,
+  signal: AbortSignal,
+): Promise<MemberObservation> {
+  const source = `${node}: observe-etcd.sh`;
+  try {
+    const values = await observe(transport, [node], signal);
+    return {
+      view: parseView(values, `etcdctl on ${node}`),
+      host: hostOf(values, source),
+      room: parsedReading(() => parseFreeSpace(values), source),
+    };
+  } catch (error) {
+    signal.throwIfAborted();
+    return unknownMember(unreadable(error, source));
+  }
+}
+
+export function unknownMember(why: Unknown): MemberObservation {
+  return { view: unknownView(why), host: why, room: why };
+}
+
+function observe(transport: NodeTransport, args: [node: string, ...only: string[]], signal: AbortSignal) {
+  const script = 'observe-etcd.sh';
+  return transport.run({ node: args[0], script, runId: 'observe', args, timeoutMs: TIMEOUT_MS, signal });
+}
+
+/** Logs are unavailable without the container runtime, and missing evidence must not look like a healthy host. */
+function hostOf(values: Values, source: string): Reading<EtcdHost> {
+  const { runtimeError } = values;
+  if (runtimeError !== undefined) return unknown(messageOf(`crictl: ${runtimeError}`), source);
+  return parsedReading(() => parseHost(values), source);
+}

@@ -1,0 +1,79 @@
+import { kubeletStartOnApiClock } from '../../domain/cluster/kubelet/clocks.ts';
+import { isOwnSubject } from '../../domain/cluster/kubelet/identity.ts';
+import { readCertificate } from '../cluster/parse-certificates.ts';
+import { requireValue, time, type Values } from '../connections/node/script-values.ts';
+import type { NodeTransport } from '../connections/node/transport.ts';
+import { failure, messageOf } from '../failure.ts';
+import { reportWaiting } from '../heartbeat.ts';
+import { parseUnit } from '../kubelet/parse/kubelet.ts';
+
+/** The current state of a kubelet's certificates. */
+export interface KubeletCertificateStatus {
+  /** Earliest possible start time of the kubelet, in ms by the API server's clock. NaN if it is not running. */
+  since: number;
+  invocationId: string;
+  /** The kubelet has a client certificate that authenticates it as its node. */
+  hasClient: boolean;
+  clientSerial: string;
+  /** Why a kubelet without a client certificate cannot request one. Checked only by a query without `until`. */
+  cannotAsk?: string;
+  /** The kubelet serves TLS, which `oc logs` and `oc exec` require. */
+  serves: boolean;
+  servingSerial: string;
+}
+
+export interface NodeQuery {
+  node: string;
+  runId: string;
+  /** Wait for a certificate whose serial number differs from `known`. If absent, do not wait. */
+  until?: { kind: 'client' | 'serving'; known: string; seconds: number };
+}
+
+/** Enough to connect and start the script. */
+const SCRIPT_MS = 20_000;
+
+/** `apiNow`: the API server's clock, in ms. Throws transport errors, and `OutcomeUnknown` for unparsable output. */
+export async function queryNode(
+  { transport, signal, apiNow }: { transport: NodeTransport; signal: AbortSignal; apiNow: () => number },
+  { node, runId, until = { kind: 'client', known: 'none', seconds: 0 } }: NodeQuery,
+): Promise<KubeletCertificateStatus> {
+  const { kind, known, seconds } = until;
+  if (seconds > 0) reportWaiting([`the kubelet on ${node} has no new ${kind} certificate yet`]);
+  const requestedAt = apiNow();
+  const values = await transport.run({
+    node,
+    runId,
+    script: 'await-certificate.sh',
+    args: [node, kind, known, String(seconds)],
+    timeoutMs: SCRIPT_MS + seconds * 1000,
+    signal,
+  });
+  try {
+    return parseStatus(values, node, requestedAt);
+  } catch (error) {
+    throw failure('OutcomeUnknown', `${node}: await-certificate: ${messageOf(error)}`);
+  }
+}
+
+function parseStatus(values: Values, node: string, requestedAt: number): KubeletCertificateStatus {
+  const nodeTime = time(requireValue(values, 'nodeTime'), 'nodeTime');
+  const unit = parseUnit(requireValue(values, 'unit'));
+  const certificate = readCertificate(requireValue(values, 'clientPem'));
+  const now = Date.parse(nodeTime);
+  const hasClient =
+    certificate !== undefined &&
+    isOwnSubject(certificate, node) &&
+    Date.parse(certificate.notBefore) <= now &&
+    now < Date.parse(certificate.notAfter);
+  return {
+    since: unit.activeState === 'active' ? kubeletStartOnApiClock({ unit, nodeTime }, requestedAt) : NaN,
+    invocationId: unit.invocationId,
+    hasClient,
+    ...(hasClient || values['bootstrap'] === 'yes'
+      ? {}
+      : { cannotAsk: values['bootstrap.detail'] ?? 'not checked' }),
+    clientSerial: requireValue(values, 'clientSerial'),
+    serves: requireValue(values, 'serves') === 'yes',
+    servingSerial: requireValue(values, 'servingSerial'),
+  };
+}

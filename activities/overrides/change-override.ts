@@ -1,0 +1,56 @@
+import { type Override, overrideTargets } from '../../domain/overrides/override.ts';
+import { decideRevert, decideSet } from '../../domain/overrides/rules.ts';
+import type { LeaseEnd } from '../../domain/overrides/state.ts';
+import type { ActivityResult } from '../../domain/run/activities.ts';
+import type { ClusterAccess } from '../connections/api/cluster-api.ts';
+import { readOverrideTarget, readUnlessGone } from '../connections/objects/reads.ts';
+import { failure } from '../failure.ts';
+import { patchOnce, retryOnConflict } from '../platform/update-object.ts';
+
+/**
+ * Sets the override's key. `requireWatched` throws if no watchdog would revert it. It is called between each read and
+ * write, so a delayed attempt writes nothing: a revert changes the version that its patch was built for.
+ */
+export async function setLease(
+  access: ClusterAccess,
+  lease: Override,
+  requireWatched: (lease: Override) => Promise<void>,
+): Promise<ActivityResult> {
+  const { object: path, key } = overrideTargets[lease.target];
+  return await retryOnConflict(access, async (api) => {
+    const object = await readOverrideTarget(api, path);
+    await requireWatched(lease);
+    const verdict = decideSet(object, lease);
+    if (verdict.may === 'held') return { changed: false, sentence: `${key} is already set by this override` };
+    if (verdict.may === 'foreign')
+      throw failure('LeaseForeign', `${key} was not set by this override: ${verdict.evidence.join('; ')}`);
+    const wasApplied = async () => decideSet(await readOverrideTarget(api, path), lease).may === 'held';
+    await patchOnce(api, path, verdict.patch, wasApplied);
+    return { changed: true, sentence: `${key} is set until ${lease.deadline} at the latest` };
+  });
+}
+
+/** Needs no watchdog or approval and runs even while recoveries are paused: it only restores the previous value. */
+export async function restoreLease(access: ClusterAccess, lease: Override): Promise<LeaseEnd> {
+  const { object: path, key } = overrideTargets[lease.target];
+  return await retryOnConflict(access, async (api) => {
+    const object = await readUnlessGone(api, path);
+    // The setting was deleted with its object. An open watchdog would block every later override on the cluster.
+    if (object === undefined)
+      return revertResult('already-gone', false, `${path} was deleted, including ${key}`);
+    const verdict = decideRevert(object, lease);
+    if (verdict.is === 'gone') return revertResult('already-gone', false, verdict.sentence);
+    const wasApplied = async () => decideRevert(await readOverrideTarget(api, path), lease).is === 'gone';
+    if (verdict.patch) await patchOnce(api, path, verdict.patch, wasApplied);
+    if (verdict.is === 'ours') return revertResult('restored', true, verdict.sentence);
+    const { keyRemains, evidence } = verdict;
+    const sentence = keyRemains
+      ? `${key} is set but differs from this override, so it was left unchanged`
+      : `${key} was removed by someone else`;
+    return { ...revertResult('foreign', verdict.patch !== undefined, sentence), keyRemains, evidence };
+  });
+}
+
+function revertResult(outcome: LeaseEnd['outcome'], changed: boolean, sentence: string): LeaseEnd {
+  return { outcome, changed, keyRemains: false, sentence, evidence: [] };
+}

@@ -1,0 +1,51 @@
+import type { JsonPatch } from '../../domain/overrides/rules.ts';
+import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
+import { isConflict } from '../connections/api/kubernetes-errors.ts';
+import type { Kubernetes } from '../connections/api/kubernetes.ts';
+import { failure, isFailure } from '../failure.ts';
+import { pause } from '../heartbeat.ts';
+
+/** Operators write status to the same object in bursts, and each conflict costs another read. */
+const MAX_TRIES = 10;
+const PAUSE_MS = 200;
+
+/** `attempt` reads and updates an object. It is retried if the object changed in between. */
+export async function retryOnConflict<T>(
+  access: ClusterAccess,
+  attempt: (api: Kubernetes) => Promise<T>,
+): Promise<T> {
+  return await withApi(access, async (api) => {
+    for (let tries = 1; ; tries++) {
+      try {
+        return await attempt(api);
+      } catch (error) {
+        if (!isConflict(error)) throw error;
+        if (tries === MAX_TRIES)
+          throw failure('ApiUnreachable', 'could not update the object: too many conflicts');
+        await pause(PAUSE_MS, access.signal);
+      }
+    }
+  });
+}
+
+/** The patch's `test` operations are its precondition: if one fails, the error matches `isConflict`. */
+export async function patchOnce(
+  api: Kubernetes,
+  path: string,
+  patch: JsonPatch,
+  wasApplied: () => Promise<boolean>,
+): Promise<void> {
+  await sendOnce(() => api.patch(path, patch), wasApplied);
+}
+
+/** If the response is lost, the object is read back. The change is never sent twice. */
+export async function sendOnce(
+  send: () => Promise<unknown>,
+  wasApplied: () => Promise<boolean>,
+): Promise<void> {
+  try {
+    await send();
+  } catch (error) {
+    if (!isFailure(error, 'ApiUnreachable') || !(await wasApplied().catch(() => false))) throw error;
+  }
+}

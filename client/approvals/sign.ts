@@ -1,0 +1,36 @@
+import canonicalize from 'canonicalize';
+import { signatureNamespace, type Statement } from '../../domain/approvals/signed-fields.ts';
+import type { Context } from '../context.ts';
+import { failure } from '../failure.ts';
+import { runOpenSsh } from './run-openssh.ts';
+import { withSigningKey } from './signing-key.ts';
+
+/** Signs with the user's own ssh-keygen, so that cpr never reads a private key or passphrase. */
+export function sign(context: Context, statement: Statement, key: string | undefined): Promise<string> {
+  return withSigningKey(context, key, async (file) => {
+    const argv = ['-Y', 'sign', '-n', signatureNamespace, '-f', file];
+    const { code, out, err } = await runOpenSsh(context, 'ssh-keygen', argv, canonicalize(statement) ?? '');
+    if (code === 0 && out.startsWith('-----BEGIN SSH SIGNATURE-----')) return out;
+    throw failure('NotSigned', {
+      what: `ssh-keygen failed to sign with ${file}${lastMessage(err)}.`,
+      next: remedy(err),
+    });
+  });
+}
+
+function lastMessage(err: string): string {
+  const line = err.split('\n').findLast((each) => each.trim() !== '' && !each.startsWith('Signing data'));
+  return line === undefined ? '' : `: ${line.trim().replace(/\.$/, '')}`;
+}
+
+function remedy(err: string): string {
+  if (/unknown option -- Y|^usage: ssh-keygen/m.test(err))
+    return 'This ssh-keygen is too old: signing requires OpenSSH 8.1 or later. Sign on another machine with --print --from, and paste the result into the Web UI.';
+  // In a terminal, ssh-keygen has already printed its error.
+  if (err === '')
+    return 'See the ssh-keygen error above. Signing requires OpenSSH 8.1 or later. A hardware key must be plugged in and touched. Use --key to select a different key.';
+  if (/passphrase|private key|agent|No such file/i.test(err)) {
+    return 'Run the command in a terminal to enter the passphrase, add the key to ssh-agent (`ssh-add`), or select a different key with --key.';
+  }
+  return 'Try `ssh-keygen -Y sign -n test -f <key> <file>` manually. A hardware key must be plugged in and touched.';
+}

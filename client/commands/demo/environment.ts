@@ -1,0 +1,95 @@
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { ChooseSource } from '../../../lab/binaries/kubernetes.ts';
+import { cacheDir } from '../../../lab/host/cache.ts';
+import type { Progress } from '../../../lab/host/progress.ts';
+import { type Lab, labDown, labUp, openLab } from '../../../lab/lab.ts';
+import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
+import { type DevServerInfo, runDev } from '../../../lab/temporal/dev.ts';
+import { freePorts } from '../../../lab/temporal/ports.ts';
+import { createActivities } from '../../../worker/activities.ts';
+import { loadInventory } from '../../../worker/config/inventory.ts';
+import { createLogger } from '../../../worker/logger.ts';
+
+/** The demo's control plane, Temporal server and worker. */
+export interface DemoEnvironment extends DemoCluster {
+  temporal: DevServerInfo;
+  workerLog: string;
+}
+
+/** The control plane and its inventory. */
+interface DemoCluster {
+  cluster: string;
+  inventory: string;
+  /** Absent if the control plane is simulated. */
+  lab?: Lab;
+  /** The lab was already running before the demo, so it is left running. */
+  labWasRunning?: boolean;
+}
+
+export interface DemoEnvironmentOptions {
+  progress: Progress;
+  signal: AbortSignal;
+  chooseSource?: ChooseSource;
+}
+
+/** Sets up the environment, runs the demo, and always tears down. A lab that was already running is left running. */
+export async function withLabEnvironment<T>(
+  options: DemoEnvironmentOptions,
+  runScenario: (stage: DemoEnvironment) => Promise<T>,
+): Promise<T> {
+  const { progress, signal, chooseSource } = options;
+  const wasUp = (await openLab()) !== undefined;
+  // Build first: it takes twice as long while the masters are running.
+  await resolveTemporalBinary({ progress, signal });
+  const lab = await labUp({ progress, signal, chooseSource });
+  try {
+    const demoCluster = { cluster: lab.name, inventory: lab.inventory, lab, labWasRunning: wasUp };
+    return await withTemporal(options, async () => demoCluster, runScenario);
+  } finally {
+    // Do not pass `signal`: it may already be aborted.
+    if (!wasUp) await labDown({ progress });
+  }
+}
+
+/** `prepareCluster` receives a temporary directory that is removed afterward. */
+export async function withTemporal<T>(
+  { progress, signal }: DemoEnvironmentOptions,
+  prepareCluster: (directory: string) => Promise<DemoCluster>,
+  runScenario: (stage: DemoEnvironment) => Promise<T>,
+): Promise<T> {
+  const parent = join(cacheDir(), 'demo');
+  await mkdir(parent, { recursive: true });
+  // Use a new directory, so that runs from an earlier demo do not interfere.
+  const directory = await mkdtemp(join(parent, 'run-'));
+  const workerLog = join(parent, 'worker.log');
+  const demoCluster = await prepareCluster(directory);
+  const inventory = await loadInventory(demoCluster.inventory);
+  const [grpc = 0, ui = 0] = await freePorts(2);
+  const ended = new AbortController();
+  const ready = Promise.withResolvers<DevServerInfo>();
+  const running = runDev({
+    inventory,
+    activities: createActivities(inventory),
+    progress,
+    logger: createLogger({ destination: workerLog }),
+    dbFile: join(directory, 'temporal.db'),
+    // Avoid the default ports: the user's own worker might connect to them.
+    ports: { grpc, ui },
+    signal: AbortSignal.any([signal, ended.signal]),
+    onReady: ready.resolve,
+  });
+  const workerExited = running.then(() => {
+    signal.throwIfAborted();
+    throw new Error(`The worker exited unexpectedly. See ${workerLog}.`);
+  });
+  workerExited.catch(() => {});
+  try {
+    const temporal = await Promise.race([ready.promise, workerExited]);
+    return await Promise.race([runScenario({ ...demoCluster, temporal, workerLog }), workerExited]);
+  } finally {
+    ended.abort();
+    await running.catch(() => {});
+    await rm(directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,185 @@
+import type { RunState } from '../../../domain/run/run.ts';
+import { messageOf } from '../../../lab/host/message.ts';
+import type { Context } from '../../context.ts';
+import { type ExitCode, exitCodes } from '../../exit-codes.ts';
+import { CommandFailure, failure } from '../../failure.ts';
+import type { Gateway, RunRef } from '../../gateway.ts';
+import { SHORT_DIGEST } from '../../render/view.ts';
+import { outcomeExitCode } from '../../runs/run-outcome.ts';
+import { runPage } from '../../runs/run-view.ts';
+import { watchRun } from '../../runs/watch-run.ts';
+import { openGateway } from '../../temporal/gateway.ts';
+import { cancelled } from '../../terminal/interruptible.ts';
+import { isText, printResult } from '../../terminal/output.ts';
+import { chooseSource, type SourceOptions } from '../lab/kubernetes-source.ts';
+import { progressOf, requireLabSupport } from '../lab/lab-work.ts';
+import { type DemoEnvironment, withLabEnvironment } from './environment.ts';
+import { breakKubelet, FAULT, NODE, podsOn } from './incident.ts';
+import { keepRunning } from './keep-running.ts';
+import { createNarrator, type Narrator } from './narrator.ts';
+import { demoContext, runDemoCommand } from './run-command.ts';
+import { saveReport } from './save-report.ts';
+import { withSimulatedEnvironment } from './simulated-environment.ts';
+import { realTexts, simulatedTexts } from './texts.ts';
+import { waitForDecision } from './wait-for-decision.ts';
+
+export interface DemoOptions extends SourceOptions {
+  simulated?: boolean;
+  yes?: boolean;
+  keep?: boolean;
+}
+
+/** Runs a complete recovery on this machine, from the incident to the report. */
+export async function demo(context: Context, options: DemoOptions): Promise<ExitCode> {
+  const { io } = context;
+  const { signal } = io;
+  const texts = options.simulated ? simulatedTexts : realTexts;
+  const withEnvironment = options.simulated ? withSimulatedEnvironment : withLabEnvironment;
+  if (!options.simulated) requireLabSupport('DemoFailed');
+  const narrator = createNarrator(context);
+  narrator.show(`${texts.title}\n`);
+  for (const sentence of texts.introduction) narrator.say(sentence);
+  const progress = progressOf(context);
+  signal.addEventListener('abort', () =>
+    // Print through `progress`, whose live lines would otherwise overwrite this.
+    progress.say('\nShutting down. Press Ctrl-C again to exit immediately.'),
+  );
+  narrator.chapter(texts.opening);
+  const source = chooseSource(io, options);
+  try {
+    return await withEnvironment({ progress, signal, chooseSource: source }, async (environment) => {
+      const code = await runScenario(context, options, narrator, environment);
+      if (options.keep) await keepRunning(context, narrator, environment);
+      narrator.chapter('Shutting down');
+      narrator.say(
+        environment.labWasRunning
+          ? 'Stopping Temporal and the worker. The lab was already running and stays up.'
+          : texts.ending,
+      );
+      return code;
+    });
+  } catch (error) {
+    if (signal.aborted) throw cancelled('Stopped. Everything that the demo started has been removed.');
+    if (error instanceof CommandFailure) throw error;
+    throw failure('DemoFailed', {
+      what: messageOf(error),
+      next: 'Everything that the demo started has been removed. Run the same command to try again.',
+      cause: error,
+    });
+  }
+}
+
+/** The running demo and its own Temporal connection. */
+interface DemoSession {
+  /** Context for the commands that the demo runs. */
+  inner: Context;
+  narrator: Narrator;
+  gateway: Gateway;
+  cluster: string;
+}
+
+async function runScenario(
+  context: Context,
+  options: DemoOptions,
+  narrator: Narrator,
+  environment: DemoEnvironment,
+): Promise<ExitCode> {
+  const { cluster, temporal } = environment;
+  const inner = demoContext(context, environment);
+  const gateway = await openGateway({ address: temporal.address, env: inner.io.env });
+  const session: DemoSession = { inner, narrator, gateway, cluster };
+  try {
+    await breakKubelet(context, narrator, environment);
+    if (environment.labWasRunning)
+      narrator.say(
+        `The lab was already running and stays up. If the demo exits early, repair the lab with \`cpr lab heal ${FAULT} ${NODE}\`.`,
+      );
+    narrator.chapter('Diagnosis: cpr inspects the cluster without changing it');
+    await runExpecting(session, `diagnose ${cluster}`, exitCodes.findings);
+    narrator.chapter('Planning: the recovery makes a plan and waits for approval');
+    await runExpecting(session, `recover ${cluster}`, exitCodes.waiting);
+    const run = await gateway.newestRun(cluster);
+    if (!run) throw failure('DemoFailed', { what: 'Cannot find the recovery that was just started.' });
+    const planned = await gateway.state(run);
+    await obtainApproval(session, options, run, planned);
+    const last = await followRecovery(session, run, planned);
+    return await showOutcome(context, session, environment, run, last);
+  } finally {
+    await gateway.close();
+  }
+}
+
+async function runExpecting(
+  { inner, narrator }: DemoSession,
+  line: string,
+  expected: ExitCode,
+): Promise<void> {
+  const code = await runDemoCommand(inner, narrator, line);
+  if (code !== expected)
+    throw failure('DemoFailed', { what: `cpr ${line} exited with code ${code} instead of ${expected}.` });
+}
+
+async function obtainApproval(
+  session: DemoSession,
+  { yes }: DemoOptions,
+  run: RunRef,
+  state: RunState,
+): Promise<void> {
+  const { inner, narrator, gateway, cluster } = session;
+  const page = `   ${runPage(gateway.place, run) ?? ''}`;
+  narrator.chapter('Approval');
+  if (yes) {
+    narrator.say('With --yes, the demo approves the plan automatically. Normally a person reviews it first.');
+  } else if (inner.io.interactive) {
+    narrator.say(
+      'Nothing has been repaired yet. Press a to approve the plan or q to quit, or review the details and respond in the browser:',
+    );
+    narrator.show(page);
+    if ((await waitForDecision(inner, gateway, run)) === 'elsewhere') return;
+  } else {
+    narrator.say(
+      'Without a terminal, the demo approves the plan automatically. Normally a person reviews it first, here or in the browser:',
+    );
+    narrator.show(page);
+  }
+  const digest = state.digest?.slice(0, SHORT_DIGEST);
+  await runExpecting(session, `approve ${cluster} --digest ${digest}`, exitCodes.done);
+}
+
+async function followRecovery(
+  { inner, narrator, gateway }: DemoSession,
+  run: RunRef,
+  from: RunState,
+): Promise<RunState> {
+  narrator.chapter('Recovery: each step is verified before the next starts');
+  narrator.showCommand(`cpr watch ${run.cluster}`);
+  const last = await watchRun(inner, gateway, run, { from, until: ({ phase }) => phase === 'blocked' });
+  if (last.outcome) return last;
+  const { stepId = '', error = '', errorType } = last.blocked ?? {};
+  throw failure('DemoFailed', { what: `Step ${stepId} failed: ${error}`, reason: errorType });
+}
+
+async function showOutcome(
+  context: Context,
+  { inner, narrator, gateway, cluster }: DemoSession,
+  { lab, workerLog }: DemoEnvironment,
+  run: RunRef,
+  { outcome }: RunState,
+): Promise<ExitCode> {
+  if (!outcome) throw failure('DemoFailed', { what: 'The recovery has no outcome.', where: workerLog });
+  narrator.chapter(outcome.status === 'healed' ? 'Recovered' : `Recovery finished: ${outcome.status}`);
+  narrator.say(outcome.sentence);
+  if (lab) {
+    narrator.say(`Pods that the API server now lists on ${NODE}:`);
+    narrator.show(await podsOn(lab));
+  } else await runDemoCommand(inner, narrator, `diagnose ${cluster}`);
+  narrator.chapter('Incident report');
+  const { report } = await gateway.result(run);
+  const path = await saveReport(report, new Date(context.io.now()));
+  // Show only the summary: the tables would fill three screens.
+  const [summary = ''] = report.split('\n## ');
+  narrator.show(summary.trimEnd());
+  narrator.say(`Full report with plan, approvals and timeline: ${path}`);
+  if (!isText(context)) await printResult(context, { data: { outcome, report: path }, text: () => '' });
+  return outcomeExitCode(outcome);
+}

@@ -1,0 +1,121 @@
+import { type Plan, type Risk, riskOf } from '../run/plan.ts';
+import type { ApprovalMode, Policy } from '../run/policy.ts';
+import { sameName } from './input.ts';
+import type { SignedFields, Subject, VerifiedSigner } from './signed-fields.ts';
+
+/**
+ * A person's response to an approval request. The payload is the same for signals and updates, sent from the
+ * Web UI, the `temporal` CLI or `cpr`.
+ */
+export interface ApprovalResponse extends Partial<SignedFields> {
+  gate: string;
+  nonce: string;
+  /** `withdraw` retracts this person's approval. It is accepted until the first change starts. */
+  decision: 'approve' | 'reject' | 'withdraw';
+  by: string;
+  reason: string;
+}
+
+/** An accepted response. */
+export interface RecordedResponse extends ApprovalResponse {
+  /** ISO 8601, by the run's clock. */
+  at: string;
+  /** Undefined in `open` mode, where names are not verified. */
+  proof?: VerifiedSigner;
+  /** ISO 8601. Withdrawn approvals are kept for the report and to prevent replays. */
+  withdrawnAt?: string;
+}
+
+export interface ApprovalRequest {
+  /** `plan-1`, `plan-2`: each plan has its own approval request. */
+  id: string;
+  nonce: string;
+  digest: string;
+  /** The inventory's approval mode when the request was opened. */
+  mode: ApprovalMode;
+  /** What a response must be bound to. */
+  subject: Subject;
+  /** The highest risk of any step. Unless it is reversible, approvers must type the cluster name. */
+  risk: Risk;
+  votesNeeded: number;
+  /** Who requested the run. If two approvals are required, one must come from someone else. */
+  requester: string;
+  /** ISO 8601. */
+  opened: string;
+  deadline: string;
+  /** All accepted responses, including withdrawals and withdrawn approvals. */
+  votes: RecordedResponse[];
+  /** Why the request no longer accepts responses, for example because its plan is running. */
+  closed?: string;
+}
+
+export type ApprovalRequestState = 'open' | 'approved' | 'rejected' | 'expired';
+
+export function requiredApprovals(plan: Plan, policy: Policy): number {
+  const risk = riskOf(plan);
+  return Math.max(plan.votesAtLeast ?? 0, policy.votes[risk === 'break-glass' ? 'breakGlass' : risk]);
+}
+
+/**
+ * Describes how the inventory's approval rules changed since the request was opened, or returns undefined. Approvals
+ * given under different rules authorize nothing.
+ */
+export function rulesChanged(policy: Policy, plan: Plan, gate: ApprovalRequest): string | undefined {
+  if (policy.approvals !== gate.mode)
+    return `the cluster's approval mode changed from ${gate.mode} to ${policy.approvals}`;
+  const needed = requiredApprovals(plan, policy);
+  if (needed === gate.votesNeeded) return undefined;
+  return `the number of required approvals changed from ${gate.votesNeeded} to ${needed}`;
+}
+
+/** The responses in effect, excluding withdrawals and withdrawn approvals. */
+export function effectiveResponses(gate: ApprovalRequest): RecordedResponse[] {
+  return gate.votes.filter((vote) => vote.decision !== 'withdraw' && vote.withdrawnAt === undefined);
+}
+
+/**
+ * The number of approvals still required. At least one approval is always required, regardless of policy. If two are
+ * required, one must come from someone other than the requester. Two approvals under one name are refused earlier as
+ * `DuplicateVote`.
+ */
+export function missingApprovals(gate: ApprovalRequest): number {
+  const approvals = effectiveResponses(gate).filter((vote) => vote.decision === 'approve');
+  const missing = Math.max(0, Math.max(1, gate.votesNeeded) - approvals.length);
+  const others = approvals.some((vote) => !sameName(vote.by, gate.requester));
+  return missing === 0 && gate.votesNeeded > 1 && !others ? 1 : missing;
+}
+
+/**
+ * Bounds the state, which must fit in a query result even if someone approves and withdraws indefinitely. Beyond this
+ * limit only approvals are refused: each approval can be withdrawn once, and one rejection closes the request.
+ */
+export const maxResponses = 100;
+
+export function isFull({ votes }: ApprovalRequest): boolean {
+  return votes.length >= maxResponses;
+}
+
+export function fullSentence({ id }: ApprovalRequest): string {
+  return `Approval request ${id} has ${maxResponses} responses and accepts no more approvals. Reject the plan or abort the run, find out who is sending them, and start again.`;
+}
+
+/** The limit across all approval requests of a run. */
+const maxRecordedResponses = 200;
+
+/**
+ * Records a response for the report. Over the limit, drops the oldest withdrawal or withdrawn approval, or else the
+ * oldest response.
+ */
+export function remember(votes: RecordedResponse[], cast: RecordedResponse): void {
+  votes.push(cast);
+  if (votes.length <= maxRecordedResponses) return;
+  const idle = votes.findIndex((vote) => vote.decision === 'withdraw' || vote.withdrawnAt !== undefined);
+  votes.splice(Math.max(0, idle), 1);
+}
+
+/** One rejection or the deadline closes the request. A timeout never approves. */
+export function approvalRequestStateAt(gate: ApprovalRequest, now: string): ApprovalRequestState {
+  if (effectiveResponses(gate).some((vote) => vote.decision === 'reject')) return 'rejected';
+  if (missingApprovals(gate) === 0) return 'approved';
+  return Date.parse(now) < Date.parse(gate.deadline) ? 'open' : 'expired';
+}

@@ -1,0 +1,170 @@
+import { mayHaveMadeChanges } from '../run/run-effects.ts';
+import {
+  type AbortRequest,
+  type BlockedStep,
+  isAbortable,
+  type ResolveAction,
+  type ResolveStep,
+  type RunState,
+} from '../run/run.ts';
+import { runbookNamed } from '../runbooks/index.ts';
+import { excerpt } from '../text.ts';
+import { fieldsOf, pasteable, textOf, type Validation } from './input.ts';
+import type { CommandRefusal } from './refusals.ts';
+import { blanks, howToSign, type Refused, signatureBlank, statementRefusal } from './statement-checks.ts';
+import { type Intent, statementFor, subjectOf } from './statement.ts';
+
+type Refusal = Refused<CommandRefusal> | undefined;
+
+/** Any message to a run other than an approval response. */
+type Command = Exclude<Intent, { kind: 'vote' }>;
+
+/** An input template for resolving a failed step, with placeholders for the user to fill in. */
+export function resolvePayload(blocked: BlockedStep, action: ResolveAction = 'retry'): string {
+  const { stepId, since } = blocked;
+  return pasteable({ stepId, since, action, by: blanks.by, reason: blanks.reason });
+}
+
+/** An input template for an unsigned abort or supersede. */
+export const abortPayload = pasteable({ by: blanks.by, reason: blanks.reason });
+
+/** An input template for either mode. If a signature is required, `cpr … --print` fills in the template. */
+export function payloadFor(state: RunState, intent: Command): string {
+  const { blocked } = state;
+  if (!mustSign(state, intent))
+    return intent.kind === 'resolveStep' && blocked ? resolvePayload(blocked, intent.action) : abortPayload;
+  const statement = statementFor(state, intent, blanks);
+  return statement
+    ? pasteable({ ...statement, signature: signatureBlank })
+    : 'This run is not waiting for this command.';
+}
+
+function expectedFor(state: RunState, intent: Command): string {
+  const subject = subjectOf(state, intent.kind);
+  return subject && mustSign(state, intent) ? howToSign(subject) : payloadFor(state, intent);
+}
+
+/** In signed mode, only a retry needs no signature, because it repeats an action that is already approved. */
+export function mustSign({ approvals }: RunState, intent: Command): boolean {
+  return approvals === 'signed' && !(intent.kind === 'resolveStep' && intent.action === 'retry');
+}
+
+/** Advice for when an abort is no longer possible. */
+function insteadOfAbort({ runbook, cluster, node = cluster }: RunState): string {
+  const why = runbookNamed(runbook)?.abortRefusal?.(node);
+  return `${why ?? 'The changes cannot be rolled back.'} Let the run finish. If a step is blocked, fix the reported error and retry the step.`;
+}
+
+/** Like all validators here, checks everything except the signature and never throws. */
+export function validateResolve(
+  input: unknown,
+  state: RunState,
+  now: string,
+): Validation<ResolveStep, CommandRefusal> {
+  const { blocked } = state;
+  if (!blocked)
+    return { refused: 'NothingBlocked', sentence: 'No step is blocked.', expected: 'Nothing to resolve.' };
+  const action = actionIn(fieldsOf(input));
+  const intent = { kind: 'resolveStep', action: action ?? 'retry' } as const;
+  const refusal = resolveRefusal(input, state, blocked, now);
+  if (refusal) return { refused: refusal[0], sentence: refusal[1], expected: expectedFor(state, intent) };
+  const { by, reason } = input as Record<string, unknown>;
+  return {
+    counts: { stepId: blocked.stepId, action: intent.action, by: textOf(by), reason: textOf(reason) },
+  };
+}
+
+function resolveRefusal(input: unknown, state: RunState, blocked: BlockedStep, now: string): Refusal {
+  const fields = fieldsOf(input);
+  const action = actionIn(fields);
+  return refusalOf(fields, state, { kind: 'resolveStep', action: action ?? 'retry' }, now, () => {
+    const { stepId, since, choices } = blocked;
+    if (textOf(fields?.stepId) !== stepId)
+      return ['WrongStep', `The blocked step is ${stepId}, not ${excerpt(fields?.stepId)}.`];
+    // A duplicate retry must not apply to the new failure that the first retry may have caused.
+    if (fields?.since !== undefined && textOf(fields.since) !== since)
+      return [
+        'WrongStep',
+        `This decision refers to an earlier failure of ${stepId}, which failed again at ${since}. Review the new failure first.`,
+      ];
+    return action
+      ? choiceRefusal(action, blocked)
+      : ['UnknownAction', `The action must be ${choices.join(' or ')}, not ${excerpt(fields?.action)}.`];
+  });
+}
+
+function actionIn(fields: Record<string, unknown> | undefined): ResolveAction | undefined {
+  return (['retry', 'skip', 'abort'] as const).find((action) => action === fields?.action);
+}
+
+function choiceRefusal(action: ResolveAction, { choices, stepId, advice }: BlockedStep): Refusal {
+  if (choices.includes(action)) return undefined;
+  if (action === 'skip') return ['NotSkippable', `The plan does not allow skipping ${stepId}. ${advice}`];
+  return ['PastPointOfNoReturn', advice];
+}
+
+export function validateAbort(
+  input: unknown,
+  state: RunState,
+  now: string,
+): Validation<AbortRequest, CommandRefusal> {
+  if (state.outcome || state.phase === 'closed') {
+    return { refused: 'NothingToAbort', sentence: 'The run has ended.', expected: 'Nothing to abort.' };
+  }
+  if (!isAbortable(state)) {
+    const expected = state.blocked ? resolvePayload(state.blocked) : 'The run can no longer be aborted.';
+    return { refused: 'PastPointOfNoReturn', sentence: insteadOfAbort(state), expected };
+  }
+  return validateStop(input, state, 'abort', now);
+}
+
+/** Frees the cluster's lock for another run. Only a run that has made no changes can be superseded. */
+export function validateSupersede(
+  input: unknown,
+  state: RunState,
+  now: string,
+): Validation<AbortRequest, CommandRefusal> {
+  if (state.phase !== 'waiting-for-approval' || mayHaveMadeChanges(state)) {
+    const why = mayHaveMadeChanges(state)
+      ? 'has made changes, or may have made them before it was reset'
+      : `is ${state.phase}`;
+    const sentence = `Only a run that is waiting for approval and has made no changes can be superseded; this run ${why}.`;
+    return {
+      refused: 'NothingToSupersede',
+      sentence,
+      expected: 'Abort the run instead, or wait for it to finish.',
+    };
+  }
+  return validateStop(input, state, 'supersede', now);
+}
+
+function validateStop(
+  input: unknown,
+  state: RunState,
+  kind: 'abort' | 'supersede',
+  now: string,
+): Validation<AbortRequest, CommandRefusal> {
+  const fields = fieldsOf(input);
+  const refusal = refusalOf(fields, state, { kind }, now);
+  if (refusal) return { refused: refusal[0], sentence: refusal[1], expected: expectedFor(state, { kind }) };
+  return { counts: { by: textOf(fields?.by), reason: textOf(fields?.reason) } };
+}
+
+function refusalOf(
+  fields: Record<string, unknown> | undefined,
+  state: RunState,
+  intent: Command,
+  now: string,
+  ownRefusal: () => Refusal = () => undefined,
+): Refusal {
+  return statementRefusal(fields, {
+    subject: subjectOf(state, intent.kind),
+    signed: mustSign(state, intent),
+    own: intent.kind === 'resolveStep' ? ['stepId', 'action'] : [],
+    optional: intent.kind === 'resolveStep' ? ['since'] : [],
+    malformed: 'MalformedCommand',
+    expired: 'CommandExpired',
+    ownRefusal,
+    now,
+  });
+}

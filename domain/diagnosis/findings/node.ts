@@ -1,0 +1,205 @@
+import { isMachineStale } from '../../cluster/etcd/machines.ts';
+import type { Classification } from '../../cluster/kubelet/classification/classes.ts';
+import { isReached } from '../../cluster/kubelet/classification/classify.ts';
+import { parseNotReadyNodes } from '../../cluster/kubelet/classification/from-must-gather.ts';
+import { isLeaseFresh } from '../../cluster/kubelet/identity.ts';
+import { apiAheadMs } from '../../cluster/kubelet/kubelet-csrs.ts';
+import { missingMirrorPods } from '../../cluster/kubelet/mirror-pods.ts';
+import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import { factOf, valueOf } from '../../cluster/reading.ts';
+import {
+  type DiagnosisContext,
+  existing,
+  type FindingDefinition,
+  isWithinMinutes,
+  type Occurrence,
+  onEachMaster,
+  startupSeverity,
+} from '../definition.ts';
+import { healthyComponents, impactSummary } from '../impact.ts';
+import { apiOutages, restarts } from '../possible-causes.ts';
+
+/** Findings about each master's reachability, kubelet and Node status. One kubelet fault yields one finding. */
+export const nodeFindings = {
+  NodeUnreachable: {
+    headline: ['NODE is down or unreachable', 'NODE cannot be inspected over SSH'],
+    causedBy: ['ClusterUnreachable', 'MastersMoved', 'EtcdMemberAddressChanged', 'MasterUpdating'],
+    find: onEachMaster(({ master, kubelet }, { observation }) => {
+      // A must-gather never includes a node inspection.
+      if (master.kubelet.known || observation.origin === 'must-gather') return undefined;
+      if (isReady(master) && !isLeaseStale(master, observation))
+        return { severity: 'warning', ...sentenceAndEvidence(kubelet) };
+      const headline = `${master.name} is not Ready and cannot be inspected`;
+      return {
+        severity: 'critical',
+        ...(isReached(master) ? { headline } : {}),
+        ...sentenceAndEvidence(kubelet),
+        ...impactSummary(master, observation),
+      };
+    }),
+  },
+
+  KubeletStopped: {
+    headline: "NODE's kubelet is stopped",
+    causedBy: ['MasterUpdating'],
+    find: onEachMaster(({ master, kubelet }, { observation }) => {
+      if (kubelet.standing !== 'stopped') return undefined;
+      const { name } = master;
+      return {
+        severity: 'critical',
+        ...sentenceAndEvidence(kubelet),
+        ...impactSummary(master, observation),
+        remedy: { runbook: 'KubeletRestart', target: name },
+      };
+    }),
+  },
+
+  KubeletHung: {
+    headline: "NODE's kubelet is unresponsive",
+    find: kubeletFault('hung'),
+  },
+
+  ContainerRuntimeHung: {
+    headline: 'the container runtime on NODE is unresponsive',
+    find: kubeletFault('runtime-hung'),
+  },
+
+  KubeletCutOff: {
+    headline: "NODE's kubelet cannot reach the API",
+    causedBy: [...apiOutages, 'MasterUpdating'],
+    find: kubeletFault('cut-off'),
+  },
+
+  NodeNotReady: {
+    headline: ['NODE is not Ready', 'NODE appears Ready but may not be'],
+    causedBy: [...apiOutages, 'MasterUpdating'],
+    find: (context) => {
+      const reported = notReadyByOperators(context);
+      const unread = unreadNodes(context).filter(({ node }) => !reported.some((one) => one.node === node));
+      return [...notReady(context), ...reported, ...unread];
+    },
+  },
+
+  /** The operator silently refuses to add a member on such a node. */
+  MachineAddressStale: {
+    headline: 'the Machine for NODE has a stale address',
+    find: ({ etcd }) =>
+      (etcd?.observation.masters ?? []).flatMap((master): Occurrence[] => {
+        const machine = valueOf(master.machine);
+        const isStale = etcd && isMachineStale(master, etcd.observation.masters, etcd.clusterView.voters);
+        if (!isStale || machine?.state !== 'present') return [];
+        const fact = `${machine.name} has ${machine.addresses.join(', ') || 'no address'}`;
+        return [
+          {
+            severity: 'warning',
+            node: master.name,
+            sentence: `The Machine for ${master.name} does not have the node's new address, and the etcd operator will not add a member on the node until it does`,
+            evidence: [{ fact, source: master.machine.source }],
+          },
+        ];
+      }),
+  },
+
+  MirrorPodMissing: {
+    headline: 'static pods of NODE are missing from the API',
+    causedBy: [...apiOutages, ...restarts],
+    find: onEachMaster(({ master, kubelet }) => {
+      if (kubelet.standing !== 'ailing' || !lacksOnlyPods(master)) return undefined;
+      const [first, ...more] = missingMirrorPods(master);
+      const sentence = `the kubelet on ${master.name} is working, but ${first}${more.length === 0 ? '' : `, and ${more.length} more with the same problem`}`;
+      return { severity: 'warning', sentence, evidence: kubelet.evidence };
+    }),
+  },
+} satisfies Record<string, FindingDefinition>;
+
+/** Finds kubelets that have the given fault. */
+function kubeletFault(fault: Classification['fault']): FindingDefinition['find'] {
+  return onEachMaster(({ master, kubelet }, { observation }) => {
+    if (kubelet.fault !== fault) return undefined;
+    const impact = impactSummary(master, observation);
+    // The node's network may be down, so do not list it as healthy.
+    if (fault === 'cut-off') impact.working = healthyComponents(observation);
+    // A restart does not help a kubelet that cannot reach the API.
+    const remedy = { runbook: 'KubeletRestart', target: master.name };
+    return {
+      severity: 'critical',
+      ...sentenceAndEvidence(kubelet),
+      ...impact,
+      ...(fault === 'cut-off' ? {} : { remedy }),
+    };
+  });
+}
+
+const notReady = onEachMaster(({ master, kubelet }, context) => {
+  if (kubelet.standing !== 'ailing' || kubelet.fault || lacksOnlyPods(master)) return undefined;
+  const message = notReadyMessage(master);
+  if (message === undefined)
+    return { severity: isReady(master) ? 'warning' : 'critical', ...sentenceAndEvidence(kubelet) };
+  // Every kubelet reports NotReady for a few seconds after it starts.
+  const isStarting = isWithinMinutes(valueOf(master.node)?.readySince, context.observation.at, 1);
+  return {
+    severity: isStarting ? startupSeverity(context) : 'critical',
+    ...(isStarting ? { headline: `${master.name} is not Ready yet` } : {}),
+    ...sentenceAndEvidence(kubelet),
+    sentence: `the Node ${master.name} is not Ready: ${message}`,
+  };
+});
+
+/** An unreadable Node must not pass as Ready. An API outage is a separate finding; a must-gather may omit Nodes. */
+const unreadNodes = onEachMaster(({ master: { name, node } }, { observation: { api, origin } }) =>
+  node.known || !api.known || origin === 'must-gather'
+    ? undefined
+    : {
+        severity: 'warning',
+        headline: `the state of ${name} is unknown`,
+        sentence: `the Node ${name} could not be read: ${node.why}`,
+        evidence: [factOf(node, `Node ${name}`, () => '')],
+      },
+);
+
+/** If the Node could not be read, operator messages may still quote its status. */
+function notReadyByOperators({ observation: { platform, masters } }: DiagnosisContext): Occurrence[] {
+  const read = masters.filter(({ node }) => node.known).map(({ name }) => name);
+  const { clusterOperators } = platform;
+  const reported = (existing(clusterOperators) ?? []).flatMap(({ message }) => parseNotReadyNodes(message));
+  const unread = new Map(
+    reported.filter(({ node }) => !read.includes(node)).map((one) => [one.node, one.because]),
+  );
+  return [...unread].map(([node, because]) => ({
+    severity: 'critical',
+    node,
+    sentence: `the Node ${node} is not Ready: ${because}`,
+    evidence: [{ fact: `operators report for ${node}: ${because}`, source: clusterOperators.source }],
+  }));
+}
+
+/** The kubelet's NotReady message often gives the cause, such as a missing network plugin or a full disk. */
+function notReadyMessage({ node }: MasterObservation): string | undefined {
+  const seen = valueOf(node);
+  return seen?.ready === 'False' && seen.readyMessage !== ''
+    ? seen.readyMessage.replace(/\.$/, '')
+    : undefined;
+}
+
+function isReady({ node }: MasterObservation): boolean {
+  return valueOf(node)?.ready === 'True';
+}
+
+/** A Node can stay Ready briefly after its Lease expires. */
+function isLeaseStale({ node }: MasterObservation, observation: Observation): boolean {
+  const renewedAt = valueOf(node)?.leaseRenewedAt;
+  if (renewedAt === undefined) return false;
+  const now = Date.parse(observation.at) + apiAheadMs(observation);
+  return !isLeaseFresh(renewedAt, new Date(now).toISOString());
+}
+
+function lacksOnlyPods(master: MasterObservation): boolean {
+  return isReady(master) && missingMirrorPods(master).length > 0;
+}
+
+function sentenceAndEvidence({
+  sentence,
+  evidence,
+}: Classification): Pick<Occurrence, 'sentence' | 'evidence'> {
+  return { sentence, evidence };
+}

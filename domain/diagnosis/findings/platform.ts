@@ -1,0 +1,181 @@
+import { parseNotReadyNodes } from '../../cluster/kubelet/classification/from-must-gather.ts';
+import type { ClusterOperator } from '../../cluster/platform-view.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import { shortListOf } from '../../text.ts';
+import {
+  type DiagnosisContext,
+  existing,
+  type FindingDefinition,
+  isUpdating,
+  isWithinMinutes,
+  type Occurrence,
+  updaterTimeoutMinutes,
+} from '../definition.ts';
+import { apiOutages, nodeFaults } from '../possible-causes.ts';
+import { slowDiskPattern } from './etcd-space.ts';
+
+/** Faults outside the control plane, usually caused by a control plane fault. */
+export const platformFindings = {
+  /** Usually because a worker node cannot be drained before its reboot. */
+  ConfigurationStuck: {
+    headline: 'a machine config rollout is stuck',
+    causedBy: [...apiOutages, ...nodeFaults],
+    find: ({ observation: { platform } }) =>
+      (existing(platform.pools) ?? []).flatMap(({ name, degraded }): Occurrence[] =>
+        degraded === undefined
+          ? []
+          : [
+              {
+                severity: 'warning',
+                headline: `the machine config rollout in pool ${name} is stuck`,
+                sentence: `the pool ${name} reports: ${degraded}`,
+                evidence: [
+                  { fact: `MachineConfigPool ${name}: ${degraded}`, source: platform.pools?.source ?? '' },
+                ],
+              },
+            ],
+      ),
+  },
+
+  /** Quotes the operators. If another finding explains the degradation, this finding becomes its effect. */
+  OperatorDegraded: {
+    headline: 'OpenShift operators are degraded',
+    causedBy: [...apiOutages, ...nodeFaults, 'ConfigurationStuck'],
+    find: (context) => {
+      const { clusterOperators } = context.observation.platform;
+      const degraded = (existing(clusterOperators) ?? []).filter(
+        (operator) => (operator.degraded || !operator.available) && !isExpected(operator, context),
+      );
+      const blamed = new Set(degraded.flatMap(({ message }) => nodeIn(message, context) ?? []));
+      const [only] = blamed.size === 1 ? blamed : [];
+      const nodeOf = ({ name, message }: ClusterOperator) =>
+        nodeIn(message, context) ?? (perMasterOperators.includes(name) ? only : undefined);
+      return [...Map.groupBy(degraded, nodeOf)].map(([node, operators]) => {
+        const found = degradedFinding(operators, clusterOperators.source);
+        return node === undefined ? found : Object.assign(found, { node });
+      });
+    },
+  },
+
+  WorkersNotReady: {
+    headline: 'some worker nodes are not Ready',
+    causedBy: apiOutages,
+    find: ({ observation: { cluster, workers } }) => {
+      const all = (workers && valueOf(workers)) ?? [];
+      const notReady = all.filter(({ ready }) => ready !== 'True');
+      if (!workers || notReady.length === 0) return [];
+      // Nodes cordoned by an administrator or an update should not page anyone.
+      const isIntended = notReady.every(({ cordoned }) => cordoned);
+      // Ready=False is reported by the kubelet, so the kubelet is working.
+      const isStalled = notReady.some(({ ready, cordoned }) => ready === 'Unknown' && !cordoned);
+      const names = shortListOf(notReady.map(({ name }) => name));
+      return [
+        {
+          severity: isIntended ? 'info' : 'warning',
+          sentence: `${notReady.length} of ${all.length} worker nodes ${notReady.length === 1 ? 'is' : 'are'} not Ready${isIntended ? ' (cordoned)' : ''}: ${names}`,
+          evidence: notReady.slice(0, 20).map(({ name, ready, cordoned }) => ({
+            fact: `Node ${name}: Ready=${ready}${cordoned ? ', cordoned' : ''}`,
+            source: workers.source,
+          })),
+          ...(isStalled ? { remedy: { runbook: 'KubeletRestart', target: cluster } } : {}),
+        },
+      ];
+    },
+  },
+
+  BareMetalHostHangs: {
+    headline: 'a bare-metal host is stuck',
+    causedBy: [...apiOutages, ...nodeFaults],
+    find: ({ observation: { platform, at } }) => {
+      const hosts = (existing(platform.hosts) ?? []).filter(
+        ({ error, since }) => error !== '' || (since !== undefined && !isWithinMinutes(since, at, 30)),
+      );
+      if (!platform.hosts || hosts.length === 0) return [];
+      // Inspection needs metal3, whose only pod can be stuck terminating on a failed node.
+      const stuck = existing(platform.metal3)?.pods.find(({ terminating }) => terminating);
+      const description = hosts.map(
+        ({ name, state, error }) => `${name} is ${state}${error === '' ? '' : ` (${error})`}`,
+      );
+      return [
+        {
+          severity: 'warning',
+          ...(stuck ? { node: stuck.node } : {}),
+          sentence: `${hosts.length === 1 ? 'a bare-metal host is' : 'bare-metal hosts are'} stuck: ${shortListOf(description)}${stuck ? `. The metal3 pod, which manages the hosts, is stuck terminating on ${stuck.node} and cannot start elsewhere` : ''}`,
+          evidence: hosts.slice(0, 20).map(({ name, state, since, error }) => ({
+            fact: `${name}: ${state} since ${since ?? 'an unknown time'}${error === '' ? '' : `, ${error}`}`,
+            source: platform.hosts?.source ?? '',
+          })),
+        },
+      ];
+    },
+  },
+
+  NoRecentSnapshot: {
+    headline: 'there is no recent etcd snapshot',
+    find: ({ observation: { newestSnapshot, at } }) => {
+      const snapshot = newestSnapshot && valueOf(newestSnapshot);
+      if (!newestSnapshot || snapshot === undefined) return [];
+      if (snapshot !== 'none' && isWithinMinutes(snapshot.takenAt, at, 2 * 24 * 60)) return [];
+      const newest =
+        snapshot === 'none' ? 'none was found' : `the latest is from ${snapshot.takenAt}, ${snapshot.where}`;
+      return [
+        {
+          severity: 'info',
+          sentence: `there is no etcd snapshot from the last two days: ${newest}`,
+          evidence: [{ fact: newest, source: newestSnapshot.source }],
+        },
+      ];
+    },
+  },
+} satisfies Record<string, FindingDefinition>;
+
+function degradedFinding(operators: ClusterOperator[], source: string): Occurrence {
+  const first = operators[0]!;
+  const names = operators.slice(1).map(({ name }) => name);
+  const [description = ''] = first.message.split('\n');
+  const more = names.length === 0 ? '' : `. Also degraded: ${shortListOf(names)}`;
+  return {
+    severity: 'warning',
+    headline:
+      names.length === 0
+        ? `the operator ${first.name} is degraded`
+        : `${first.name} and ${names.length} more ${names.length === 1 ? 'operator' : 'operators'} are degraded`,
+    sentence: `the operator ${first.name} reports: ${description.replace(/\.$/, '')}${more}`,
+    evidence: operators.map(({ name, message, since = 'an unknown time' }) => ({
+      fact: `${name}, since ${since}: ${message}`,
+      source,
+    })),
+  };
+}
+
+/** True if a more specific finding covers the operator, or an update is replacing or installing it. */
+function isExpected({ name, message, since }: ClusterOperator, context: DiagnosisContext): boolean {
+  if (name === 'etcd' && slowDiskPattern.test(message)) return true;
+  const { platform, at } = context.observation;
+  return (
+    isUpdating(context) &&
+    isWithinMinutes(since ?? existing(platform.version)?.since, at, updaterTimeoutMinutes)
+  );
+}
+
+/** These operators run pods on every master and degrade when one fails, often without naming it. */
+const perMasterOperators = [
+  'etcd',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'openshift-apiserver',
+  'authentication',
+  'monitoring',
+  'control-plane-machine-set',
+  'machine-config',
+  'network',
+  'dns',
+];
+
+/** The master that a message refers to, if there is exactly one. */
+function nodeIn(message: string, { masters }: DiagnosisContext): string | undefined {
+  const known = masters.map(({ master }) => master.name).filter((name) => message.includes(name));
+  const named = new Set([...known, ...parseNotReadyNodes(message).map(({ node }) => node)]);
+  return named.size === 1 ? [...named][0] : undefined;
+}

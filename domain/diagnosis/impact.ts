@@ -1,0 +1,61 @@
+import { conditionsMentioning } from '../cluster/kubelet/classification/consequences.ts';
+import { isHostHealthy } from '../cluster/kubelet/classification/ruled-out.ts';
+import { missingMirrorPods } from '../cluster/kubelet/mirror-pods.ts';
+import type { Health, MasterObservation, Observation } from '../cluster/observation.ts';
+import { type Reading, valueOf } from '../cluster/reading.ts';
+import { span } from '../pages/markdown.ts';
+import type { Occurrence } from './definition.ts';
+
+/** A short summary of the impact of a failed kubelet. The evidence has the details. */
+export function impactSummary(
+  master: MasterObservation,
+  observation: Observation,
+): Pick<Occurrence, 'consequences' | 'working'> {
+  return { consequences: consequences(master, observation), working: working(master, observation) };
+}
+
+/** Ordered by how soon users notice them. */
+function consequences(master: MasterObservation, { at, platform }: Observation): string[] {
+  const { name, node, operatorPods } = master;
+  const status = valueOf(node);
+  const gaps = missingMirrorPods(master).length;
+  const waiting = valueOf(operatorPods)?.unacknowledged.length ?? 0;
+  const degraded = new Set(
+    conditionsMentioning(name, platform.operators).map(({ kind }) => operatorNames[kind]),
+  );
+  const since = span(status?.readySince, at);
+  return [
+    status && status.ready !== 'True' ? `Node ${name} is NotReady${since === '' ? '' : ` (${since})`}` : '',
+    gaps > 0 ? `${gaps} of its static pods ${gaps === 1 ? 'is' : 'are'} missing from the API` : '',
+    waiting > 0 ? `${waiting} of its installer pods cannot start` : '',
+    degraded.size > 0 ? `degraded: ${[...degraded].join(', ')}` : '',
+  ].filter((text) => text !== '');
+}
+
+/** Names as shown by `oc get clusteroperators`. */
+export const operatorNames = {
+  etcd: 'etcd',
+  kubeapiserver: 'kube-apiserver',
+  kubecontrollermanager: 'kube-controller-manager',
+  kubescheduler: 'kube-scheduler',
+};
+
+function working(master: MasterObservation, observation: Observation): string[] {
+  const kubelet = valueOf(master.kubelet);
+  const isHealthy = kubelet !== undefined && isHostHealthy({ master, kubelet, observation });
+  return [...healthyComponents(observation), ...(isHealthy ? [`disk and network of ${master.name}`] : [])];
+}
+
+/** Lists healthy control plane components. `fault` excludes a faulty component whose health check may still pass. */
+export function healthyComponents({ api, masters }: Observation, fault?: 'etcd'): string[] {
+  const isEtcdHealthy = fault !== 'etcd' && allHealthy(masters.map(({ etcd }) => etcd));
+  return [
+    isEtcdHealthy ? `etcd (${masters.length} of ${masters.length} healthy)` : '',
+    allHealthy(masters.map(({ apiServer }) => apiServer)) ? 'API servers' : '',
+    api.known && api.value.through === undefined ? 'API endpoint' : '',
+  ].filter((text) => text !== '');
+}
+
+function allHealthy(readings: Reading<Health>[]): boolean {
+  return readings.every((reading) => valueOf(reading)?.healthy === true);
+}

@@ -1,0 +1,167 @@
+import { missingApprovals } from '../approvals/approval.ts';
+import { plain } from '../pages/markdown.ts';
+import { commandOf } from '../pages/next-steps.ts';
+import { doneOf, endOf } from '../pages/run-summary.ts';
+import { summaryOf } from '../pages/summaries.ts';
+import { shellWord } from '../pages/waiting.ts';
+import { nodeRunId, type Outcome, type OutcomeStatus, type RunState } from '../run/run.ts';
+import { runbookNamed } from '../runbooks/index.ts';
+import { type NotificationEvent, notificationId, type RunNotification } from './notification.ts';
+
+type NotificationText = Pick<RunNotification, 'sentence' | 'details' | 'until' | 'command' | 'needsSomebody'>;
+
+interface EventDetails {
+  event: NotificationEvent;
+  reminder: boolean;
+  at: string;
+  /** The current execution, used for the link. */
+  runId: string;
+}
+
+/** Never throws: a failure to build a message must not stop a recovery. */
+export function notificationFor(
+  state: RunState,
+  { event, reminder, at, runId }: EventDetails,
+): RunNotification {
+  const { cluster, runbook, workflow, firstRun, outcome } = state;
+  return {
+    id: notificationId(cluster, nodeRunId(firstRun), event, at),
+    event,
+    ...(reminder && { reminder }),
+    at,
+    cluster,
+    ...textOrFallback(state, event, reminder),
+    run: {
+      runbook,
+      workflowId: workflow,
+      runId,
+      firstRun,
+      ...(outcome && { status: outcome.status }),
+    },
+  };
+}
+
+/** The notification that `cpr notify --test` sends. */
+export function testNotification(cluster: string, by: string, at: string, id: string): RunNotification {
+  return {
+    id: notificationId(cluster, 'test', id, at),
+    event: 'test',
+    at,
+    cluster,
+    sentence: `This is a test: recovery notifications for ${plain(cluster, 80)} will be sent here.`,
+    details: [`Sent by ${plain(by, 80)}. Nothing is wrong, and no action is needed.`],
+    needsSomebody: false,
+  };
+}
+
+function textOrFallback(state: RunState, event: NotificationEvent, reminder: boolean): NotificationText {
+  try {
+    return truncate(textBuilders[event](state, reminder));
+  } catch {
+    const sentence = `The recovery of ${state.cluster} has an update (${event}).`;
+    return { sentence, details: [], command: statusCommand(state), needsSomebody: event !== 'ended' };
+  }
+}
+
+const textBuilders: Record<NotificationEvent, (state: RunState, reminder: boolean) => NotificationText> = {
+  'approval-needed': approvalNeeded,
+  'decision-needed': decisionNeeded,
+  paused,
+  ended,
+};
+
+function approvalNeeded({ cluster, plan, gate, drifts }: RunState, reminder: boolean): NotificationText {
+  const missing = gate ? missingApprovals(gate) : 1;
+  const { problem, plan: planned, impact } = plan ? summaryOf(plan) : { problem: '', plan: '', impact: '' };
+  const wait = `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for ${missing === 1 ? 'an approval' : `${missing} approvals`}`;
+  return {
+    sentence: `${wait}: ${afterColon(problem)}`,
+    details: [
+      drifts?.at(-1)?.gate === undefined ? '' : 'Approvals of an earlier plan do not apply to this plan.',
+      planned && `Plan: ${planned}`,
+      impact,
+    ],
+    ...(gate && { until: gate.deadline }),
+    command: `cpr approve ${shellWord(cluster)}`,
+    needsSomebody: true,
+  };
+}
+
+function decisionNeeded(state: RunState, reminder: boolean): NotificationText {
+  const { cluster, plan, blocked } = state;
+  const { stepId = '', error = '', errorType = '', advice = '' } = blocked ?? {};
+  const step = (plan && summaryOf(plan).steps[stepId]) ?? stepId;
+  return {
+    sentence: `${cluster} ${reminder ? 'is still waiting' : 'is waiting'} for a decision: the recovery failed at step “${step}”.`,
+    details: [`${error} (${errorType})`, advice.replaceAll('`', '')],
+    command: statusCommand(state),
+    needsSomebody: true,
+  };
+}
+
+function paused({ cluster, paused: brake }: RunState): NotificationText {
+  const { by = 'unknown user', reason = '', assumed } = brake ?? {};
+  const name = shellWord(cluster);
+  return {
+    sentence: `The recovery of ${cluster} is still paused: ${reason} (${by}).`,
+    details: ['The run continues when recoveries are resumed.'],
+    // An assumed pause clears automatically, and there may be nothing to resume.
+    command: assumed ? `cpr status ${name}` : `cpr resume ${name} --reason '…'`,
+    needsSomebody: true,
+  };
+}
+
+/** The opening of the final message. Other outcomes open with just the cluster name; the rest gives the reason. */
+const endings: Partial<Record<OutcomeStatus, (cluster: string) => string>> = {
+  healed: (cluster) => `${cluster} has recovered`,
+  owed: (cluster) => `${cluster} is operational again, but follow-up is required`,
+  refused: (cluster) => `${cluster} was not recovered`,
+  expired: (cluster) => `The plan for ${cluster} was not approved in time`,
+};
+
+function ended(state: RunState): NotificationText {
+  const { cluster, outcome, plan } = state;
+  if (!outcome) return { sentence: `The recovery of ${cluster} ended.`, details: [], needsSomebody: false };
+  const { status, owed, handOver } = outcome;
+  // A refusal because there is nothing to repair must not read like a failure.
+  const isNotNeeded = status === 'refused' && !isUnresolved(state, outcome);
+  const opening = isNotNeeded
+    ? `${cluster} does not need ${state.runbook}`
+    : (endings[status]?.(cluster) ?? cluster);
+  const rest = status === 'expired' && plan ? summaryOf(plan).problem : endOf(state);
+  const done = status === 'healed' ? doneOf(state) : undefined;
+  return {
+    sentence: `${opening}: ${afterColon(rest)}`,
+    details: [done ? `Done: ${done}` : '', owed?.what ?? '', handOver ?? ''],
+    command: status === 'expired' ? commandOf(state) : `cpr report ${shellWord(cluster)}`,
+    needsSomebody: isUnresolved(state, outcome),
+  };
+}
+
+/** The fault remains, and no person chose to end the run that way. */
+function isUnresolved({ runbook }: RunState, { status, reason }: Outcome): boolean {
+  return status === 'expired' || (status === 'refused' && reason !== runbookNamed(runbook)?.healthyRefusal);
+}
+
+function statusCommand({ cluster }: RunState): string {
+  return `cpr status ${shellWord(cluster)}`;
+}
+
+/** Lowercases the first word for use after a colon: "The plan" becomes "the plan". Names are unchanged. */
+function afterColon(sentence: string): string {
+  return sentence.replace(/^(The|An?|Every) /, (article) => article.toLowerCase());
+}
+
+/** Reduces text from a cluster or a user to single lines that fit every service's limits. */
+function truncate({ sentence, details, ...rest }: NotificationText): NotificationText {
+  return {
+    ...rest,
+    sentence: plain(sentence, 500),
+    details: details.map((detail) => plain(detail, 600)).filter((detail) => detail !== ''),
+  };
+}
+
+/** "16:00 UTC on 2026-11-22" */
+export function formatUtc(time: string): string {
+  return `${time.slice(11, 16)} UTC on ${time.slice(0, 10)}`;
+}

@@ -1,0 +1,108 @@
+import { fieldsOf } from '../approvals/input.ts';
+import { excerpt } from '../text.ts';
+import { isOverrideTarget, type Override, overrideTargets } from './override.ts';
+
+/** The field's state before the override; a revert restores exactly this. */
+export type PreviousState = 'absent' | { value: Record<string, unknown> | null };
+
+/** Stored in an annotation on the object itself, so that the override can always be reverted. */
+export interface OverrideRecord extends Override {
+  before: PreviousState;
+}
+
+export function serializeRecord({ target, id, owner, deadline, before }: OverrideRecord): string {
+  const { workflow, run } = owner;
+  return JSON.stringify({ target, id, owner: { workflow, run }, deadline, before });
+}
+
+/** Parses the override recorded in an object's annotation. */
+export function readOverrideRecord(object: unknown): OverrideRecord | 'none' | 'unreadable' {
+  const text = rawAnnotation(object);
+  if (text === undefined) return 'none';
+  const fields = fieldsOf(tryParseJson(text));
+  const owner = fieldsOf(fields?.['owner']);
+  const before = parsePreviousState(fields?.['before']);
+  const { target, id, deadline } = fields ?? {};
+  const { workflow, run } = owner ?? {};
+  if (!isOverrideTarget(target) || before === undefined || !isText(id) || !isText(deadline))
+    return 'unreadable';
+  if (!isText(workflow) || !isText(run)) return 'unreadable';
+  return { target, id, owner: { workflow, run }, deadline, before };
+}
+
+function parsePreviousState(written: unknown): PreviousState | undefined {
+  if (written === 'absent') return 'absent';
+  const value = fieldsOf(written)?.['value'];
+  return value === null ? { value } : fieldsOf(value) && { value: fieldsOf(value)! };
+}
+
+function isText(value: unknown): value is string {
+  return typeof value === 'string' && value !== '';
+}
+
+function tryParseJson(text: unknown): unknown {
+  try {
+    return JSON.parse(String(text));
+  } catch {
+    return undefined;
+  }
+}
+
+export const overrideAnnotation = 'control-plane-recovery/lease';
+export const annotationPath = pointer(['metadata', 'annotations', overrideAnnotation]);
+
+/** The patch operation that adds the annotation without writing any others. */
+export function addAnnotation(object: unknown, text: string): { op: 'add'; path: string; value: unknown } {
+  return fieldsOf(valueAt(object, ['metadata', 'annotations'])) === undefined
+    ? { op: 'add', path: '/metadata/annotations', value: { [overrideAnnotation]: text } }
+    : { op: 'add', path: annotationPath, value: text };
+}
+
+export function rawAnnotation(object: unknown): unknown {
+  return valueAt(object, ['metadata', 'annotations', overrideAnnotation]);
+}
+
+export function hasOverrideValue(parent: unknown, { target }: Pick<Override, 'target'>): boolean {
+  const { key, value } = overrideTargets[target];
+  const holder = fieldsOf(parent);
+  return holder !== undefined && Object.hasOwn(holder, key) && holder[key] === value;
+}
+
+/** Shows only the override key's value: other values must not end up in a workflow history. */
+export function describeCurrentValue(parent: unknown, { target }: Pick<Override, 'target'>): string {
+  const { parent: path, key } = overrideTargets[target];
+  const holder = fieldsOf(parent);
+  if (!holder) return `${pointer(path)} is ${parent === undefined ? 'absent' : excerpt(parent ?? 'null')}`;
+  if (!Object.hasOwn(holder, key)) return `${key} is absent in ${pointer(path)}`;
+  const value = holder[key];
+  return `${key} is ${typeof value === 'boolean' ? value : excerpt(value)} in ${pointer(path)}`;
+}
+
+export function describeAnnotation(object: unknown): string {
+  const record = readOverrideRecord(object);
+  if (record === 'none') return `annotation ${overrideAnnotation} is absent`;
+  if (record === 'unreadable')
+    return `annotation ${overrideAnnotation} is not a valid cpr record: ${excerpt(rawAnnotation(object))}`;
+  const { owner, deadline, id } = record;
+  return `annotation ${overrideAnnotation} belongs to ${excerpt(owner.workflow, 120)} (run ${excerpt(owner.run, 60)}), override ${excerpt(id, 60)}, until ${excerpt(deadline)}`;
+}
+
+export function versionOf(object: unknown): string | undefined {
+  const version = valueAt(object, ['metadata', 'resourceVersion']);
+  return typeof version === 'string' && version !== '' ? version : undefined;
+}
+
+export function valueAt(object: unknown, path: readonly string[]): unknown {
+  let at = object;
+  for (const name of path) {
+    const fields = fieldsOf(at);
+    if (!fields || !Object.hasOwn(fields, name)) return undefined;
+    at = fields[name];
+  }
+  return at;
+}
+
+/** RFC 6901. */
+export function pointer(path: readonly string[]): string {
+  return path.map((name) => `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
+}

@@ -1,0 +1,27 @@
+import { mayHaveMadeChanges, stepEffectsOf } from '../run/run-effects.ts';
+import type { RunState } from '../run/run.ts';
+import { runbookNamed } from '../runbooks/index.ts';
+
+/** The next steps after an unsuccessful run. */
+export function nextSteps(state: RunState): string {
+  const { cluster, runbook } = state;
+  if (!mayHaveMadeChanges(state))
+    return `This run made no changes. To propose the plan again, run "${commandOf(state)}".`;
+  const { done, failed, undone } = stepEffectsOf(state);
+  const isRolledBack = !state.actedBefore && undone.length > 0 && done.length + failed.length === 0;
+  const { afterRollback } = runbookNamed(runbook) ?? {};
+  if (isRolledBack && afterRollback !== undefined) return afterRollback;
+  return `${stillToDo(state)}Run "cpr diagnose ${cluster}" to see the cluster's state and any leftovers, and "${commandOf(state)}" to plan the remaining work.`;
+}
+
+/** After the point of no return, the remaining steps must still be completed. */
+function stillToDo({ steps, pastPointOfNoReturn }: RunState): string {
+  const left = steps.filter(({ state }) => ['pending', 'running', 'blocked'].includes(state));
+  if (!pastPointOfNoReturn || left.length === 0) return '';
+  return `Still to do: ${left.map(({ sentence }) => sentence).join('; ')}. `;
+}
+
+/** The command that starts a run of this runbook. */
+export function commandOf({ runbook, cluster }: Pick<RunState, 'runbook' | 'cluster'>): string {
+  return `cpr ${runbookNamed(runbook)?.command ?? 'recover'} ${cluster}`;
+}

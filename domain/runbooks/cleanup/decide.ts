@@ -1,0 +1,145 @@
+import type { Evidence } from '../../cluster/reading.ts';
+import {
+  describeOverride,
+  findLeftoverOverrides,
+  type LeftoverOverrides,
+} from '../../overrides/leftovers.ts';
+import type { Plan } from '../../run/plan.ts';
+import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
+import type { Refuse, Verdict, Wait } from '../../run/verdict.ts';
+import { evidenceOf, judgeNode, type NodeCleanup, type NodeQuestion } from './node.ts';
+import { judgePauses, type PausesFound } from './pauses.ts';
+import { planCleanup } from './plan.ts';
+import { refuse, refuseFor } from './refusals.ts';
+
+export interface CleanupDecision extends NodeQuestion {
+  /** The cluster's override watchdog is running. */
+  leaseWatched: boolean;
+  /** Limits the decision to one kind of leftover. Used by cleanup steps. */
+  about?: 'node' | 'pauses';
+  /** ISO 8601. */
+  now: string;
+}
+
+/**
+ * Decides whether and how to clean up after a terminated run. The observation must be recent (`EvidenceIncomplete`) and
+ * the API server must respond (`ApiUnreachable`).
+ *
+ * A leftover override is reverted regardless of node health: the quorum guard it disables matters most when a node is
+ * unhealthy, and etcd recovery refuses to start until it is reverted. If a node cannot be cleaned up (`judgeNode`),
+ * everything else still is. Only a nonexistent node (`UnknownNode`) is refused before any change.
+ *
+ * Paused health checks are resumed too, but only while every master is healthy (`judgePauses`).
+ *
+ * The cluster is never reported clean while a setting is unreadable (`EvidenceIncomplete`), or has an override
+ * annotation but was modified afterwards (`LeaseForeign`).
+ */
+export function decideCleanup(decision: CleanupDecision, digestOf: (plan: Plan) => string): Verdict {
+  const early =
+    checkObservationAge(decision.observation, decision.now) ?? checkApiReachable(decision.observation);
+  if (early) return refuseFor(early);
+  const found = findLeftovers(decision);
+  const { leases, pauses, onNode } = found;
+  const hasClusterLeftovers = leases.held.length > 0 || pauses.resumable.length > 0;
+  if (onNode.kind === 'tidying' || (hasClusterLeftovers && onNode.reason !== 'UnknownNode'))
+    return proceedWithPlan(decision, found, digestOf);
+  return onNode.reason === 'NothingLeft' ? (overrideRefusal(leases) ?? pauses.refusal ?? onNode) : onNode;
+}
+
+function findLeftovers(decision: CleanupDecision): FoundLeftovers {
+  const { observation, about, open, leaseWatched } = decision;
+  return {
+    leases: about ? noOverrides : findLeftoverOverrides(observation.lentSettings, leaseWatched),
+    pauses: about === 'node' ? { resumable: [], evidence: [] } : judgePauses(observation, open),
+    onNode: about === 'pauses' ? nothingPaused(observation.cluster) : judgeNode(decision),
+  };
+}
+
+const noOverrides: LeftoverOverrides = { held: [], changed: [], unread: [] };
+
+function nothingPaused(cluster: string): Refuse {
+  return refuse('NothingLeft', `no finished run left health checks paused on ${cluster}`, []);
+}
+
+interface FoundLeftovers {
+  leases: LeftoverOverrides;
+  pauses: PausesFound;
+  onNode: NodeCleanup | Refuse | Wait;
+}
+
+function overrideRefusal({ changed, unread }: LeftoverOverrides): Refuse | undefined {
+  const [first] = changed;
+  if (first) {
+    const because = `${first.target} has a temporary override but was modified afterwards`;
+    return refuse('LeaseForeign', because, changed.flatMap(evidenceOfSetting));
+  }
+  if (unread.length === 0) return undefined;
+  const because = `could not determine whether ${unread.map(({ target }) => target).join(' and ')} is still overridden`;
+  return refuse('EvidenceIncomplete', because, unread.flatMap(evidenceOfSetting));
+}
+
+function evidenceOfSetting({ facts, source }: LeftoverOverrides['changed'][number]): Evidence[] {
+  return facts.map((fact) => ({ fact, source }));
+}
+
+function proceedWithPlan(
+  { observation, runId, scripts }: CleanupDecision,
+  found: FoundLeftovers,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { leases, pauses, onNode } = found;
+  const node = onNode.kind === 'tidying' ? onNode : undefined;
+  const because = reasonsFor(found).join(' ');
+  const plan = planCleanup({
+    cluster: observation.cluster,
+    because,
+    ...(node ? { onNode: { node: node.master.name, runs: node.left.runs, etcd: node.left.etcd } } : {}),
+    stays: describeRemaining(found),
+    pins: {
+      runId,
+      scripts: node ? scripts : {},
+      ...(node?.bootstrap ? { bootstrap: node.bootstrap } : {}),
+      leases: leases.held.map(({ lease, back }) => ({ lease, back })),
+      ...(pauses.resumable.length > 0 ? { pauses: pauses.resumable } : {}),
+    },
+  });
+  const evidence = [
+    ...leases.held.map(({ lease, source }) => ({ fact: describeOverride(lease), source })),
+    ...[...leases.changed, ...leases.unread].flatMap(evidenceOfSetting),
+    ...pauses.evidence,
+    ...(onNode.kind === 'tidying' ? evidenceOf(onNode) : onNode.evidence),
+  ];
+  return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
+}
+
+function reasonsFor({ leases, pauses, onNode }: FoundLeftovers): string[] {
+  const reasons: string[] = [];
+  if (leases.held.length > 0) reasons.push(overrideReason);
+  if (pauses.resumable.length > 0) reasons.push(pauseReason);
+  if (onNode.kind === 'tidying')
+    reasons.push(
+      `Leftovers from finished runs on ${onNode.master.name} could be mistaken for a fault, or cause one.`,
+    );
+  return reasons;
+}
+
+const overrideReason = 'A temporary override is still set, and no run or watchdog remains to revert it.';
+
+const pauseReason =
+  'Health checks for the masters are still paused by a finished run, and nothing will resume them automatically.';
+
+/** Omits error text, which could differ in the next observation and invalidate an approval. */
+function describeRemaining({
+  leases: { changed },
+  pauses: { staysPaused },
+  onNode,
+}: FoundLeftovers): string[] {
+  const settings = changed.map(
+    ({ target }) =>
+      `${target} has a temporary override but was modified afterwards, so it is left unchanged.`,
+  );
+  if (staysPaused)
+    settings.push('Health checks paused by earlier runs stay paused for now: see the evidence.');
+  if (onNode.kind === 'tidying' || onNode.reason === 'NothingLeft') return settings;
+  return [...settings, 'Any leftovers on nodes stay for now: see the evidence.'];
+}

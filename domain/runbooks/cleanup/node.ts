@@ -1,0 +1,161 @@
+import { classify } from '../../cluster/kubelet/classification/classify.ts';
+import { type Leftovers, leftoversOn, runFacts } from '../../cluster/kubelet/leftovers.ts';
+import type { MasterObservation, Observation } from '../../cluster/observation.ts';
+import { type Evidence, valueOf } from '../../cluster/reading.ts';
+import { checkEndpoint } from '../../run/preflight/endpoint.ts';
+import { checkBootstrapSecret, type Situation } from '../../run/preflight/masters.ts';
+import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
+import { scriptsOf } from '../../run/step.ts';
+import type { Refuse, Wait } from '../../run/verdict.ts';
+import type { LeftoverBootstrap } from './parameters.ts';
+import { refuse, refuseFor } from './refusals.ts';
+import { cleanupSteps } from './steps/index.ts';
+
+export interface NodeQuestion extends Omit<DecisionInput, 'policy' | 'now'> {
+  /** IDs of the recoveries that are running in Temporal, possibly including this one. */
+  open: string[];
+}
+
+interface Candidate {
+  master: MasterObservation;
+  left: Leftovers;
+}
+
+export interface NodeCleanup extends Candidate {
+  kind: 'tidying';
+  bootstrap?: LeftoverBootstrap;
+}
+
+/**
+ * Decides whether a terminated run's leftovers on a node can be cleaned up. Checks, in order:
+ *
+ * 1. The named node is in the inventory (`UnknownNode`). If none is named, exactly one has leftovers (`NothingLeft`,
+ *    `SeveralNodesWithLeftovers`) and all others were inspected (`EvidenceIncomplete`).
+ * 2. The node has leftovers (`NothingLeft`) that belong to no open run (`RunStillOpen`). A running script is awaited.
+ * 3. The node is healthy (`RecoveryNeededFirst`). Otherwise the next recovery needs or replaces the leftovers.
+ * 4. For a long-lived bootstrap kubeconfig: the server and CA are unambiguous (`EndpointMismatch`) and the secret
+ *    exists (`BootstrapSecretMissing`).
+ */
+export function judgeNode(decision: NodeQuestion): NodeCleanup | Refuse | Wait {
+  const { observation } = decision;
+  const chosen = chooseNode(decision);
+  if ('kind' in chosen) return chosen;
+  if (chosen.left.lockHeld) return waitForLock(chosen);
+  return (
+    noLeftoversRefusal(chosen, decision) ??
+    healthRefusal(chosen, observation) ??
+    planNodeCleanup(chosen, decision)
+  );
+}
+
+function chooseNode({ observation, request, open, runId }: NodeQuestion): Candidate | Refuse {
+  const { cluster, masters } = observation;
+  const others = open.filter((id) => id !== runId);
+  const candidates = masters.flatMap((master): Candidate[] => {
+    const kubelet = valueOf(master.kubelet);
+    return kubelet ? [{ master, left: leftoversOn(kubelet, others) }] : [];
+  });
+  if (request.node !== undefined) return namedNode(request.node, observation, candidates);
+  const [first, ...more] = candidates.filter(({ left }) => hasLeftovers(left));
+  if (first && more.length === 0) return first;
+  if (first) {
+    const names = [first, ...more].map(({ master }) => master.name).join(' and ');
+    return refuse(
+      'SeveralNodesWithLeftovers',
+      `${names} have leftovers from earlier runs; nodes are cleaned up one at a time`,
+      [...evidenceOf(first), ...more.flatMap(evidenceOf)],
+    );
+  }
+  const notInspected = masters.find(({ kubelet }) => !kubelet.known);
+  if (notInspected) return notInspectedRefusal(notInspected);
+  return refuse('NothingLeft', `no master of ${cluster} has leftovers from earlier runs`, []);
+}
+
+function namedNode(
+  name: string,
+  { cluster, masters }: Observation,
+  candidates: Candidate[],
+): Candidate | Refuse {
+  const master = masters.find((one) => one.name === name);
+  if (!master) return refuse('UnknownNode', `${name} is not a master of ${cluster}`, []);
+  return candidates.find((one) => one.master === master) ?? notInspectedRefusal(master);
+}
+
+function notInspectedRefusal({ name, kubelet }: MasterObservation): Refuse {
+  const why = kubelet.known ? '' : kubelet.why;
+  return refuse('EvidenceIncomplete', `${name} could not be inspected: ${why}`, [
+    { fact: `${name}: ${why}`, source: kubelet.source },
+  ]);
+}
+
+function hasLeftovers({ runs, credential, lockHeld }: Leftovers): boolean {
+  return runs.length > 0 || credential?.by !== undefined || lockHeld;
+}
+
+export function evidenceOf({ master, left }: Candidate): Evidence[] {
+  const facts = left.runs.flatMap(runFacts);
+  if (left.credential) facts.push('the bootstrap kubeconfig has an expiring token');
+  return facts.map((fact) => ({ fact, source: master.kubelet.source }));
+}
+
+function waitForLock(chosen: Candidate): Wait {
+  return {
+    kind: 'wait',
+    reason: 'NodeLocked',
+    because: `A cpr script is running or hung on ${chosen.master.name}.`,
+    evidence: evidenceOf(chosen),
+  };
+}
+
+function noLeftoversRefusal({ master, left }: Candidate, { open, runId }: NodeQuestion): Refuse | undefined {
+  if (hasLeftovers(left)) return undefined;
+  const traces = valueOf(master.kubelet)?.traces.runs ?? [];
+  const openRun = traces.find((run) => run.runId !== runId && open.includes(run.runId));
+  if (openRun)
+    return refuse('RunStillOpen', `run ${openRun.runId} is still in progress on ${master.name}`, []);
+  const kept = traces.filter(({ hasDirectory }) => hasDirectory).map(({ runId: id }) => id);
+  return refuse('NothingLeft', `${master.name} has no leftovers from earlier runs`, [
+    { fact: `backups from finished runs: ${kept.join(', ') || 'none'}`, source: master.kubelet.source },
+  ]);
+}
+
+function healthRefusal({ master }: Candidate, observation: Observation): Refuse | undefined {
+  const { standing, sentence, evidence } = classify(master, observation);
+  if (standing === 'healthy') return undefined;
+  if (standing === 'unknown') return refuse('EvidenceIncomplete', sentence, evidence);
+  const because = `${sentence}: ${master.name} needs KubeletAuthRecovery or manual repair before cleanup`;
+  return refuse('RecoveryNeededFirst', because, evidence);
+}
+
+function planNodeCleanup(
+  chosen: Candidate,
+  { observation, scripts, runId }: NodeQuestion,
+): NodeCleanup | Refuse {
+  const bootstrap = credentialParameters(chosen, observation);
+  if (bootstrap && 'kind' in bootstrap) return bootstrap;
+  const scriptsFailure = checkScriptHashes(scriptsOf(cleanupSteps), { scripts, runId });
+  if (scriptsFailure) return refuseFor(scriptsFailure);
+  return { kind: 'tidying', ...chosen, ...(bootstrap ? { bootstrap } : {}) };
+}
+
+/** Undefined if there is no cpr credential to replace. A credential that no run installed is left alone. */
+function credentialParameters(
+  { master, left }: Candidate,
+  observation: Observation,
+): LeftoverBootstrap | Refuse | undefined {
+  const by = left.credential?.by;
+  if (!by) return undefined;
+  const kubeconfig = valueOf(master.kubelet)?.kubeconfig;
+  const situation: Situation = { observation, target: master, classes: [] };
+  const failure = checkEndpoint(situation) ?? (by.aborted ? undefined : checkBootstrapSecret(situation));
+  if (failure) return refuseFor(failure);
+  if (kubeconfig?.state !== 'present')
+    return refuse('EndpointMismatch', `the kubeconfig of ${master.name} is ${kubeconfig?.state}`, []);
+  return {
+    runId: by.runId,
+    aborted: by.aborted,
+    server: kubeconfig.server,
+    caSha256: kubeconfig.caSha256,
+  };
+}

@@ -1,0 +1,45 @@
+import { backupDirectory } from '../../cluster/kubelet/names.ts';
+import { planSteps } from '../../run/step.ts';
+import type { CleanupPlanInput } from './context.ts';
+import type { CleanupParameters, CleanupPlan } from './parameters.ts';
+import { cleanupSteps } from './steps/index.ts';
+
+export function planCleanup(found: CleanupPlanInput): CleanupPlan {
+  const { cluster, because, onNode, stays, pins } = found;
+  const target = onNode?.node ?? cluster;
+  return {
+    runbook: 'Cleanup',
+    cluster,
+    target,
+    because,
+    steps: planSteps(cleanupSteps, found, target),
+    proof: [...clusterSuccessCriteria(pins), ...(onNode ? nodeSuccessCriteria(onNode.node) : [])],
+    residualRisk: [...(onNode ? describeKeptFiles(onNode) : []), ...stays],
+    pins,
+  };
+}
+
+function clusterSuccessCriteria({ leases, pauses = [] }: CleanupParameters): string[] {
+  return [
+    ...(leases.length > 0
+      ? ['no setting in this plan is still overridden or has an override annotation']
+      : []),
+    ...(pauses.length > 0 ? ['no health check in this plan is still paused by a finished run'] : []),
+  ];
+}
+
+function nodeSuccessCriteria(node: string): string[] {
+  return [
+    `the kubelet on ${node} is as healthy as before`,
+    'every finished run has its outcome recorded in its directory',
+    'no temporary credential or partially written cpr file remains',
+  ];
+}
+
+function describeKeptFiles({ node, runs, etcd }: NonNullable<CleanupPlanInput['onNode']>): string[] {
+  const backups = runs.filter(({ hasDirectory }) => hasDirectory);
+  return [
+    ...backups.map(({ runId }) => `The backup ${backupDirectory(runId)}`),
+    ...etcd.map(({ path }) => path),
+  ].map((what) => `${what} stays on ${node} until you delete it.`);
+}

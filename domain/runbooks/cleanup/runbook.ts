@@ -1,0 +1,45 @@
+import type { DecisionInput, ExtraObservations, Runbook } from '../../run/runbook.ts';
+import { decideCleanup } from './decide.ts';
+import type { CleanupPlan } from './parameters.ts';
+import { cleanupRefusals } from './refusals.ts';
+import { cleanupSteps } from './steps/index.ts';
+
+/**
+ * Cleans up after a terminated run: its temporary override, paused health checks, temporary credential, partially
+ * written files and run directory with no recorded outcome. This is not a recovery: unhealthy nodes are left unchanged.
+ */
+export const cleanup = {
+  name: 'Cleanup',
+  command: 'clean',
+  title: 'Clean up after a terminated run',
+  purpose: 'removes the leftovers of an earlier run',
+  refusals: cleanupRefusals,
+  healthyRefusal: 'NothingLeft',
+  decide: decideCleanup,
+  steps: cleanupSteps,
+  advice: {
+    LeaseForeign:
+      'The setting was modified after approval, so it was not overwritten. Find out who changed it, then either revert it manually (see `cpr explain lease`) and retry, or skip this step.',
+  },
+  summary: ({ target, because, steps }: CleanupPlan) => ({
+    title: `leftovers from terminated runs on ${target}`,
+    problem: because,
+    plan: 'Revert or remove the leftovers, one per step. Backups are kept.',
+    done: `${steps.length - 1} ${steps.length === 2 ? 'leftover was' : 'leftovers were'} reverted or removed. Backups were kept.`,
+    impact: 'No nodes or kubelets are restarted.',
+    success: 'Done when a recheck finds no leftovers from those runs.',
+    afterwards: 'Nothing.',
+  }),
+  achieved: ({ cluster, target }: CleanupPlan) => ({
+    sentence:
+      target === cluster
+        ? `All overrides and pauses that terminated runs left on ${target} are reverted.`
+        : `Leftovers from terminated runs on ${target} are cleaned up; only their backups remain.`,
+  }),
+  healthCheckInput: (question: DecisionInput, { leaseWatched }: ExtraObservations) => ({
+    ...question,
+    leaseWatched,
+    open: [],
+  }),
+  oneAfterAnother: true,
+} satisfies Runbook;

@@ -1,0 +1,36 @@
+import type { ActivityResult } from '../../run/activities.ts';
+import type { StepContext, StepTimeouts } from '../../run/context.ts';
+import type { Step } from '../../run/step.ts';
+import type { QuorumActivities, QuorumActivityInput } from './activities.ts';
+import type { QuorumParameters, QuorumPlan } from './plan/parameters.ts';
+
+export type QuorumStep = Step<QuorumPlanInput, QuorumContext>;
+
+export interface QuorumPlanInput {
+  cluster: string;
+  pins: QuorumParameters;
+}
+
+/** The operations available to an EtcdQuorumRestore step. */
+export interface QuorumContext extends StepContext<QuorumPlan, QuorumActivities> {
+  /** `changes`: the lost changes, once listed. `askedForRevision`: a run requests a revision only once. */
+  memory: { changes?: string[]; askedForRevision?: true; proofs?: string[] };
+  /** Starts the workflow that fences unreachable masters when they return. */
+  startOldMemberGuard(): Promise<ActivityResult>;
+  /** Makes the operator create a revision, disabling its quorum guard only until then. */
+  bringRevision(): Promise<void>;
+}
+
+export function approvedInput({ plan: { cluster, pins } }: QuorumContext): QuorumActivityInput {
+  return { cluster, pins };
+}
+
+/** Timeouts for an activity that may take `minutes`, plus 30 minutes in case no worker is available. */
+export function upTo(minutes: number): StepTimeouts {
+  return { startToCloseTimeout: `${minutes}m`, scheduleToCloseTimeout: `${minutes + 30}m` };
+}
+
+/** Adds retries, for an activity that may hit a restarting member or its own earlier attempt still copying data. */
+export function withRetries(minutes: number): StepTimeouts {
+  return { ...upTo(minutes), retry: { initialInterval: '1s', maximumInterval: '1m', maximumAttempts: 15 } };
+}

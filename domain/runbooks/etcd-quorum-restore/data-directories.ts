@@ -1,0 +1,102 @@
+import { quorumOf } from '../../cluster/etcd/assessment/quorum.ts';
+import type { RestoreChoices } from '../../run/restore-choices.ts';
+import {
+  dataDirectory,
+  type Directory,
+  type Inspection,
+  masterAt,
+  type Progress,
+  type ReachableMaster,
+  reachedIn,
+} from './inspection.ts';
+
+/** A readable data directory and how recent its data is. */
+export interface DataHistory
+  extends Progress, Required<Omit<Directory, 'until' | 'contents'>>, Pick<Directory, 'contents'> {
+  master: ReachableMaster;
+}
+
+export function readableDataDirectories(inspection: Inspection): DataHistory[] {
+  return reachedIn(inspection).flatMap((master) =>
+    master.directories.flatMap((directory) => {
+      const { log, database, path } = directory;
+      if (!log || !database || (path === dataDirectory && isCorrupt(master))) return [];
+      return [{ ...directory, log, database, revision: database.revision, master }];
+    }),
+  );
+}
+
+/** etcd verifies every byte itself, and logs the corruption when it exits. */
+function isCorrupt({ host, answer }: ReachableMaster): boolean {
+  return !answer && host !== undefined && host.log.dataCorrupt + host.data.faults.length > 0;
+}
+
+/** Whether the database can be restored without its WAL. Its pages are checked before anything is stopped. */
+export function hasUsableDatabase({ host, answer }: ReachableMaster, { path, database }: Directory): boolean {
+  return database !== undefined && !(path === dataDirectory && !answer && host?.databaseDamaged);
+}
+
+/** Data directories of the newest cluster, excluding removed members, best first. */
+export function rankDataDirectories(inspection: Inspection): DataHistory[] {
+  const all = readableDataDirectories(inspection);
+  const clusterId = all.toSorted(newestFirst)[0]?.log.clusterId;
+  const own = all.filter(({ log }) => log.clusterId === clusterId);
+  const removed = own.flatMap(({ database }) => database.removed);
+  return own
+    .filter(({ log }) => !removed.includes(log.memberId))
+    .toSorted((one, other) => longestFirst(one.log, other.log) || readiness(other) - readiness(one));
+}
+
+/** Raft's election order. Revisions are not comparable: each database lags its log by a different amount. */
+function longestFirst(one: DataHistory['log'], other: DataHistory['log']): number {
+  return other.term - one.term || other.index - one.index;
+}
+
+function readiness(history: DataHistory): number {
+  return Number(history.path === dataDirectory) + Number(isRunning(history));
+}
+
+/** The member kept running through the quorum loss, so its data cannot have been reverted. */
+export function isRunning({ path, master }: DataHistory): boolean {
+  return path === dataDirectory && master.answer !== undefined;
+}
+
+/** For data without comparable logs. Time takes precedence: a manual restore may have lowered the revision. */
+export function newestFirst(one: Progress, other: Progress): number {
+  const laterMs = Date.parse(other.until ?? '') - Date.parse(one.until ?? '');
+  return Math.abs(laterMs) > 60_000 ? laterMs : other.revision - one.revision;
+}
+
+/** One directory per master if together they form a quorum; otherwise empty. */
+export function quorumAmong(inspection: Inspection, choices: RestoreChoices): DataHistory[] {
+  const ranked = rankDataDirectories(inspection);
+  const voters = ranked[0]?.database.members ?? [];
+  const eligible = ranked.filter(
+    (history) =>
+      voters.some(
+        ({ id, host }) => id === history.log.memberId && masterAt(inspection, host) === history.master.name,
+      ) && whyCannotVote(history, inspection, choices) === undefined,
+  );
+  const each = reachedIn(inspection).flatMap(
+    ({ name }) => eligible.find(({ master }) => master.name === name) ?? [],
+  );
+  return each.length >= quorumOf(voters.length) ? each : [];
+}
+
+/** Why the member must not vote again: it may have lost writes that it acknowledged. A copy can still be restored. */
+export function whyCannotVote(
+  { master, log, revision }: DataHistory,
+  inspection: Inspection,
+  { setBack }: RestoreChoices,
+): string | undefined {
+  if (setBack?.includes(master.name)) return 'declared as reverted to older data';
+  if (revision < restoredAt(inspection)) return 'predates an earlier restore attempt';
+  const later = master.directories.find(
+    (other) => other.log?.clusterId === log.clusterId && longestFirst(log, other.log) > 0,
+  );
+  return later && `the log in ${later.path} is further ahead`;
+}
+
+export function restoredAt(inspection: Inspection): number {
+  return Math.max(0, ...reachedIn(inspection).map((master) => master.restoredAt));
+}

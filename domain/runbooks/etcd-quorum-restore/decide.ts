@@ -1,0 +1,118 @@
+import { canQuarantineBeside } from '../../cluster/etcd/quarantine.ts';
+import type { EtcdPolicy } from '../../run/etcd-policy.ts';
+import { checkObservationAge } from '../../run/preflight/observation.ts';
+import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
+import { scriptsOf } from '../../run/step.ts';
+import { type Verdict, wait } from '../../run/verdict.ts';
+import { inspectionFacts } from './facts.ts';
+import {
+  highestRevision,
+  type Inspection,
+  lastWriteIn,
+  type ReachableMaster,
+  reachedIn,
+  unreachableMasters,
+} from './inspection.ts';
+import { chooseMethod, type ChosenMethod } from './plan/choose-method.ts';
+import type { QuorumParameters, QuorumPlan } from './plan/parameters.ts';
+import { planQuorumRestore } from './plan/plan.ts';
+import { checkMasterNames, checkMasters } from './preflight/masters.ts';
+import { checkQuorumIsLost, checkUnreachableMasters, reasonToWait } from './preflight/quorum.ts';
+import { type QuorumPreflightFailure, refuse } from './refusals.ts';
+import { quorumSteps } from './steps/index.ts';
+
+export interface QuorumDecision extends DecisionInput<Inspection> {
+  etcdPolicy: EtcdPolicy;
+  /** When this run first observed the ongoing loss of quorum. Absent for the first observation. */
+  firstSeen?: string | undefined;
+  /** Set only by a health check: whether EtcdRecovery refuses with `QuorumLost`. */
+  recoveryRefuses?: boolean;
+}
+
+/**
+ * Decides whether to restore quorum, and from which source. All of these checks must pass, in this order:
+ *
+ * 1. No member has a leader (`EtcdHasQuorum`), and the API cannot read from etcd (`QuorumElsewhere`).
+ * 2. At most one master is unreachable, or two people sign that they are off (`MastersSilent`, `SignaturesNeeded`).
+ * 3. There are three masters and an operator (`TopologyNotSupported`), only its data keeps etcd from running on any of
+ *    them (`MasterUnfit`), and that data belongs to one cluster (`TwoPasts`).
+ * 4. The old members can be started (`NothingNeedsLosing`, `DataMayBeSetBack`), or there is a restore source
+ *    (`SnapshotEncrypted`, `NothingToRestore`) that the masters can use (`ReleaseMismatch`, `EncryptionKeyMissing`,
+ *    `SourceMayBeCorrupt`).
+ * 5. Quorum has been lost for longer than a restart takes, in two observations. Otherwise the run waits.
+ *
+ * Never throws; `digestOf` is SHA-256 of the canonical JSON.
+ */
+export function decideQuorumRestore(
+  decision: QuorumDecision,
+  digestOf: (plan: QuorumPlan) => string,
+): Verdict<QuorumPlan> {
+  const { observation: inspection, request, now, firstSeen = inspection.at } = decision;
+  const unusable =
+    checkObservationAge(inspection, now) ?? checkScriptHashes(scriptsOf(quorumSteps), decision);
+  if (unusable) return refuse(unusable.reason, unusable.because, unusable.evidence);
+
+  const evidence = inspectionFacts(inspection, request.restore ?? {});
+  const chosen = firstPreflightFailure(decision) ?? chooseMethod(inspection, request);
+  if (Array.isArray(chosen)) return refuse(...chosen, evidence);
+  const early = reasonToWait(inspection, firstSeen, decision.etcdPolicy);
+  if (early !== undefined) return wait('QuorumMayReturn', early, evidence);
+  if (decision.recoveryRefuses === false)
+    return refuse(
+      'EvidenceIncomplete',
+      'the member observation does not confirm that quorum is lost',
+      evidence,
+    );
+
+  const { because, ...way } = chosen;
+  const pins = parametersFor(decision, way);
+  const unnamed = inspection.masters.find(({ name }) => pins.hosts[name] === undefined);
+  if (unnamed)
+    return refuse(
+      'EvidenceIncomplete',
+      `the etcd manifest on ${pins.first} does not list ${unnamed.name}`,
+      evidence,
+    );
+  const plan = planQuorumRestore({ cluster: inspection.cluster, pins }, because);
+  return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
+}
+
+function firstPreflightFailure({
+  observation: inspection,
+  request,
+  policy,
+}: QuorumDecision): QuorumPreflightFailure | undefined {
+  const { intact = [], setBack = [], off = [] } = request.restore ?? {};
+  return (
+    checkMasterNames(inspection, [request.node ?? [], intact, setBack, off].flat()) ??
+    checkQuorumIsLost(inspection) ??
+    checkUnreachableMasters(inspection, off, policy.approvals) ??
+    checkMasters(inspection)
+  );
+}
+
+function parametersFor(
+  { observation: inspection, request, runId, scripts }: QuorumDecision,
+  chosen: Omit<ChosenMethod, 'because'>,
+): QuorumParameters {
+  const peers = reachedIn(inspection).find(({ name }) => name === chosen.first)?.peers ?? [];
+  const silent = unreachableMasters(inspection);
+  const until = lastWriteIn(inspection);
+  const namesOf = (is: (master: ReachableMaster) => boolean | undefined) =>
+    reachedIn(inspection)
+      .filter(is)
+      .map(({ name }) => name);
+  return {
+    ...chosen,
+    runId,
+    scripts: Object.fromEntries(scriptsOf(quorumSteps).map((name) => [name, scripts[name] ?? ''])),
+    hosts: Object.fromEntries(peers.map(({ node, host }) => [node, host])),
+    quarantineBeside: namesOf(({ host }) => canQuarantineBeside(host)),
+    unauthenticated: namesOf(({ unauthenticated }) => unauthenticated),
+    arbiters: namesOf(({ isArbiter }) => isArbiter),
+    silent,
+    off: silent.filter((node) => request.restore?.off?.includes(node)),
+    lastSeen: { revision: highestRevision(inspection), ...(until && { until }) },
+  };
+}

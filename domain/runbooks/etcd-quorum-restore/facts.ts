@@ -1,0 +1,90 @@
+import { type Evidence, evidenceFrom } from '../../cluster/reading.ts';
+import type { RestoreChoices } from '../../run/restore-choices.ts';
+import { listOf } from '../../text.ts';
+import {
+  type DataHistory,
+  hasUsableDatabase,
+  rankDataDirectories,
+  readableDataDirectories,
+  whyCannotVote,
+} from './data-directories.ts';
+import {
+  type Directory,
+  type EtcdNodeState,
+  type Inspection,
+  ownDirectory,
+  type Progress,
+  type ReachableMaster,
+} from './inspection.ts';
+import { snapshotFault } from './sources.ts';
+
+/** One line for each master's member, data directories and snapshots. */
+export function inspectionFacts(inspection: Inspection, choices: RestoreChoices): Evidence[] {
+  return inspection.masters.flatMap(({ name, seen }) => {
+    if (!seen.known) return [{ fact: seen.why, source: seen.source }];
+    const { directories, snapshots, answer } = seen.value;
+    const files = [
+      ...directories.map(
+        (directory) =>
+          `${directory.path}: ${directoryFact({ name, ...seen.value }, directory, inspection, choices)}${alarmText(directory)}`,
+      ),
+      ...snapshots.map(
+        (file) => `${file.path}: ${snapshotFault(file, inspection) ?? progressText(file)}${alarmText(file)}`,
+      ),
+    ];
+    const facts = [memberFact(seen.value), ...(answer?.hasLeader ? [] : files)];
+    return evidenceFrom(
+      seen.source,
+      facts.map((fact) => `${name}: ${fact}`),
+    );
+  });
+}
+
+function memberFact(nodeState: EtcdNodeState): string {
+  const { answer, listening, manifest } = nodeState;
+  if (answer) return `etcd is running ${answer.hasLeader ? 'with' : 'without'} a leader`;
+  if (listening) return 'etcd is running but unresponsive';
+  const lacks = [manifest !== 'in-place' && 'no manifest', !ownDirectory(nodeState) && 'no data'].filter(
+    Boolean,
+  );
+  return `etcd is not running${lacks.length > 0 ? `; it has ${lacks.join(' and ')}` : ''}`;
+}
+
+function alarmText({ contents }: Pick<Directory, 'contents'>): string {
+  return contents?.alarms?.length ? `; alarm ${listOf(contents.alarms)}` : '';
+}
+
+function damageFact(master: ReachableMaster, directory: Directory): string {
+  if (!directory.database) return 'unreadable';
+  const progress = progressText(directory.database);
+  return hasUsableDatabase(master, directory)
+    ? `the WAL is damaged; the database is at ${progress}`
+    : `etcd reports a damaged database, so ${progress} is not used`;
+}
+
+function directoryFact(
+  master: ReachableMaster,
+  directory: Directory,
+  inspection: Inspection,
+  choices: RestoreChoices,
+): string {
+  const matches = (history: DataHistory) =>
+    history.master.name === master.name && history.path === directory.path;
+  const history = readableDataDirectories(inspection).find(matches);
+  if (!history) return damageFact(master, directory);
+  const lost = rankDataDirectories(inspection).some(matches)
+    ? whyCannotVote(history, inspection, choices)
+    : 'belongs to a removed member or an earlier cluster';
+  const { term, index, commit } = history.log;
+  const open = index > commit ? ` (committed ${commit})` : '';
+  return `term ${term}, index ${index}${open}, ${progressText(history)}${lost ? `; ${lost}` : ''}`;
+}
+
+/** `revision 5918 (2026-12-18 02:04:31 UTC)`. */
+export function progressText({ revision, until }: Progress): string {
+  return `revision ${revision} (${until === undefined ? 'time unknown' : timeText(until)})`;
+}
+
+export function timeText(time: string): string {
+  return `${time.slice(0, 19).replace('T', ' ')} UTC`;
+}

@@ -1,0 +1,138 @@
+import { includesHost } from '../../cluster/etcd/addresses.ts';
+import type { EtcdHost } from '../../cluster/etcd/observation.ts';
+import type { Reading } from '../../cluster/reading.ts';
+
+/** The state of etcd, read directly on the masters. Times are ISO 8601; IDs are as in `EtcdMember`. */
+export interface Inspection {
+  cluster: string;
+  at: string;
+  /** In inventory order. */
+  masters: { name: string; seen: Reading<EtcdNodeState> }[];
+  /** The API endpoint served a read that requires quorum. */
+  apiReads: boolean;
+  /** The newest copy listed by `cpr snapshots`. */
+  encryptedCopy?: Progress & { path: string };
+}
+
+export interface EtcdNodeState {
+  bootedAt: string;
+  kubeletRuns: boolean;
+  /** /var/lib/etcd should be a separate disk but is not mounted. */
+  unmounted: boolean;
+  /** etcd is listening on its peer port. */
+  listening: boolean;
+  hasApiServer: boolean;
+  /** The operator has installed a revision here. */
+  installed: boolean;
+  /** `held`: in this run's quarantine directory. */
+  manifest: 'in-place' | 'held' | 'missing';
+  /** What this run has done on the master: `started` etcd, or `aborted` and rolled back. */
+  run: 'open' | 'started' | 'aborted';
+  /** The highest revision at which an earlier restore started its cluster, or was about to; 0 if none. */
+  restoredAt: number;
+  /** Absent if the member is not running or was started without quorum. */
+  answer?: { clusterId: string; hasLeader: boolean; revision: number; bytes: number; alarms?: Alarm[] };
+  /** Each master's host according to the manifest, and the state of its peer port. */
+  peers: { node: string; host: string; port: 'open' | 'refused' | 'silent' }[];
+  directories: Directory[];
+  snapshots: SnapshotFile[];
+  /** The last write that this master's API server acknowledged, according to its audit log. */
+  lastWriteAt?: string;
+  /** Read only for planning, like `snapshots` and the fields below. */
+  host?: EtcdHost;
+  /** An arbiter has an etcd member and no API server. */
+  isArbiter?: true;
+  stalled?: 'kubelet' | 'runtime';
+  /** The kubelet's client certificate is missing or expired. */
+  unauthenticated?: true;
+  /** The API server's keys, as `provider:name`. */
+  encryptionKeys?: string[];
+  /** Equal on masters whose static pods have the same images. */
+  images?: string;
+}
+
+export type Alarm = 'NOSPACE' | 'CORRUPT';
+
+/** Properties of a database that affect the restored cluster. */
+export interface Contents {
+  alarms?: Alarm[];
+  /** The encryption keys that its objects need; absent if not checked. */
+  requiredKeys?: string[];
+  /** Compared with the static pods on the master that has the database; absent if unknown. */
+  release?: 'same' | 'other';
+}
+
+/** How recent a set of data is. */
+export interface Progress {
+  revision: number;
+  /** The last master kubelet heartbeat in the data. Every write acknowledged before then is included. */
+  until?: string;
+}
+
+export interface Directory {
+  path: string;
+  bytes: number;
+  /** `log` and `database` are each absent if unreadable. */
+  log?: { clusterId: string; memberId: string; term: number; index: number; commit: number };
+  /** etcd 3.5 stores neither member names nor promotions here, so a learner counts as a voter. */
+  database?: Progress & { bytes?: number; members: { id: string; host: string }[]; removed: string[] };
+  until?: string;
+  contents?: Contents;
+}
+
+export interface SnapshotFile extends Progress {
+  contents?: Contents;
+  path: string;
+  bytes: number;
+  /** The last 32 bytes: in an intact file, the SHA-256 of the rest. */
+  trailer: string;
+  /** `unchecked`: too large to read during an inspection. */
+  whole: 'yes' | 'no' | 'unchecked';
+  /** The hosts of the members that the snapshot lists. */
+  hosts: string[];
+}
+
+export const dataDirectory = '/var/lib/etcd/member';
+
+export type ReachableMaster = EtcdNodeState & { name: string };
+
+export function reachedIn({ masters }: Inspection): ReachableMaster[] {
+  return masters.flatMap(({ name, seen }) => (seen.known ? [{ name, ...seen.value }] : []));
+}
+
+/** Excludes masters where the inspection started and then failed, because those are powered on. */
+export function unreachableMasters({ masters }: Inspection): string[] {
+  return masters
+    .filter(({ seen }) => !seen.known && seen.cause === 'NodeUnreachable')
+    .map(({ name }) => name);
+}
+
+/** The master whose member has this host. */
+export function masterAt(inspection: Inspection, host: string): string | undefined {
+  return reachedIn(inspection)
+    .flatMap(({ peers }) => peers)
+    .find((peer) => includesHost([peer.host], host))?.node;
+}
+
+export function ownDirectory({ directories }: EtcdNodeState): Directory | undefined {
+  return directories.find(({ path }) => path === dataDirectory);
+}
+
+/** Across all members and data directories; 0 if none is readable. */
+export function highestRevision(inspection: Inspection): number {
+  const revisions = reachedIn(inspection).flatMap(({ answer, directories }) =>
+    directories.map(({ database }) => database?.revision ?? 0).concat(answer?.revision ?? 0),
+  );
+  return Math.max(0, ...revisions);
+}
+
+/** The time of the last known write to etcd. */
+export function lastWriteIn(inspection: Inspection): string | undefined {
+  return reachedIn(inspection)
+    .flatMap(({ lastWriteAt, directories, snapshots }) =>
+      [...directories, ...snapshots].map(({ until }) => until).concat(lastWriteAt),
+    )
+    .filter((time) => time !== undefined)
+    .toSorted()
+    .at(-1);
+}

@@ -1,0 +1,126 @@
+import type { RestoreChoices } from '../../../run/restore-choices.ts';
+import type { RecoveryRequest } from '../../../run/run.ts';
+import { listOf } from '../../../text.ts';
+import {
+  type DataHistory,
+  isRunning,
+  newestFirst,
+  quorumAmong,
+  readableDataDirectories,
+  restoredAt,
+} from '../data-directories.ts';
+import { progressText } from '../facts.ts';
+import { dataDirectory, highestRevision, type Inspection, reachedIn } from '../inspection.ts';
+import { checkDiskSpace } from '../preflight/masters.ts';
+import { checkSource, uncheckedOf } from '../preflight/source.ts';
+import type { QuorumPreflightFailure } from '../refusals.ts';
+import { type SizedSource, sourcesIn } from '../sources.ts';
+import type { QuorumParameters } from './parameters.ts';
+import { sourceText, whyThisSource } from './text.ts';
+
+export interface ChosenMethod extends Pick<
+  QuorumParameters,
+  'first' | 'asTheyAre' | 'restore' | 'fenced' | 'intact' | 'alarms'
+> {
+  because: string;
+}
+
+/** Matches the platform's scripts: more than ten days of writes at a thousand per second. */
+const revisionBump = 1_000_000_000;
+
+/** The method with the least data loss, or the one requested. Never restores if the old members can form a quorum. */
+export function chooseMethod(
+  inspection: Inspection,
+  request: RecoveryRequest,
+): ChosenMethod | QuorumPreflightFailure {
+  const { restore: choices = {}, node } = request;
+  const quorum = quorumAmong(inspection, choices);
+  const way = choices.snapshot === undefined ? choices.way : 'snapshot';
+  if (quorum.length > 0) return asTheyAre(inspection, quorum, { ...choices, ...(way && { way }) });
+
+  const all = sourcesIn(inspection);
+  const source = all.find((one) => one.way === (way ?? one.way) && one.node === (node ?? one.node));
+  const encrypted = way === undefined ? checkEncryptedCopy(inspection, source) : undefined;
+  if (encrypted) return encrypted;
+  if (!source) return ['NothingToRestore', noSourceMessage(all[0])];
+  return (
+    checkSource(inspection, source, request) ??
+    checkDiskSpace(inspection, source) ??
+    restoreFrom(inspection, source, all)
+  );
+}
+
+function asTheyAre(
+  inspection: Inspection,
+  quorum: DataHistory[],
+  { way = 'as-they-are', intact = [] }: RestoreChoices,
+): ChosenMethod | QuorumPreflightFailure {
+  const nodes = quorum.map(({ master }) => master.name);
+  const readable = `the data on ${listOf(nodes)} is readable and can form a quorum`;
+  if (way !== 'as-they-are')
+    return ['NothingNeedsLosing', `${readable}, so a method that loses writes is not allowed`];
+  if (quorum.every(({ path, master }) => path === dataDirectory && master.manifest === 'in-place'))
+    return [
+      'NothingNeedsLosing',
+      `${readable}; these members are just failing to start or to reach each other`,
+    ];
+  const stopped = quorum.filter((history) => !isRunning(history)).map(({ master }) => master.name);
+  const doubtful = stopped.filter((name) => !intact.includes(name));
+  if (doubtful.length > 0)
+    return [
+      'DataMayBeSetBack',
+      `${readable}. Starting it loses nothing, unless it was reverted to older data on ${listOf(doubtful)}`,
+    ];
+  return {
+    because: `The data on ${listOf(nodes)} is readable and can form a quorum, so no restore is needed.`,
+    first: nodes[0]!,
+    asTheyAre: quorum.map(({ master, path }) => ({ node: master.name, path })),
+    // These members may have lost writes that they acknowledged, so they must not vote.
+    fenced: readableDataDirectories(inspection)
+      .filter(({ master, path }) => path === dataDirectory && !nodes.includes(master.name))
+      .map(({ master }) => master.name),
+    intact: stopped,
+    alarms: quorum[0]?.contents?.alarms ?? [],
+  };
+}
+
+function checkEncryptedCopy(
+  { encryptedCopy: copy }: Inspection,
+  source: SizedSource | undefined,
+): QuorumPreflightFailure | undefined {
+  if (!copy || (source && (source.revision === copy.revision || newestFirst(source, copy) <= 0)))
+    return undefined;
+  return [
+    'SnapshotEncrypted',
+    `the newest data is the encrypted copy ${copy.path}, at ${progressText(copy)}`,
+  ];
+}
+
+function noSourceMessage(best: SizedSource | undefined): string {
+  if (!best) return 'no master has a readable data directory or snapshot';
+  return `no source matches the requested options; the best available source is ${sourceText(best)}`;
+}
+
+function restoreFrom(inspection: Inspection, chosen: SizedSource, all: SizedSource[]): ChosenMethod {
+  // Omits the size, which can change even if the data does not.
+  const { way, node, path, identity, revision, until } = chosen;
+  const source = { way, node, path, identity, revision, ...(until && { until }) };
+  const others = reachedIn(inspection)
+    .map(({ name }) => name)
+    .filter((name) => name !== source.node);
+  const known = [highestRevision(inspection), restoredAt(inspection), ...all.map((one) => one.revision)];
+  return {
+    because: whyThisSource(chosen, all),
+    first: source.node,
+    asTheyAre: [],
+    restore: {
+      source,
+      raisedTo: Math.max(...known) + revisionBump,
+      unchecked: uncheckedOf(inspection, chosen),
+    },
+    alarms: chosen.contents?.alarms ?? [],
+    // A stopped survivor can no longer be queried, so it is fenced last.
+    fenced: [...others, source.node],
+    intact: [],
+  };
+}

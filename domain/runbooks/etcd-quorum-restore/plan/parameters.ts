@@ -1,0 +1,78 @@
+import type { QuarantineParameters } from '../../../cluster/etcd/quarantine.ts';
+import type { Plan, RunParameters } from '../../../run/plan.ts';
+import type { RestoreMethod } from '../../../run/restore-choices.ts';
+import type { Alarm, Progress } from '../inspection.ts';
+
+export type QuorumPlan = Plan<'EtcdQuorumRestore', QuorumParameters>;
+
+export interface QuorumParameters extends RunParameters, QuarantineParameters {
+  /** The host in each master's member URLs. */
+  hosts: Record<string, string>;
+  /** The master to query once etcd is serving: the restored one, or one of `asTheyAre`. */
+  first: string;
+  /** The old members that form a quorum. Empty if `restore` is set. */
+  asTheyAre: { node: string; path: string }[];
+  /** `raisedTo`: the new cluster's first revision. `unchecked`: what could not be compared with the masters. */
+  restore?: { source: Source; raisedTo: number; unchecked?: string[] };
+  /** Masters whose data is quarantined, in this order. */
+  fenced: string[];
+  /** Unreachable masters. */
+  silent: string[];
+  /** The unreachable masters that were declared powered off. */
+  off: string[];
+  /** Masters whose data was declared not reverted. */
+  intact: string[];
+  /** The highest revision and latest write that any master reports. */
+  lastSeen: Progress;
+  /** Alarms stored in the data. This field and the next two are absent in plans from a11d06fd. */
+  alarms?: Alarm[];
+  /** Masters whose kubelet has no valid client certificate. */
+  unauthenticated?: string[];
+  arbiters?: string[];
+}
+
+export interface Source extends Progress {
+  way: Exclude<RestoreMethod, 'as-they-are'>;
+  node: string;
+  path: string;
+  /** The cluster ID; for a snapshot, its trailer; for a database, a member that it lists. */
+  identity: string;
+}
+
+/** The masters that have a member when the run ends. */
+export function membersAtEnd(pins: QuorumParameters): string[] {
+  return (pins.restore ? [pins.first, ...joining(pins)] : pins.asTheyAre.map(({ node }) => node)).toSorted();
+}
+
+export function withoutMember(pins: QuorumParameters): string[] {
+  return Object.keys(pins.hosts).filter((node) => !membersAtEnd(pins).includes(node));
+}
+
+/** Masters that the operator adds during the run. */
+export function joining(pins: QuorumParameters): string[] {
+  const { restore, fenced, first } = pins;
+  return restore ? fenced.filter((node) => node !== first && !joiningLater(pins).includes(node)) : [];
+}
+
+/** Left to OldMemberGuard. The operator does not add a member while its kubelet cannot report the pod. */
+export function joiningLater({ restore, silent, first, unauthenticated = [] }: QuorumParameters): string[] {
+  return restore ? [...silent, ...unauthenticated.filter((node) => node !== first)] : [];
+}
+
+/** A restore disarms alarms. Members started with their existing data keep them and reject writes. */
+export function remainingAlarms({ restore, alarms = [] }: QuorumParameters): Alarm[] {
+  return restore ? [] : alarms;
+}
+
+/** Whether no other known fault keeps the operators from settling. */
+export function endsHealthy(pins: QuorumParameters): boolean {
+  return [...withoutMember(pins), ...remainingAlarms(pins), ...(pins.unauthenticated ?? [])].length === 0;
+}
+
+export function peerUrlOf({ hosts }: QuorumParameters, node: string): string {
+  return `https://${hosts[node]}:2380`;
+}
+
+export function guardWorkflowId(cluster: string, runId: string): string {
+  return `guard/${cluster}/${runId}`;
+}

@@ -1,0 +1,61 @@
+import type { PlanResult, PlanSummary } from '../../../run/runbook.ts';
+import { listOf } from '../../../text.ts';
+import {
+  endsHealthy,
+  guardWorkflowId,
+  joining,
+  membersAtEnd,
+  type QuorumPlan,
+  remainingAlarms,
+  withoutMember,
+} from './parameters.ts';
+import { afterRestoreAdvice, confirmations, lossText, sourceText, warnings } from './text.ts';
+
+export function summaryOfQuorumPlan({ because, pins }: QuorumPlan): Omit<PlanSummary, 'steps'> {
+  const common = {
+    title: 'etcd lost quorum',
+    problem: `etcd has lost quorum, and the API is down. ${because}`,
+    impact: [lossText(pins), ...confirmations(pins), ...warnings(pins)].join(' '),
+    success:
+      'Recovered when every API server matches etcd, controllers are working, and the members form one cluster.',
+  };
+  const members = listOf(membersAtEnd(pins));
+  if (!pins.restore)
+    return {
+      ...common,
+      plan: `Start the members on ${members} with their existing data.`,
+      done: `The members on ${members} were started with their existing data.`,
+      afterwards: 'Find out why they were stopped.',
+    };
+  const source = sourceText(pins.restore.source);
+  const others = joining(pins).length > 0 ? ` Then the operator adds ${listOf(joining(pins))}.` : '';
+  return {
+    ...common,
+    plan: `Quarantine the old data and start a new cluster from ${source}.${others}`,
+    done: `Old data quarantined, new cluster restored from ${source}.`,
+    afterwards: `Take a backup. Recreate what the report lists as lost, and delete the quarantine directories when they are no longer needed. ${afterRestoreAdvice}`,
+  };
+}
+
+export function achievedBy({ cluster, pins }: QuorumPlan): PlanResult {
+  const sentence = `etcd in ${cluster} has regained quorum on ${listOf(membersAtEnd(pins))}. ${lossText(pins)}`;
+  const missing = withoutMember(pins);
+  if (endsHealthy(pins)) return { sentence };
+  if (missing.length === 0) {
+    const what =
+      remainingAlarms(pins).length > 0
+        ? `Clearing the ${listOf(remainingAlarms(pins))} alarm`
+        : `A client certificate for the kubelet on ${listOf(pins.unauthenticated ?? [])}`;
+    return { sentence, serving: true, owed: { what, keptBy: 'the health check' } };
+  }
+  const what = `A member on ${listOf(missing)}: until it joins, etcd cannot tolerate any failure`;
+  const [keptBy, handOver] = pins.restore
+    ? [
+        `workflow ${guardWorkflowId(cluster, pins.runId)}`,
+        pins.silent.length === 0
+          ? 'Each master joins once its kubelet has a client certificate.'
+          : 'Replace each unreachable master, or power it on while a cpr worker is running, one at a time. The fencing workflow quarantines its old data and lets it rejoin.',
+      ]
+    : ['the health check', `"cpr recover ${cluster}" replaces that member once its master is reachable.`];
+  return { sentence, serving: true, owed: { what, keptBy }, handOver };
+}

@@ -1,0 +1,122 @@
+import type { Observation } from '../../cluster/observation.ts';
+import { type Reading, valueOf } from '../../cluster/reading.ts';
+import { verifyPlatformOperators, workersNotReady } from '../../run/postconditions/platform.ts';
+import {
+  evaluatePostconditions,
+  faultOf,
+  type Postcondition,
+  type VerificationResult,
+} from '../../run/postconditions/postcondition.ts';
+import { listOf } from '../../text.ts';
+import type { DataHash } from '../etcd-recovery/postconditions.ts';
+
+/** Compares the objects in one API server's cache with those in etcd. */
+export interface Comparison {
+  compared: number;
+  differing: number;
+  /** `phantom configmaps/default/a`: only in the cache. `unlisted`: only in etcd. `stale`: the versions differ. */
+  examples: string[];
+  /** The highest revision of the API server's lists; `revision` is etcd's, read afterward. */
+  listedAt: number;
+  revision: number;
+  /** The revision at which this master's kubelet last renewed its lease. */
+  lease: number;
+}
+
+export interface Serving {
+  /** `leaseBefore`: the value of `lease` at the first check. */
+  apiServers: { node: string; comparison: Reading<Comparison>; leaseBefore: number | undefined }[];
+  /** Whether the garbage collector has deleted an object without an owner. */
+  collected: Reading<boolean>;
+  members: Reading<(DataHash & { node: string; clusterId: string })[]>;
+}
+
+/** An incorrectly restored cluster passes every health check, but fails these postconditions. */
+export function verifyServingState(
+  { apiServers, collected, members }: Serving,
+  raisedTo = 0,
+  unauthenticated: string[] = [],
+): VerificationResult {
+  const unrenewed = apiServers
+    .filter(({ node }) => !unauthenticated.includes(node))
+    .filter(
+      ({ comparison, leaseBefore = Infinity }) => !comparison.known || comparison.value.lease <= leaseBefore,
+    )
+    .map(({ node }) => `not yet renewed on ${node}`);
+  return evaluatePostconditions([
+    ...apiServers.map(({ node, comparison }) =>
+      claimOn(comparison, `the API server on ${node} lists the same objects as etcd`, (one) =>
+        listFault(one, raisedTo),
+      ),
+    ),
+    claimOn(collected, 'controllers react to changes', (is) =>
+      is ? undefined : 'the garbage collector has not deleted an orphaned object',
+    ),
+    {
+      claim: `the kubelets renew their leases${unauthenticated.length > 0 ? `, except on ${listOf(unauthenticated)}` : ''}`,
+      fault: apiServers.length > 0 ? faultOf(unrenewed) : 'no kubelet was checked',
+    },
+    claimOn(members, 'all members have the same cluster ID and data hash', (all) => {
+      const reported = all.map(
+        ({ clusterId, hash, compactRevision }) =>
+          `cluster ${clusterId} with hash ${hash} from revision ${compactRevision}`,
+      );
+      return new Set(reported).size === 1
+        ? undefined
+        : listOf(all.map(({ node }, at) => `${node} reports ${reported[at]}`));
+    }),
+  ]);
+}
+
+/** After older data is restored, operators can remain stuck even though etcd and the API work. */
+export function verifyOperatorsSettled(
+  observation: Observation,
+): VerificationResult & { notReady: string[] } {
+  const { masters, workers } = observation;
+  const each = masters
+    .filter(({ node }) => !valueOf(node)?.isArbiter)
+    .map(({ name }) => verifyPlatformOperators(observation, name));
+  const notReady = workersNotReady(observation);
+  const nodes = workers?.known && notReady.length === 0 ? 'every Node is Ready' : 'every master is Ready';
+  const { proofs, missing } = evaluatePostconditions([
+    {
+      claim: nodes,
+      fault: faultOf(
+        masters
+          .filter(({ node }) => valueOf(node)?.ready !== 'True')
+          .map(({ name }) => `${name} is not Ready`),
+      ),
+    },
+    {
+      claim: 'every etcd member is healthy',
+      fault: faultOf(
+        masters
+          .filter(({ etcd }) => !valueOf(etcd)?.healthy)
+          .map(({ name }) => `the member on ${name} is not healthy`),
+      ),
+    },
+  ]);
+  return {
+    proofs: [...proofs, `the ${notReady.length > 0 ? 'control plane ' : ''}operators have settled`],
+    missing: [...new Set([...missing, ...each.flatMap((one) => one.missing)])],
+    notReady,
+  };
+}
+
+function claimOn<T>(
+  reading: Reading<T>,
+  claim: string,
+  faultIn: (value: T) => string | undefined,
+): Postcondition {
+  return { claim, fault: reading.known ? faultIn(reading.value) : reading.why };
+}
+
+function listFault(
+  { compared, differing, examples, listedAt, revision }: Comparison,
+  raisedTo: number,
+): string | undefined {
+  const expected = Math.max(listedAt, raisedTo);
+  if (revision < expected) return `the revision was not bumped: etcd is at ${revision}, behind ${expected}`;
+  if (compared === 0) return 'etcd contains no objects';
+  return differing === 0 ? undefined : `${differing} of ${compared} objects differ (${examples.join(', ')})`;
+}

@@ -1,0 +1,32 @@
+import { listOf } from '../../../text.ts';
+import { highestRevision, type Inspection, ownDirectory, reachedIn } from '../inspection.ts';
+import type { QuorumParameters } from '../plan/parameters.ts';
+import { checkQuorumIsLost, signOfLife } from './quorum.ts';
+
+/** Checks, immediately before the first member is stopped, that the cluster still matches the approved plan. */
+export function checkBeforeFence(
+  inspection: Inspection,
+  { silent, off, lastSeen }: QuorumParameters,
+): string | undefined {
+  const [, found] = checkQuorumIsLost(inspection) ?? [];
+  if (found !== undefined) return found;
+  for (const { name, seen } of inspection.masters) {
+    if (seen.known && silent.includes(name)) return `${name} is reachable again and may have newer data`;
+    if (!seen.known && !silent.includes(name)) return seen.why;
+  }
+  const revision = highestRevision(inspection);
+  if (revision > lastSeen.revision)
+    return `a member is at revision ${revision}, but the plan recorded ${lastSeen.revision}`;
+  return signOfLife(inspection, off);
+}
+
+/** The same check immediately before etcd is started. Also verifies that every fenced master is still fenced. */
+export function checkBeforeStart(inspection: Inspection, pins: QuorumParameters): string | undefined {
+  const open = reachedIn(inspection)
+    .filter((master) => pins.fenced.includes(master.name) && (master.listening || ownDirectory(master)))
+    .map(({ name }) => name);
+  return (
+    checkBeforeFence(inspection, pins) ??
+    (open.length > 0 ? `etcd is running or has data again on ${listOf(open)}` : undefined)
+  );
+}

@@ -1,0 +1,93 @@
+import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
+import { duration } from '../../../pages/markdown.ts';
+import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
+import type { ApprovalMode } from '../../../run/policy.ts';
+import { listOf } from '../../../text.ts';
+import { restoredAt } from '../data-directories.ts';
+import { timeText } from '../facts.ts';
+import {
+  highestRevision,
+  type Inspection,
+  lastWriteIn,
+  reachedIn,
+  unreachableMasters,
+} from '../inspection.ts';
+import type { QuorumPreflightFailure } from '../refusals.ts';
+
+/** Preflight checks that quorum is lost everywhere and will not return on its own. */
+
+export function checkQuorumIsLost(inspection: Inspection): QuorumPreflightFailure | undefined {
+  const led = reachedIn(inspection).filter(({ answer }) => answer?.hasLeader);
+  if (led.length > 0)
+    return [
+      'EtcdHasQuorum',
+      `quorum is not lost: etcd on ${listOf(led.map(({ name }) => name))} has a leader`,
+    ];
+  if (inspection.apiReads)
+    return ['QuorumElsewhere', 'the API can still read from etcd, so the unreachable members have quorum'];
+  const unread = inspection.masters.filter(
+    ({ name, seen }) => !seen.known && !unreachableMasters(inspection).includes(name),
+  );
+  if (unread.length === 0) return undefined;
+  return [
+    'EvidenceIncomplete',
+    `the etcd state on ${listOf(unread.map(({ name }) => name))} could not be read`,
+  ];
+}
+
+/** Two unreachable masters look like the other side of a partition. One alone accepts no writes unless restored. */
+export function checkUnreachableMasters(
+  inspection: Inspection,
+  off: string[],
+  approvals: ApprovalMode,
+): QuorumPreflightFailure | undefined {
+  const unreachable = unreachableMasters(inspection);
+  const names = listOf(unreachable);
+  if (reachedIn(inspection).length === 0)
+    return ['MastersSilent', 'no master is reachable; they may all be starting'];
+  const alive = signOfLife(inspection, off);
+  if (alive !== undefined) return ['MastersSilent', alive];
+  const mayBeRestored = unreachable.length > 0 && restoredAt(inspection) > highestRevision(inspection);
+  if (unreachable.length < 2 && !mayBeRestored) return undefined;
+  if (!unreachable.every((name) => off.includes(name))) {
+    const may =
+      unreachable.length < 2
+        ? 'a cluster from an earlier restore may be running there'
+        : 'they may have quorum behind a network partition';
+    return ['MastersSilent', `no response from ${names}: ${may}`];
+  }
+  if (approvals === 'signed') return undefined;
+  return [
+    'SignaturesNeeded',
+    `two people must sign that ${names} will stay off, but approvals for ${inspection.cluster} are not signed`,
+  ];
+}
+
+/** Evidence that etcd is running on an unreachable master, or that a machine declared off is on. */
+export function signOfLife(inspection: Inspection, off: string[]): string | undefined {
+  const peers = reachedIn(inspection).flatMap((master) => master.peers);
+  for (const { name, seen } of inspection.masters) {
+    if (seen.known) continue;
+    const ports = new Set(peers.filter(({ node }) => node === name).map(({ port }) => port));
+    if (ports.has('open')) return `SSH to ${name} fails, but etcd is running there and cannot be fenced`;
+    const isOn = ports.has('refused') || /Connection refused|Permission denied|Host key/.test(seen.why);
+    if (isOn && off.includes(name)) return `${name} is not powered off: its address responds`;
+  }
+  return undefined;
+}
+
+/** Why the run must keep waiting. `firstSeen`: when this run first observed the ongoing loss of quorum. */
+export function reasonToWait(
+  inspection: Inspection,
+  firstSeen: string,
+  { quorumAwayForMs, seenForMs }: EtcdPolicy,
+): string | undefined {
+  const boots = reachedIn(inspection).map(({ bootedAt }) => Date.parse(bootedAt));
+  // The masters' clocks may be ahead. Without evidence of a write, only this run's observations count.
+  const lostAt = Math.min(Date.parse(lastWriteIn(inspection) ?? firstSeen), Date.parse(firstSeen));
+  const due = Math.max(lostAt, ...boots) + quorumAwayForMs;
+  if (Date.parse(inspection.at) < due)
+    return `the masters may just be restarting, which can take ${duration(quorumAwayForMs)}: no plan is made before ${timeText(new Date(due).toISOString())}`;
+  if (elapsedMs(firstSeen, inspection.at) >= seenForMs) return undefined;
+  return `quorum loss must be observed twice, ${duration(seenForMs)} apart`;
+}

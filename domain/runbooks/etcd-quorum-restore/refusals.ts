@@ -1,0 +1,69 @@
+import { commonRefusals, createRefusers, type Refusal } from '../../run/refusals.ts';
+import { etcdRefusals } from '../etcd-recovery/refusals.ts';
+
+/** Reasons to refuse a quorum restore, each with the next step to take. */
+export const quorumRefusals = {
+  EvidenceIncomplete: commonRefusals.EvidenceIncomplete,
+  UnknownNode: commonRefusals.UnknownNode,
+  TopologyNotSupported: etcdRefusals.TopologyNotSupported,
+  EtcdHasQuorum: {
+    handOver:
+      'Do not restore. Run `cpr diagnose` to find other problems. For a single unhealthy member, use EtcdRecovery.',
+  },
+  QuorumElsewhere: {
+    handOver:
+      'Do not restore. Fix the network between the masters; the partitioned member then catches up automatically.',
+    lookAgain: 'always',
+  },
+  MastersSilent: {
+    handOver:
+      'Restore SSH access to one of these masters. If they are gone, power them off at the BMC or provider, and start again with `--off <master>` for each. That requires two signed approvals.',
+    lookAgain: 'was-seen',
+  },
+  SignaturesNeeded: {
+    handOver:
+      'Set "approvals: signed" and "approvers" in clusters.yaml and restart the worker, or bring one of these masters back.',
+  },
+  MasterUnfit: {
+    handOver:
+      'Fix that first: quorum may then return without data loss. Power off any master that cannot be fixed. Then start again.',
+    lookAgain: 'was-seen',
+  },
+  NothingNeedsLosing: {
+    handOver:
+      'Get these members connected: check port 2380 between their masters, and check etcd with `crictl logs`. If a member can never start, exclude it with `--set-back <master>`.',
+  },
+  DataMayBeSetBack: {
+    handOver:
+      'Was the disk or machine restored, or the directory copied back? Start again with `--intact <master>` for each master where you know it was not, and `--set-back <master>` for the others.',
+  },
+  TwoPasts: {
+    handOver:
+      'The cluster was restored before. Find out which cluster has the writes that matter, move /var/lib/etcd/member of the other cluster to /root, and start again.',
+  },
+  SnapshotEncrypted: {
+    handOver:
+      'The worker has no key to decrypt the copy. Run `cpr snapshots decrypt`, copy the file to a master, and start again with `--snapshot <path>`. To use older data instead, pass `--way`.',
+  },
+  EncryptionKeyMissing: {
+    handOver:
+      'The API servers would be unable to read the Secrets in this data. Choose a newer backup with `--snapshot <path>`, or use OpenShift’s cluster-restore.sh with this backup’s static_kuberesources archive, which contains the keys.',
+  },
+  ReleaseMismatch: {
+    handOver:
+      'OpenShift requires a backup from the same z-stream release. Choose one with `--snapshot <path>`. If there is none, contact your vendor’s support.',
+  },
+  SourceMayBeCorrupt: {
+    handOver:
+      'Search etcd’s logs for "hash" to find the member whose data differed. Then choose a source that you trust, with `--way` and `--node`, or with `--snapshot`.',
+  },
+  NothingToRestore: {
+    handOver:
+      'Choose a source listed in the evidence, or copy a snapshot from your backups to a master and start again with `--snapshot <path>`.',
+  },
+} satisfies Record<string, Refusal>;
+
+/** Carries no evidence, because every refusal shows the same: the state of each master. */
+export type QuorumPreflightFailure = [reason: keyof typeof quorumRefusals, because: string];
+
+export const { refuse } = createRefusers(quorumRefusals);

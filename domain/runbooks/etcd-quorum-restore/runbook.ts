@@ -1,0 +1,46 @@
+import type { Finding } from '../../diagnosis/finding.ts';
+import type { DecisionInput, ExtraObservations, Runbook } from '../../run/runbook.ts';
+import { checkQuorum } from '../etcd-recovery/preflight/cluster.ts';
+import { decideQuorumRestore } from './decide.ts';
+import { achievedBy, summaryOfQuorumPlan } from './plan/summary.ts';
+import { quorumRefusals } from './refusals.ts';
+import { quorumSteps } from './steps/index.ts';
+
+/**
+ * Restores etcd quorum with the least data loss: starts the old members with their existing data, or else creates a new
+ * cluster from the newest remaining data. Does not need the API until it has brought it back. Requires two approvals.
+ */
+export const etcdQuorumRestore = {
+  name: 'EtcdQuorumRestore',
+  command: 'recover',
+  title: 'Restore etcd quorum',
+  purpose: 'restores quorum with the least data loss, and requires a second approver',
+  refusals: quorumRefusals,
+  healthyRefusal: 'EtcdHasQuorum',
+  decide: decideQuorumRestore,
+  steps: quorumSteps,
+  newMemory: () => ({}),
+  detailActivity: 'surveyEtcd',
+  healthCheckInput: ({ closer, ...question }: DecisionInput, { etcd, etcdPolicy }: ExtraObservations) => ({
+    ...question,
+    observation: closer,
+    // The run that the health check starts observes the loss twice.
+    etcdPolicy: { ...etcdPolicy, seenForMs: 0 },
+    recoveryRefuses: etcd !== undefined && checkQuorum(etcd) !== undefined,
+  }),
+  explainsRefusal: ({ findings }) =>
+    findings.some(({ code }) => code === 'MastersMoved') || mayHaveLostQuorum(findings),
+  summary: summaryOfQuorumPlan,
+  achieved: achievedBy,
+  // Applies to the whole cluster.
+  oneAfterAnother: true,
+} satisfies Runbook;
+
+/** No finding is conclusive while the last leases are still valid, or the only reachable member is unresponsive. */
+function mayHaveLostQuorum(findings: Finding[]): boolean {
+  const without = findings.filter(({ code }) => code === 'NodeUnreachable' || code === 'EtcdMemberUnhealthy');
+  return (
+    new Set(without.map(({ node }) => node)).size > 1 &&
+    findings.some(({ code }) => code === 'ApiServerUnhealthy')
+  );
+}

@@ -1,0 +1,92 @@
+import type { ActivityResult } from '../../../run/activities.ts';
+import { shortListOf } from '../../../text.ts';
+import { approvedInput, type QuorumContext, type QuorumStep, upTo } from '../context.ts';
+import { endsHealthy, remainingAlarms } from '../plan/parameters.ts';
+import { afterRestoreAdvice } from '../plan/text.ts';
+
+export const verifyServing: QuorumStep = {
+  id: 'verify-serving',
+  title: 'Verify that API servers and controllers match etcd',
+  when: ({ pins }) => remainingAlarms(pins).length === 0,
+  text: () => ({
+    sentence: 'Verify that API servers and controllers match etcd, and that all members agree',
+    undo: 'not needed: the probe, an empty ConfigMap in kube-system, is deleted within seconds',
+    proof:
+      'names and versions match for eight kinds of objects, queried on each master with its own localhost-recovery.kubeconfig',
+  }),
+  script: 'compare-api.sh',
+  alsoRuns: ['probe-controller.sh', 'hash-etcd.sh'],
+  verifies: true,
+  run: async (context) => {
+    // If the next step runs, the soak time belongs there, because the operator is still restarting members now.
+    const soakMs = endsHealthy(context.plan.pins) ? 0 : context.soakMs;
+    context.memory.proofs = await verifyForSoakTime(context, 'proveQuorumServes', 15, soakMs);
+    return verifiedResult(context.memory.proofs);
+  },
+  advice: () =>
+    'If an API server differs from etcd, find and stop any old member that is still running. Then restart that API server and the controllers (`crictl stop`), and retry. If a lease is not renewed or controllers do not react, run `cpr diagnose` to find out why.',
+};
+
+export const verifyMembers: QuorumStep = {
+  id: 'verify',
+  title: 'Verify that all three members are healthy',
+  when: ({ pins }) => endsHealthy(pins),
+  text: () => ({
+    sentence: 'Verify that all three members are healthy voters and that the operator has settled',
+    proof: 'the success criteria of EtcdRecovery hold for the soak time',
+  }),
+  alsoRuns: ['observe-etcd.sh'],
+  verifies: true,
+  run: async (context) => {
+    const proofs = await verifyForSoakTime(context, 'proveEtcdWhole', 30, context.soakMs);
+    return withEarlier(context, proofs);
+  },
+  advice: () =>
+    'The cluster is serving. After a restore, the operator rolls out one or two revisions. Check what the rollout is waiting for, then retry.',
+};
+
+export const verifyPlatform: QuorumStep = {
+  id: 'verify-platform',
+  title: 'Verify the operators and Nodes',
+  when: ({ pins }) => pins.restore !== undefined && endsHealthy(pins),
+  text: () => ({
+    sentence: 'Verify the operators and Nodes after the restore',
+    proof: 'static pods at their latest revision, ClusterOperators available and not degraded, Nodes Ready',
+    skipMeans: 'etcd and the API work, but operators, worker nodes and pod networking are not verified.',
+  }),
+  alsoRuns: ['observe-kubelet.sh'],
+  verifies: true,
+  run: async (context) => {
+    const { proofs, notReady } = await context.activities.provePlatformRestored(
+      { ...approvedInput(context), soakMs: 0, timeoutMs: 30 * 60_000 },
+      upTo(35),
+    );
+    const next = `Not Ready: ${shortListOf(notReady)}. Operators that run pods there were not verified.`;
+    return { ...withEarlier(context, proofs), ...(notReady.length > 0 && { next }) };
+  },
+  advice: () =>
+    `etcd and the API work. ${afterRestoreAdvice} Then retry, or skip this step if an operator was already degraded.`,
+};
+
+function withEarlier({ memory }: QuorumContext, proofs: string[]): ActivityResult {
+  memory.proofs = [...(memory.proofs ?? []), ...proofs];
+  return { ...verifiedResult(proofs), proofs: memory.proofs };
+}
+
+async function verifyForSoakTime(
+  context: QuorumContext,
+  proof: 'proveQuorumServes' | 'proveEtcdWhole',
+  minutes: number,
+  soakMs: number,
+) {
+  const timeoutMs = minutes * 60_000 + soakMs;
+  const { proofs } = await context.activities[proof](
+    { ...approvedInput(context), soakMs, timeoutMs },
+    upTo(Math.ceil(timeoutMs / 60_000) + 25),
+  );
+  return proofs;
+}
+
+function verifiedResult(proofs: string[]): ActivityResult {
+  return { changed: false, sentence: `Verified: ${proofs.join('; ')}`, proofs };
+}

@@ -1,0 +1,186 @@
+import { assess, type Assessment, targetOf } from '../../cluster/etcd/assessment/assess.ts';
+import type { Fault } from '../../cluster/etcd/assessment/fault.ts';
+import type { MemberState } from '../../cluster/etcd/assessment/member-state.ts';
+import { describeQuorumImpact } from '../../cluster/etcd/assessment/quorum.ts';
+import type { EtcdObservation } from '../../cluster/etcd/observation.ts';
+import { type OperatorKind, quorumGuardOf } from '../../cluster/etcd/operator-kind.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import type { EtcdPolicy } from '../../run/etcd-policy.ts';
+import { checkObservationAge } from '../../run/preflight/observation.ts';
+import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import { preflightFailure } from '../../run/refusals.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
+import type { Refuse, Verdict, Wait } from '../../run/verdict.ts';
+import { scriptsNeeded } from './plan/build-parameters.ts';
+import type { EtcdPlan } from './plan/parameters.ts';
+import { planEtcdRecovery } from './plan/plan.ts';
+import { strategyFor } from './plan/strategy.ts';
+import {
+  checkQuorum,
+  checkRequiredReadings,
+  checkTopology,
+  hasArbiter,
+  kindOf,
+  type OverrideOwnerRef,
+} from './preflight/cluster.ts';
+import { checkEtcdCluster } from './preflight/index.ts';
+import {
+  checkCause,
+  checkCertificatesRead,
+  checkLearnerSpace,
+  checkMachine,
+  checkSnapshotSpace,
+  checkTargetNode,
+} from './preflight/target.ts';
+import {
+  failingWait,
+  graceWait,
+  joiningWait,
+  machineWait,
+  platformWait,
+  rolloutWait,
+  sightingWait,
+} from './preflight/waits.ts';
+import { type EtcdPreflightFailure, refuseFor } from './refusals.ts';
+
+export interface EtcdDecision extends DecisionInput<EtcdObservation, EtcdPolicy> {
+  /** Identifies this run as an override owner, so that its own override does not block it. Absent if it has none. */
+  owner?: OverrideOwnerRef;
+}
+
+export type EtcdVerdict = Verdict<EtcdPlan>;
+
+/**
+ * Decides whether and how to replace or repair one etcd member. All of these checks must pass, in this order; the first
+ * failure determines the verdict:
+ *
+ * 1. The observation is recent (`EvidenceIncomplete`), the topology is standard (`TopologyNotSupported`), and etcd has
+ *    quorum (`QuorumLost`).
+ * 2. All required data was read (`ApiUnreachable`, `EvidenceIncomplete`).
+ * 3. The release is supported (`UnsupportedRelease`).
+ * 4. The survivors agree (`SurvivorsDisagree`), there are no alarms (`EtcdOutOfSpace`, `EtcdDataCorrupt`), exactly one
+ *    master is broken (`EtcdHealthy`, `TwoMembersBad`, `TwoCandidates`, `UnknownNode`), and its member is identified by
+ *    address (`NoMemberMatches`).
+ * 5. The operator is managed, and nothing else has disabled its quorum guard (`OperatorUnmanaged`, `ForeignOverride`).
+ * 6. There are no unexpected members (`LearnerInTheWay`, `UnexpectedMemberCount`), and every survivor is healthy
+ *    (`LeaderUnclear`, `SurvivorLagging`, `OtherMasterUnhealthy`).
+ * 7. No remediation, upgrade, machine config rollout or revision rollout is in progress. The run waits, then refuses.
+ * 8. The node is Ready and its kubelet authenticates (`NodeNotReady`, `KubeletNotAuthenticated`).
+ * 9. The member has failed permanently, with one cause shown by two independent signals (`MemberTransientlyBad`,
+ *    `NotAnEtcdFault`, `FaultNotExplained`), for two minutes.
+ * 10. The Machine is eligible and up to date (`MachineUnfit`, `MachineNeverFollowed`), and the operator's grace period
+ *     has passed.
+ * 11. There is space for a snapshot and a key for its copy (`NoRoomForSnapshot`, `SnapshotRecipientMissing`).
+ *
+ * Never throws; `digestOf` is SHA-256 of the canonical JSON.
+ */
+export function decideEtcdRecovery(
+  decision: EtcdDecision,
+  digestOf: (plan: EtcdPlan) => string,
+): EtcdVerdict {
+  const { observation, policy } = decision;
+  const early = checkObservation(decision);
+  if (early) return refuseFor(early);
+  const found = kindOf(observation);
+  if ('reason' in found) return refuseFor(found);
+
+  const assessment = assess(observation);
+  const failure = checkEtcdCluster(assessment, decision.request.node, decision);
+  if (failure) return refuseFor(failure);
+  const target = targetOf(assessment);
+  const held = platformWait(assessment, policy) ?? (target ? rolloutWait : joiningWait)(assessment, policy);
+  if (held) return held;
+  if (!target) return refuseFor(nothingToRepair(assessment));
+  const fullTarget: Target = { ...target, assessment, kind: found.kind };
+  return targetVerdict(fullTarget, decision) ?? proceed(fullTarget, decision, digestOf);
+}
+
+function checkObservation({ observation, now }: EtcdDecision): EtcdPreflightFailure | undefined {
+  const other = checkTopology(observation);
+  return (
+    checkObservationAge(observation, now) ??
+    (hasArbiter(observation) ? undefined : other) ??
+    checkQuorum(observation) ??
+    other ??
+    checkRequiredReadings(observation)
+  );
+}
+
+/** Should be unreachable: an earlier check handles an observation without a broken master. */
+function nothingToRepair({ observation }: Assessment): EtcdPreflightFailure {
+  return preflightFailure('EvidenceIncomplete', `no master of ${observation.cluster} needs repair`, [
+    { fact: 'no master is broken', source: 'the observation' },
+  ]);
+}
+
+interface Target {
+  state: MemberState;
+  fault: Fault;
+  assessment: Assessment;
+  kind: OperatorKind;
+}
+
+/** Checks that concern only the broken master; undefined if all pass. */
+function targetVerdict(
+  { state, fault, assessment }: Target,
+  decision: EtcdDecision,
+): Wait | Refuse | undefined {
+  const { policy } = decision;
+  const strategy = strategyFor(fault, policy);
+  const early = checkTargetNode(state);
+  if (early) return refuseFor(early);
+  const failing = failingWait(assessment, fault);
+  if (failing) return failing;
+  const failure =
+    checkCause(fault, state) ?? checkMachine(state, assessment, strategy) ?? checkCertificatesRead(state);
+  if (failure) return refuseFor(failure);
+  const waiting =
+    sightingWait(assessment, fault, policy) ??
+    machineWait(assessment, state, { strategy, policy }) ??
+    graceWait(assessment, fault, policy);
+  return waiting ?? preflightRefusal({ state, fault, assessment }, decision);
+}
+
+function preflightRefusal(
+  { state, fault, assessment }: Omit<Target, 'kind'>,
+  decision: EtcdDecision,
+): Refuse | undefined {
+  const room =
+    checkSnapshotSpace(assessment) ??
+    checkLearnerSpace(state, assessment, strategyFor(fault, decision.policy)) ??
+    checkScriptHashes(scriptsNeeded(fault, state), decision);
+  return room && refuseFor(room);
+}
+
+function proceed(
+  { state, fault, assessment, kind }: Target,
+  decision: EtcdDecision,
+  digestOf: (plan: EtcdPlan) => string,
+): EtcdVerdict {
+  const plan = planEtcdRecovery({ state, fault, assessment, kind, decision });
+  if ('reason' in plan) return refuseFor(plan);
+  const { clusterView, observation, memberStates } = assessment;
+  const healthy = memberStates.filter((one) => one.state === 'healthy').length;
+  const count = { voters: clusterView.voters.length, healthy };
+  const quorumImpact = describeQuorumImpact(count, changeOf(plan)).map((fact) => ({
+    fact,
+    source: 'counted',
+  }));
+  const operator = valueOf(observation.operator);
+  const quorumGuard = {
+    fact: `the operator's quorum guard is ${operator && quorumGuardOf(operator).gate === 'shut' ? 'active' : 'not reported as active'}`,
+    source: observation.operator.source,
+  };
+  return {
+    kind: 'proceed',
+    plan,
+    digest: digestOf(plan),
+    because: plan.because,
+    evidence: [...fault.signals, ...quorumImpact, quorumGuard],
+  };
+}
+
+function changeOf({ steps, pins }: EtcdPlan): 'remove' | 'removed' | 'keep' {
+  if (steps.some(({ id }) => id === 'remove-member')) return 'remove';
+  return pins.strategy === 'replace' ? 'removed' : 'keep';
+}

@@ -1,0 +1,130 @@
+import { peerUrl } from '../../../cluster/etcd/addresses.ts';
+import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
+import type { ClusterView } from '../../../cluster/etcd/assessment/cluster-view.ts';
+import type { Fault, FaultKind } from '../../../cluster/etcd/assessment/fault.ts';
+import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
+import { memberStateFacts } from '../../../cluster/etcd/facts.ts';
+import { isMemberId } from '../../../cluster/etcd/member-id.ts';
+import { etcdScripts } from '../../../cluster/etcd/names.ts';
+import type { MasterNode } from '../../../cluster/etcd/observation.ts';
+import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
+import type { Json } from '../../../cluster/etcd/operator.ts';
+import { canQuarantineBeside } from '../../../cluster/etcd/quarantine.ts';
+import { valueOf } from '../../../cluster/reading.ts';
+import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
+import { preflightFailure } from '../../../run/refusals.ts';
+import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
+import { snapshotSpaceNeeded } from '../preflight/target.ts';
+import type { EtcdPreflightFailure } from '../refusals.ts';
+import type { EtcdParameters, MemberRef } from './parameters.ts';
+import { certificateRenewal, needsQuarantine, type Strategy, strategyFor } from './strategy.ts';
+
+export interface PlanInput {
+  state: MemberState;
+  fault: Fault;
+  assessment: Assessment;
+  kind: OperatorKind;
+  decision: { policy: EtcdPolicy; runId: string; scripts: Record<string, string> };
+}
+
+/** Scripts make every change on a master, including rollbacks, and the approval covers their contents. */
+export function scriptsNeeded(fault: Fault, state: MemberState): string[] {
+  return [
+    ...Object.values(etcdScripts.always),
+    ...(fault.member === undefined ? [] : [etcdScripts.changeMember]),
+    ...(needsQuarantine(fault, state) ? [etcdScripts.quarantine, etcdScripts.restore] : []),
+  ];
+}
+
+/** Fails if a fact is missing, instead of guessing. */
+export function parametersFor({
+  state,
+  fault,
+  assessment,
+  kind,
+  decision,
+}: PlanInput): EtcdParameters | EtcdPreflightFailure {
+  const { clusterView, observation, rollOut } = assessment;
+  const { memberStates } = assessment;
+  const node = valueOf(state.master.node);
+  const survivors = memberRefs(assessment);
+  const executor = survivors.find(
+    ({ node: name }) => hasSnapshotSpace(name, assessment) && name !== fault.node,
+  );
+  const cause = repairableCause(fault);
+  if (!node || !rollOut || !executor || !cause || !areIds(fault, clusterView, survivors)) {
+    const because = 'the plan cannot be bound to one cluster, one target member and one surviving member';
+    return preflightFailure('EvidenceIncomplete', because, memberStateFacts(memberStates));
+  }
+  const strategy = strategyFor(fault, decision.policy);
+  return {
+    runId: decision.runId,
+    scripts: pick(decision.scripts, scriptsNeeded(fault, state)),
+    clusterId: clusterView.clusterId,
+    cause,
+    strategy,
+    operator: kind,
+    target: targetParameters(fault, node, strategy),
+    quarantineBeside: quarantineBeside(fault, state),
+    executor,
+    survivors,
+    certificates: certificateRenewal(state, observation.at, { kind, rollOut }),
+    overrides: overridesForm(valueOf(observation.operator)?.overrides),
+    remediators: remediatorsToPause(valueOf(observation.remediators)),
+    recipient: valueOf(observation.copies)?.recipient ?? '',
+  };
+}
+
+function quarantineBeside(fault: Fault, state: MemberState): string[] {
+  return needsQuarantine(fault, state) && canQuarantineBeside(valueOf(state.master.host)) ? [fault.node] : [];
+}
+
+function targetParameters(
+  { node, member, address }: Fault,
+  { uid, internalIps }: MasterNode,
+  strategy: Strategy,
+) {
+  return {
+    node,
+    nodeUid: uid,
+    addresses: internalIps,
+    ...(member === undefined ? {} : { member: { id: member.id, peerUrls: member.peerUrls } }),
+    ...(strategy === 'in-place' && address ? { newPeerUrl: peerUrl(address.to) } : {}),
+  };
+}
+
+function areIds({ member }: Fault, { clusterId }: ClusterView, survivors: MemberRef[]): boolean {
+  const ids = [clusterId, ...survivors.map(({ memberId }) => memberId), ...(member ? [member.id] : [])];
+  return ids.every(isMemberId);
+}
+
+/** Undefined if there is no plan for this cause, in which case a preflight check has already failed. */
+function repairableCause({ cause }: Fault): FaultKind | undefined {
+  return cause === 'transient' || cause === 'host' || cause === 'unexplained' || cause === 'unseen'
+    ? undefined
+    : cause;
+}
+
+function memberRefs({ clusterView }: Assessment): MemberRef[] {
+  return clusterView.survivors.map(({ master, memberId }) => ({
+    node: master.name,
+    memberId,
+    peerUrls: clusterView.members.find(({ id }) => id === memberId)?.peerUrls ?? [],
+  }));
+}
+
+function hasSnapshotSpace(node: string, assessment: Assessment): boolean {
+  const survivor = assessment.clusterView.survivors.find(({ master }) => master.name === node);
+  const free = survivor && valueOf(survivor.master.room)?.freeBytes;
+  return free !== undefined && free >= snapshotSpaceNeeded(assessment);
+}
+
+function pick(scripts: Record<string, string>, names: string[]): Record<string, string> {
+  return Object.fromEntries(names.map((name) => [name, scripts[name] ?? '']));
+}
+
+/** Empty differs from absent: anything but null counts as set, and blocks upgrades with "setting: []". */
+export function overridesForm(overrides: Json | undefined): 'absent' | 'empty' | 'other keys' {
+  if (overrides === undefined || overrides === null) return 'absent';
+  return typeof overrides === 'object' && Object.keys(overrides).length === 0 ? 'empty' : 'other keys';
+}

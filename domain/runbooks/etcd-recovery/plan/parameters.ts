@@ -1,0 +1,56 @@
+import type { FaultKind } from '../../../cluster/etcd/assessment/fault.ts';
+import type { OperatorKind } from '../../../cluster/etcd/operator-kind.ts';
+import type { QuarantineParameters } from '../../../cluster/etcd/quarantine.ts';
+import type { PlannedRemediator } from '../../../cluster/platform-view.ts';
+import type { Plan, RunParameters } from '../../../run/plan.ts';
+import type { CertificateRenewal, Strategy } from './strategy.ts';
+
+export type EtcdPlan = Plan<'EtcdRecovery', EtcdParameters>;
+
+/**
+ * The facts that the steps of EtcdRecovery are bound to. Members are identified by ID, because the healthy replacement
+ * has the same name as the member to remove.
+ */
+export interface EtcdParameters extends RunParameters, QuarantineParameters {
+  /** Hexadecimal, like every ID here. */
+  clusterId: string;
+  cause: FaultKind;
+  strategy: Strategy;
+  operator: OperatorKind;
+  target: {
+    node: string;
+    nodeUid: string;
+    /** InternalIPs of the Node, where the healthy member will be. */
+    addresses: string[];
+    /** Absent if the member is no longer listed, so there is nothing to remove. */
+    member?: { id: string; peerUrls: string[] };
+    /** Set for `in-place`. */
+    newPeerUrl?: string;
+  };
+  /** The member through which the snapshot is taken and the membership is changed. Never the target. */
+  executor: MemberRef;
+  /** The members that must agree, including the executor. */
+  survivors: MemberRef[];
+  certificates: CertificateRenewal;
+  /** The previous state of `spec.unsupportedConfigOverrides`. Reverting the override restores its contents. */
+  overrides: 'absent' | 'empty' | 'other keys';
+  /** The remediators to pause, excluding any paused outside cpr. */
+  remediators: PlannedRemediator[];
+  /** The public key that encrypts the snapshot copy. */
+  recipient: string;
+}
+
+/** The subset of the parameters needed to check whether a goal is reached. */
+export interface GoalParameters extends Pick<
+  EtcdParameters,
+  'clusterId' | 'strategy' | 'survivors' | 'overrides'
+> {
+  target: Omit<EtcdParameters['target'], 'nodeUid'>;
+  certificates: Pick<CertificateRenewal, 'cure'>;
+}
+
+export interface MemberRef {
+  node: string;
+  memberId: string;
+  peerUrls: string[];
+}

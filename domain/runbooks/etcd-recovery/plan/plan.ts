@@ -1,0 +1,112 @@
+import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
+import { toleranceOf } from '../../../cluster/etcd/assessment/quorum.ts';
+import { snapshotDirectory } from '../../../cluster/etcd/names.ts';
+import { isUnreviewedRelease } from '../../../cluster/etcd/operator-kind.ts';
+import { quarantineDirectory, vendorRestoreWarning } from '../../../cluster/etcd/quarantine.ts';
+import { valueOf } from '../../../cluster/reading.ts';
+import { planSteps } from '../../../run/step.ts';
+import type { EtcdPreflightFailure } from '../refusals.ts';
+import { etcdSteps } from '../steps/index.ts';
+import { parametersFor, type PlanInput } from './build-parameters.ts';
+import type { EtcdParameters, EtcdPlan } from './parameters.ts';
+import type { Strategy } from './strategy.ts';
+
+export function planEtcdRecovery(input: PlanInput): EtcdPlan | EtcdPreflightFailure {
+  const pins = parametersFor(input);
+  if ('reason' in pins) return pins;
+  const { fault, assessment } = input;
+  return {
+    runbook: 'EtcdRecovery',
+    cluster: assessment.observation.cluster,
+    target: fault.node,
+    because: `${fault.sentence}. ${describeStrategy(pins)}`,
+    steps: planSteps(etcdSteps, { ...input, pins }, fault.node),
+    proof: successCriteriaFor(pins),
+    residualRisk: residualRisk(pins, assessment),
+    pins,
+  };
+}
+
+function describeStrategy({ strategy, target }: EtcdParameters): string {
+  return strategy === 'replace' && target.member === undefined
+    ? 'No removal is needed, and the plan makes the operator add a new member.'
+    : strategyDescriptions[strategy];
+}
+
+const strategyDescriptions: Record<Strategy, string> = {
+  replace: 'The plan removes the member, and the operator adds a replacement.',
+  'in-place':
+    'The member keeps its ID and data and gets its new address, as this cluster’s policy requests; the platform vendor does not document this procedure.',
+  rewrite: 'The data is intact, so the member stays and the operator rewrites its files.',
+};
+
+function successCriteriaFor({ target, survivors, certificates, strategy }: EtcdParameters): string[] {
+  const voters = survivors.length + 1;
+  return [
+    `${voters} voters and no other members, one of them at ${target.addresses.join(' or ')}, each healthy and reachable from all the others`,
+    ...(strategy === 'replace' && target.member
+      ? [`member ${target.member.id} is not in any member list`]
+      : []),
+    'one leader, one term, little replication lag, and no alarms',
+    'the same data hash on every member at the same revision',
+    `certificates for ${target.addresses.join(', ')}, in the secrets${certificates.cure === 'none' ? '' : ', renewed,'} and in etcd-all-certs`,
+    'the operator’s conditions have settled, and every node is at the latest revision',
+    'unsupportedConfigOverrides is exactly as it was before',
+  ];
+}
+
+function residualRisk(pins: EtcdParameters, { clusterView, observation }: Assessment): string[] {
+  const { target, executor, runId, cause, strategy } = pins;
+  const quarantine = quarantineDirectory(pins, target.node);
+  const voters = observation.masters.length;
+  const left = strategy === 'replace' ? voters - 1 : voters;
+  const tolerance = toleranceOf(left, voters - 1);
+  const versions = clusterView.survivors.flatMap(({ master }) => valueOf(master.view.status)?.version ?? []);
+  return [
+    tolerance === 0
+      ? `Until ${target.node} is a healthy voter again, one more failure causes an outage.`
+      : `Until ${target.node} is a healthy voter again, ${tolerance} more can fail.`,
+    `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it. Its encrypted copy follows the retention setting in the inventory.`,
+    ...(cause === 'data-corrupt'
+      ? [
+          `The old data stays in ${quarantine} on ${target.node} until you delete it.${vendorRestoreWarning(quarantine)}`,
+        ]
+      : []),
+    rootCauseRisk(pins),
+    ...releaseRisks(valueOf(observation.version)?.version ?? ''),
+    ...versionRisks([...new Set(versions)], strategy === 'replace'),
+  ];
+}
+
+function rootCauseRisk({ cause, target: { node } }: EtcdParameters): string {
+  return cause === 'address-changed'
+    ? `This run does not determine why the address of ${node} changed, and does not update load balancers, DNS or firewalls that use the old address.`
+    : `This run does not determine the root cause on ${node}. Investigate it, or the fault will recur.`;
+}
+
+function releaseRisks(release: string): string[] {
+  if (!isUnreviewedRelease(release)) return [];
+  return [
+    `Release ${release} is newer than any known release. Its etcd operator is assumed to behave as in 5.1.`,
+  ];
+}
+
+/** etcd bugs that matter after a replacement. */
+function versionRisks(versions: string[], replaces: boolean): string[] {
+  return versions.flatMap((version) => {
+    const [major = 0, minor = 0, patch = 0] = version.split('.').map(Number);
+    if (major !== 3 || minor !== 5) return [];
+    const risks: string[] = [];
+    if (patch <= 2)
+      risks.push(`etcd ${version} can lose writes in a crash under load (fixed in 3.5.3): compare the data.`);
+    if (replaces && patch < 20)
+      risks.push(
+        `etcd ${version} stores learner promotions where 3.6 does not read them: upgrade to 3.5.20 or later before any upgrade to 3.6.`,
+      );
+    if (replaces && patch < 26)
+      risks.push(
+        `etcd ${version} may bring removed members back in an upgrade to 3.6: upgrade to 3.5.26 or later first.`,
+      );
+    return risks;
+  });
+}

@@ -1,0 +1,32 @@
+import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
+import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
+import { firstPreflightFailure } from '../../../run/refusals.ts';
+import type { EtcdPreflightFailure } from '../refusals.ts';
+import { checkAlarms, checkOperator, checkSurvivorsAgree, type OverrideOwnerRef } from './cluster.ts';
+import { checkLearners, checkMemberCount, checkSurvivorHealth, checkTarget } from './members.ts';
+
+export interface PreflightOptions {
+  policy: EtcdPolicy;
+  owner?: OverrideOwnerRef;
+}
+
+/**
+ * Cluster-wide preflight checks. They run before planning and again immediately before a membership change.
+ * `named`: the requested master; undefined means the only broken one.
+ */
+export function checkEtcdCluster(
+  assessment: Assessment,
+  named: string | undefined,
+  { policy, owner }: PreflightOptions,
+): EtcdPreflightFailure | undefined {
+  return firstPreflightFailure(assessment, [
+    checkSurvivorsAgree,
+    // Before the target check, so that the cluster is never reported as healthy while an alarm is active.
+    checkAlarms,
+    (one: Assessment) => checkTarget(one, named),
+    (one: Assessment) => checkOperator(one.observation, owner),
+    checkLearners,
+    checkMemberCount,
+    (one: Assessment) => checkSurvivorHealth(one, policy.raftGapAtMost),
+  ]);
+}

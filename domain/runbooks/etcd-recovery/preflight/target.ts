@@ -1,0 +1,169 @@
+import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
+import { type Cause, countOrigins, type Fault } from '../../../cluster/etcd/assessment/fault.ts';
+import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
+import { unreadFacts } from '../../../cluster/etcd/facts.ts';
+import { operatorUsesMachines } from '../../../cluster/etcd/machines.ts';
+import { factOf, valueOf } from '../../../cluster/reading.ts';
+import { preflightFailure } from '../../../run/refusals.ts';
+import { sizeOf } from '../../../text.ts';
+import { spaceForMember } from '../../etcd-space/disk-space.ts';
+import type { Strategy } from '../plan/strategy.ts';
+import type { EtcdPreflightFailure, EtcdRefusal } from '../refusals.ts';
+import { nodeFact } from './members.ts';
+
+/** A node that is not Ready must be fixed first, and a kubelet that cannot authenticate never replaces a pod. */
+export function checkTargetNode({ master }: MemberState): EtcdPreflightFailure | undefined {
+  const { node, kubelet, name } = master;
+  if (valueOf(node)?.ready !== 'True') {
+    return preflightFailure(
+      'NodeNotReady',
+      `Node ${name} is not Ready, so the member failure is only a symptom`,
+      [nodeFact(master)],
+    );
+  }
+  const fact = factOf(kubelet, `kubelet on ${name}`, ({ authenticates, detail }) =>
+    authenticates ? 'authenticates' : `does not authenticate (${detail})`,
+  );
+  if (!kubelet.known) {
+    return preflightFailure(
+      'EvidenceIncomplete',
+      `could not determine whether the kubelet on ${name} authenticates`,
+      [fact],
+    );
+  }
+  return kubelet.value.authenticates
+    ? undefined
+    : preflightFailure('KubeletNotAuthenticated', `the kubelet on ${name} does not authenticate`, [fact]);
+}
+
+const refusedCauses: Partial<Record<Cause, EtcdRefusal>> = {
+  transient: 'MemberTransientlyBad',
+  host: 'NotAnEtcdFault',
+  unexplained: 'FaultNotExplained',
+  unseen: 'EvidenceIncomplete',
+};
+
+/** A member is changed only if it will not recover on its own and two independent signals show the cause. */
+export function checkCause(fault: Fault, { master }: MemberState): EtcdPreflightFailure | undefined {
+  const reason = refusedCauses[fault.cause];
+  const unread = unreadFacts([[`etcd files and logs on ${master.name}`, master.host]]);
+  if (reason !== undefined) return preflightFailure(reason, fault.sentence, [...fault.signals, ...unread]);
+  if (countOrigins(fault) >= 2) return undefined;
+  return preflightFailure(
+    'FaultNotExplained',
+    `${fault.sentence}, but only one source shows this`,
+    fault.signals,
+  );
+}
+
+/** The operator adds a member only if its Machine is eligible, and logs that only at high verbosity. */
+export function checkMachine(
+  state: MemberState,
+  { observation }: Assessment,
+  strategy: Strategy,
+): EtcdPreflightFailure | undefined {
+  const { machine, name } = state.master;
+  if (strategy !== 'replace') return undefined;
+  if (!machine.known) {
+    return preflightFailure('EvidenceIncomplete', `the Machine of ${name} could not be read`, [
+      factOf(machine, 'Machine', () => ''),
+    ]);
+  }
+  if (!operatorUsesMachines(observation.masters)) return undefined;
+  const seen = machine.value;
+  if (seen.state !== 'present') {
+    return preflightFailure(
+      'MachineUnfit',
+      `${name} has no Machine, but other masters have a running Machine`,
+      [{ fact: 'no Machine', source: machine.source }],
+    );
+  }
+  if (!seen.deleting && seen.quorumHook) return undefined;
+  const fact = `Machine ${seen.name}: phase ${seen.phase}, ${seen.deleting ? 'being deleted' : 'not being deleted'}, preDrain hook EtcdQuorumOperator ${seen.quorumHook ? 'present' : 'absent'}`;
+  return preflightFailure(
+    'MachineUnfit',
+    `the operator would not add a member for ${name}: its Machine is not eligible`,
+    [{ fact, source: machine.source }],
+  );
+}
+
+const mebibyte = 1024 * 1024;
+
+/** Space for the snapshot and for the test restore that verifies it. */
+export function snapshotSpaceNeeded({ clusterView }: Assessment): number {
+  const sizes = clusterView.survivors.map(({ master }) => valueOf(master.view.status)?.dbSizeBytes ?? 0);
+  return spaceForSnapshot(Math.max(0, ...sizes));
+}
+
+export function spaceForSnapshot(dbSizeBytes: number): number {
+  return 2 * dbSizeBytes + 64 * mebibyte;
+}
+
+/** The old data stays on disk, quarantined or archived, while the new member receives a full database. */
+export function checkLearnerSpace(
+  { master }: MemberState,
+  { clusterView }: Assessment,
+  strategy: Strategy,
+): EtcdPreflightFailure | undefined {
+  const sizes = clusterView.survivors.map(
+    (survivor) => valueOf(survivor.master.view.status)?.dbSizeBytes ?? 0,
+  );
+  const needed = spaceForMember(Math.max(0, ...sizes));
+  if (strategy !== 'replace' || !master.host.known || master.host.value.data.freeBytes >= needed)
+    return undefined;
+  const fact = `${sizeOf(master.host.value.data.freeBytes)} free in /var/lib/etcd, ${sizeOf(needed)} needed`;
+  return preflightFailure(
+    'NotAnEtcdFault',
+    `${master.name} does not have enough disk space for a new member's database`,
+    [{ fact, source: master.host.source }],
+  );
+}
+
+export function checkSnapshotSpace(assessment: Assessment): EtcdPreflightFailure | undefined {
+  const { observation, clusterView } = assessment;
+  const { copies } = observation;
+  const needed = snapshotSpaceNeeded(assessment);
+  const spaceEvidence = clusterView.survivors.map(({ master }) =>
+    factOf(
+      master.room,
+      `disk space on ${master.name}`,
+      ({ freeBytes }) => `${freeBytes} bytes free, ${needed} needed`,
+    ),
+  );
+  if (!clusterView.survivors.some(({ master }) => (valueOf(master.room)?.freeBytes ?? 0) >= needed)) {
+    const isRead = clusterView.survivors.every(({ master }) => master.room.known);
+    return preflightFailure(
+      isRead ? 'NoRoomForSnapshot' : 'EvidenceIncomplete',
+      isRead
+        ? 'no healthy master has enough disk space for a snapshot'
+        : 'could not determine whether a healthy master has enough disk space for a snapshot',
+      spaceEvidence,
+    );
+  }
+  const fact = factOf(
+    copies,
+    'directory for snapshot copies',
+    ({ freeBytes }) => `${freeBytes} bytes free, ${needed} needed`,
+  );
+  if (!copies.known)
+    return preflightFailure('EvidenceIncomplete', 'the directory for snapshot copies could not be read', [
+      fact,
+    ]);
+  if (copies.value.recipient === '') {
+    return preflightFailure(
+      'SnapshotRecipientMissing',
+      'the inventory has no public key to encrypt the snapshot copy',
+      [fact],
+    );
+  }
+  return copies.value.freeBytes >= needed
+    ? undefined
+    : preflightFailure('NoRoomForSnapshot', 'there is not enough disk space for the snapshot copy', [fact]);
+}
+
+export function checkCertificatesRead({ master }: MemberState): EtcdPreflightFailure | undefined {
+  const unread = unreadFacts([[`certificates of ${master.name}`, master.certificates]]);
+  return unread.length === 0
+    ? undefined
+    : preflightFailure('EvidenceIncomplete', `the certificates of ${master.name} could not be read`, unread);
+}

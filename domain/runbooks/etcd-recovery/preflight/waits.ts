@@ -1,0 +1,137 @@
+import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
+import type { Fault } from '../../../cluster/etcd/assessment/fault.ts';
+import type { MemberState } from '../../../cluster/etcd/assessment/member-state.ts';
+import { memberStateFacts } from '../../../cluster/etcd/facts.ts';
+import { isMachineStale } from '../../../cluster/etcd/machines.ts';
+import { isBlockedBy } from '../../../cluster/etcd/rollout.ts';
+import { elapsedMs } from '../../../cluster/etcd/sighting.ts';
+import { type Evidence, factOf, valueOf } from '../../../cluster/reading.ts';
+import type { EtcdPolicy } from '../../../run/etcd-policy.ts';
+import { preflightFailure } from '../../../run/refusals.ts';
+import { type Refuse, wait, type Wait } from '../../../run/verdict.ts';
+import type { Strategy } from '../plan/strategy.ts';
+import { type EtcdRefusal, refuseFor } from '../refusals.ts';
+import { checkRemediation } from './cluster.ts';
+
+/** How long the fault has been observed without interruption. */
+function seenMs({ sighting, observation }: Assessment): number {
+  return sighting ? elapsedMs(sighting.since, observation.at) : 0;
+}
+
+/** Waits for a temporary condition to clear, and refuses after a timeout. */
+function waitFor(
+  keepWaiting: boolean,
+  reason: EtcdRefusal,
+  because: string,
+  evidence: Evidence[],
+): Wait | Refuse {
+  return keepWaiting
+    ? wait(reason, because, evidence)
+    : refuseFor(preflightFailure(reason, because, evidence));
+}
+
+/** The pools of masters and arbiters. All other pools contain only worker nodes. */
+const poolsOfMasters = ['master', 'arbiter'];
+
+/** Upgrades, machine config rollouts and remediations restart masters, so they must finish first. */
+export function platformWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
+  const { observation } = assessment;
+  const { version, pools } = observation;
+  const release = valueOf(version);
+  const keepWaiting = seenMs(assessment) < policy.patienceMs;
+  const remediation = checkRemediation(observation);
+  if (remediation) return waitFor(keepWaiting, remediation.reason, remediation.because, remediation.evidence);
+  if (release && (release.state !== 'Completed' || release.progressing)) {
+    const evidence = [
+      factOf(
+        version,
+        'ClusterVersion',
+        ({ state, version: name, since }) => `${name} ${state} since ${since}`,
+      ),
+    ];
+    const because = 'an upgrade is in progress, which restarts masters';
+    return waitFor(keepWaiting, 'UpgradeInProgress', because, evidence);
+  }
+  const updating = (valueOf(pools) ?? []).filter(
+    (pool) => pool.updating && poolsOfMasters.includes(pool.name),
+  );
+  if (updating.length === 0) return undefined;
+  const evidence = updating.map(({ name, since }) => ({
+    fact: `MachineConfigPool ${name} updating since ${since}`,
+    source: pools.source,
+  }));
+  const because = 'a new machine configuration is being rolled out, which reboots nodes';
+  return waitFor(keepWaiting, 'MachineConfigRollOut', because, evidence);
+}
+
+/** Waits for a rollout, which restarts members, unless only the broken member blocks it: then it would never finish. */
+export function rolloutWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
+  const { rollOut, fault, sighting, observation } = assessment;
+  if (!rollOut || rollOut.state === 'settled') return undefined;
+  const stalledMs = sighting ? elapsedMs(sighting.rollOutSince, observation.at) : 0;
+  if (fault && isBlockedBy(rollOut, fault.node) && stalledMs >= policy.rollOutStandstillMs) return undefined;
+  const evidence = [
+    { fact: `etcd operator rollout at ${rollOut.position}`, source: observation.operator.source },
+  ];
+  const keepWaiting = seenMs(assessment) < policy.patienceMs;
+  const because = `the etcd operator is rolling out a revision${keepWaiting ? '' : ', and the rollout has not finished in time'}`;
+  return waitFor(keepWaiting, 'RollOutInProgress', because, evidence);
+}
+
+/** A learner at its master's address means that the operator or a person is adding the member back. */
+export function joiningWait(assessment: Assessment, policy: EtcdPolicy): Wait | Refuse | undefined {
+  const joining = assessment.memberStates.find(({ state }) => state === 'joining');
+  if (!joining) return undefined;
+  const evidence = memberStateFacts(assessment.memberStates);
+  const because = `the member on ${joining.master.name} has been added and is catching up`;
+  return seenMs(assessment) < policy.patienceMs
+    ? wait('OperatorHealing', because, evidence)
+    : refuseFor(preflightFailure('LearnerInTheWay', `${because}, but has not become a voter`, evidence));
+}
+
+/** After this time, the kubelet's restart backoff is long enough for an observation to see a crash loop. */
+const loopShowsWithinMs = 2 * 60_000;
+
+/** A member that just failed, with a cause on disk or in its log, may be crash-looping. Later checks will show. */
+export function failingWait(assessment: Assessment, fault: Fault): Wait | undefined {
+  const isExplained = fault.signals.some(({ origin }) => origin !== 'etcd');
+  if (fault.cause !== 'transient' || !isExplained || seenMs(assessment) >= loopShowsWithinMs)
+    return undefined;
+  const because = `${fault.sentence}; it failed only moments ago, so further checks will show whether the failure persists`;
+  return wait('SeenOnlyOnce', because, fault.signals);
+}
+
+export function sightingWait(assessment: Assessment, fault: Fault, policy: EtcdPolicy): Wait | undefined {
+  if (seenMs(assessment) >= policy.seenForMs) return undefined;
+  const because = `${fault.sentence}; observed only once so far, and must be confirmed ${policy.seenForMs / 1_000} s later`;
+  return wait('SeenOnlyOnce', because, fault.signals);
+}
+
+export function machineWait(
+  assessment: Assessment,
+  { master }: MemberState,
+  { strategy, policy }: { strategy: Strategy; policy: EtcdPolicy },
+): Wait | Refuse | undefined {
+  const { observation, clusterView } = assessment;
+  if (strategy !== 'replace' || !isMachineStale(master, observation.masters, clusterView.voters))
+    return undefined;
+  const evidence: Evidence[] = [
+    factOf(master.machine, `Machine of ${master.name}`, (machine) =>
+      machine.state === 'present'
+        ? `${machine.name} has ${machine.addresses.join(', ') || 'no address'}`
+        : 'none',
+    ),
+    factOf(master.node, `Node ${master.name}`, ({ internalIps }) => `has ${internalIps.join(', ')}`),
+  ];
+  const because = `the Machine of ${master.name} does not have its node's address yet, and the operator does not add a member until it does`;
+  return seenMs(assessment) < policy.machinePatienceMs
+    ? wait('MachineLags', because, evidence)
+    : refuseFor(preflightFailure('MachineNeverFollowed', because, evidence));
+}
+
+/** The operator may recover the cluster on its own, which took two minutes when measured. */
+export function graceWait(assessment: Assessment, fault: Fault, policy: EtcdPolicy): Wait | undefined {
+  if (seenMs(assessment) >= policy.operatorGraceMs) return undefined;
+  const because = `${fault.sentence}; the operator has ${policy.operatorGraceMs / 1_000} s to fix it automatically`;
+  return wait('OperatorGrace', because, fault.signals);
+}

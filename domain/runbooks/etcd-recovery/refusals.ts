@@ -1,0 +1,115 @@
+import { commonRefusals, createRefusers, type PreflightFailure, type Refusal } from '../../run/refusals.ts';
+
+/** Reasons to refuse changing an etcd member. */
+export const etcdRefusals = {
+  EvidenceIncomplete: commonRefusals.EvidenceIncomplete,
+  UnknownNode: commonRefusals.UnknownNode,
+  OtherMasterUnhealthy: commonRefusals.OtherMasterUnhealthy,
+  ApiUnreachable: commonRefusals.ApiUnreachable,
+  EtcdHealthy: {
+    handOver: 'No action needed. If something still seems wrong, run `cpr diagnose`.',
+  },
+  QuorumLost: {
+    handOver:
+      'Do not remove or restart anything. Bring a second member back. If you cannot, run `cpr recover` with `--runbook EtcdQuorumRestore` to restore quorum with the least data loss.',
+  },
+  TwoMembersBad: {
+    handOver:
+      'Recover one of these members another way first. This recovery replaces one member of an otherwise healthy cluster.',
+  },
+  TwoCandidates: { handOver: 'Manually identify the broken master before removing anything.' },
+  SurvivorsDisagree: {
+    handOver:
+      'Wait for any membership change to finish. If the members still disagree, check the network between the masters for a partition.',
+    lookAgain: 'always',
+  },
+  NoMemberMatches: {
+    handOver:
+      'Manually compare `etcdctl member list` with the node addresses. There is no evidence of which member belonged to which node.',
+  },
+  UnexpectedMemberCount: {
+    handOver: 'Find out where the extra members came from, or why members are missing.',
+  },
+  LearnerInTheWay: {
+    handOver:
+      'Wait for the operator to promote the learner, or find out who added it and why it does not start.',
+  },
+  EtcdOutOfSpace: {
+    handOver:
+      'Free space first. If the NOSPACE alarm is active, `cpr recover` starts EtcdSpace to do that. Otherwise, defragment the members one at a time, the leader last.',
+  },
+  EtcdDataCorrupt: {
+    handOver:
+      'Find out which member has the corrupt data before removing any member. See the etcd documentation on data corruption.',
+  },
+  LeaderUnclear: {
+    handOver: 'Check the network and disks of the surviving members: they do not agree on a leader.',
+    lookAgain: 'always',
+  },
+  SurvivorLagging: {
+    handOver: 'Wait for the member to catch up. If it does not, its disk or network is too slow.',
+    lookAgain: 'was-shown',
+  },
+  OperatorUnmanaged: {
+    handOver: 'Set `managementState: Managed` on etcds/cluster, or find out why the operator was disabled.',
+  },
+  ForeignOverride: {
+    handOver:
+      'Find out who set the override and why, and have it removed. A recovery never runs under an override that it did not set.',
+  },
+  TopologyNotSupported: { handOver: 'Follow the platform’s procedure for this topology.' },
+  UnsupportedRelease: {
+    handOver:
+      'Follow the operating procedure manually: the operator’s behavior in this release is not known well enough.',
+  },
+  RemediationInProgress: {
+    handOver:
+      'Wait for the health check to withdraw its remediation from the healthy node. If the health check is paused, resume it. Then start again.',
+  },
+  UpgradeInProgress: { handOver: 'Wait for the upgrade to finish or stop, then start again.' },
+  MachineConfigRollOut: { handOver: 'Wait for the MachineConfigPool rollout to finish, then start again.' },
+  RollOutInProgress: {
+    handOver:
+      'Find out what the operator’s rollout is waiting for (`oc get pods -n openshift-etcd -l app=installer`), then start again.',
+  },
+  NodeNotReady: {
+    handOver: 'Fix the node first. If its kubelet cannot authenticate, use KubeletAuthRecovery.',
+  },
+  KubeletNotAuthenticated: {
+    handOver:
+      'Run KubeletAuthRecovery for this node first: its kubelet can neither stop nor replace the static pod.',
+  },
+  MemberTransientlyBad: {
+    handOver: 'Wait: the member may recover on its own. Check its status with `cpr diagnose`.',
+  },
+  FaultNotExplained: {
+    handOver:
+      'Read the etcd logs on the node. If you replace the member without knowing the cause, the fault may recur.',
+  },
+  NotAnEtcdFault: { handOver: 'Fix the node’s disk first: a new member would fail on it too.' },
+  MachineNeverFollowed: {
+    handOver:
+      'Get the Machine status updated with the node’s address (check the machine-controller and the provider). Until then, the operator silently does not add a member.',
+  },
+  MachineUnfit: {
+    handOver:
+      'Restore the Machine’s EtcdQuorumOperator preDrain hook, or resolve its pending deletion. Until then, the operator does not add a member there.',
+  },
+  NoRoomForSnapshot: {
+    handOver:
+      'Free space for a snapshot on a healthy master, and for its copy on the worker’s host, then start again.',
+  },
+  SnapshotRecipientMissing: {
+    handOver:
+      'Set the public key for the encrypted copy in clusters.yaml. A snapshot contains every Secret in the cluster.',
+  },
+  SnapshotNotVerified: {
+    handOver: 'Find out why snapshot verification failed. No member is removed without a valid snapshot.',
+  },
+} satisfies Record<string, Refusal>;
+
+export type EtcdRefusal = keyof typeof etcdRefusals;
+
+export type EtcdPreflightFailure = PreflightFailure<EtcdRefusal>;
+
+export const { refuseFor } = createRefusers(etcdRefusals);

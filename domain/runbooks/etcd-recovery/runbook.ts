@@ -1,0 +1,52 @@
+import type { DecisionInput, ExtraObservations, Runbook } from '../../run/runbook.ts';
+import { decideEtcdRecovery } from './decide.ts';
+import type { EtcdPlan } from './plan/parameters.ts';
+import { summaryOfEtcdPlan } from './plan/summary.ts';
+import { etcdRefusals } from './refusals.ts';
+import { etcdSteps } from './steps/index.ts';
+
+/** Findings that take down all of etcd. If no runbook fixes one, the refusal explains what to do. */
+const refused: readonly string[] = [
+  'EtcdDataInconsistent',
+  'EtcdSplit',
+  'EtcdDataUnreadable',
+  'EtcdQuorumLost',
+  'EtcdNoLeader',
+];
+
+/**
+ * Replaces or repairs one etcd member that will not recover on its own, while all others are healthy. Takes a snapshot,
+ * removes the member, and then does the minimum needed for the operator to add a new one.
+ */
+export const etcdRecovery = {
+  name: 'EtcdRecovery',
+  command: 'recover',
+  title: 'Recover an etcd member',
+  purpose: 'repairs or replaces this member. The operator may also restart the other members, one at a time',
+  refusals: etcdRefusals,
+  healthyRefusal: 'EtcdHealthy',
+  decide: decideEtcdRecovery,
+  steps: etcdSteps,
+  advice: {
+    MachineNotFollowing: `${etcdRefusals.MachineNeverFollowed.handOver} Then retry.`,
+    LeaseForeign:
+      'The override was set outside this run. Find out who set it, have it removed, then retry. `cpr explain lease` shows how to read the object.',
+    MembershipUnclear:
+      'The surviving members disagree about the member list, so the change is not repeated until they agree. Check that they can reach each other, then retry: the step first queries them for the status of the member.',
+  },
+  summary: summaryOfEtcdPlan,
+  achieved: ({ cluster, target }: EtcdPlan) => ({
+    sentence: `Every etcd member in ${cluster} is a healthy voter again, including ${target}, and all have the same data.`,
+  }),
+  healthCheckInput: (question: DecisionInput, { etcd, etcdPolicy }: ExtraObservations) => ({
+    ...question,
+    observation: etcd,
+    policy: etcdPolicy,
+  }),
+  explainsRefusal: ({ findings, etcd }) =>
+    findings.some(
+      ({ code }) => refused.includes(code) || (etcd !== undefined && code === 'EtcdMemberUnhealthy'),
+    ),
+  // No member is changed while a temporary override has not been reverted.
+  blockedBy: ['OverrideLeaseLeft'],
+} satisfies Runbook;

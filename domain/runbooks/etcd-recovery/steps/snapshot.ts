@@ -1,0 +1,88 @@
+import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
+import type { StepTimeouts } from '../../../run/context.ts';
+import { deletionHint, type EtcdStep } from '../context.ts';
+import { shownRecipient } from '../snapshots/copies.ts';
+
+/**
+ * Reading, writing or sending a full database takes minutes and loads the healthy members, so attempts are few and
+ * leave time for a leader election. If all fail quickly, the step blocks after three minutes.
+ */
+const retry = { initialInterval: '10s', maximumInterval: '1m', maximumAttempts: 5 } as const;
+const snapshotTimeouts: StepTimeouts = { startToCloseTimeout: '20m', scheduleToCloseTimeout: '1h', retry };
+const copyTimeouts: StepTimeouts = { startToCloseTimeout: '135m', scheduleToCloseTimeout: '5h', retry };
+
+export const snapshot: EtcdStep = {
+  id: 'snapshot',
+  title: 'Take an etcd snapshot',
+  text: ({ pins: { executor, runId } }) => ({
+    sentence: `Take an etcd snapshot through ${executor.node} and verify it`,
+    target: executor.node,
+    changes: {
+      what: `${snapshotDirectory(runId)} on ${executor.node}`,
+      from: 'absent',
+      to: 'a snapshot of the whole cluster, mode 0600',
+    },
+    undo: 'not needed: the snapshot is kept',
+    proof:
+      "the integrity trailer and pages are valid, and the revision is at least the cluster's revision when the snapshot was started",
+  }),
+  script: etcdScripts.always.snapshot,
+  run: async (context) => {
+    const { cluster, pins } = context.plan;
+    const { node } = pins.executor;
+    const directory = snapshotDirectory(pins.runId);
+    const beside = `/var/lib/etcd/.cpr-snapshot-${pins.runId}.*`;
+    context.keep(
+      'snapshot',
+      `${directory} on ${node}: an incomplete etcd snapshot may remain there or in ${beside}. ${deletionHint(node, `${directory} ${beside}`)}`,
+    );
+    try {
+      const taken = await context.activities.takeSnapshot({ cluster, pins }, snapshotTimeouts);
+      const { changed, sentence, path, sha256, bytes, revision } = taken;
+      context.memory.snapshot = { path, sha256, bytes, revision };
+      const what = `${path} on ${node}: etcd snapshot at revision ${revision}, ${bytes} bytes, SHA-256 ${sha256}. It contains every Secret in the cluster.`;
+      context.keep('snapshot', `${what} ${deletionHint(node, directory)}`);
+      return { changed, sentence };
+    } catch (error) {
+      const { type, message } = context.describeFailure(error);
+      if (type !== 'SnapshotNotVerified') throw error;
+      // No member is changed without a valid snapshot.
+      throw context.withdraw(type, 'snapshot verification failed', message);
+    }
+  },
+  advice: ({ pins: { executor } }) =>
+    `Check that etcd on ${executor.node} responds and has enough disk space, then retry. Only this run’s snapshot directory has been changed.`,
+};
+
+export const copyOffNode: EtcdStep = {
+  id: 'copy-off-node',
+  title: 'Copy the snapshot off the cluster',
+  text: ({ pins: { executor, recipient } }) => ({
+    sentence: 'Copy the snapshot off the cluster in encrypted form',
+    target: executor.node,
+    changes: {
+      what: 'the snapshot directory on the worker’s host',
+      from: 'no copy',
+      to: `a copy encrypted to ${shownRecipient(recipient)}, mode 0600`,
+    },
+    undo: 'not needed: the copy is kept',
+    proof: 'the copy was made from a file with the SHA-256 of the verified snapshot',
+  }),
+  script: etcdScripts.always.stream,
+  run: async (context) => {
+    const { cluster, pins } = context.plan;
+    const { snapshot: taken } = context.memory;
+    if (!taken) throw context.fail('this run has not taken a snapshot yet');
+    const { path, changed, sentence } = await context.activities.copySnapshot(
+      { cluster, pins, snapshot: taken },
+      copyTimeouts,
+    );
+    context.keep(
+      'copy',
+      `${path} on the worker’s host: the same snapshot, encrypted to ${shownRecipient(pins.recipient)}. It is deleted according to the retention setting in the inventory.`,
+    );
+    return { changed, sentence };
+  },
+  // If the snapshot is missing or has changed, a new one is needed.
+  retryFrom: { from: ['snapshot'], after: ['PreconditionFailed'] },
+};

@@ -1,0 +1,117 @@
+import { isMemberId } from '../../cluster/etcd/member-id.ts';
+import type { Observation } from '../../cluster/observation.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
+import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import { preflightFailure } from '../../run/refusals.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
+import { type Verdict, wait } from '../../run/verdict.ts';
+import type { SpaceMeasured } from './observation.ts';
+import type { EtcdSpaceParameters, EtcdSpacePlan } from './parameters.ts';
+import { planEtcdSpace } from './plan.ts';
+import {
+  afterCompaction,
+  checkDiskSpace,
+  checkMeasurements,
+  hasSnapshotSpace,
+  isDefragmenting,
+  spaceFacts,
+} from './preflight/disk-space.ts';
+import { checkAlarms, checkMembers } from './preflight/members.ts';
+import { refuseFor, type SpacePreflightFailure } from './refusals.ts';
+import { spaceScripts } from './scripts.ts';
+
+export interface SpaceDecision extends DecisionInput {
+  closer?: SpaceMeasured;
+}
+
+/**
+ * Decides whether to free space in etcd. All of these checks must pass, in this order; the first failure determines the
+ * verdict:
+ *
+ * 1. The observation is recent (`EvidenceIncomplete`), and the API serves reads (`ApiUnreachable`).
+ * 2. The NOSPACE alarm is active (`EtcdHasRoom`), and no more serious alarm is (`EtcdDataCorrupt`).
+ * 3. Each master has a voter in the same cluster (`SurvivorsDisagree`, `LearnerInTheWay`, `UnexpectedMemberCount`),
+ *    and each responds (`EtcdMemberSilent`).
+ * 4. Database and disk sizes are known (`EvidenceIncomplete`), each disk has space for the defragmentation copy
+ *    (`NoRoomToDefragment`), and one also has space for a snapshot (`NoRoomForSnapshot`).
+ * 5. No member is being defragmented. Otherwise the run waits.
+ *
+ * Never throws; `digestOf` is SHA-256 of the canonical JSON.
+ */
+export function decideEtcdSpace(
+  decision: SpaceDecision,
+  digestOf: (plan: EtcdSpacePlan) => string,
+): Verdict<EtcdSpacePlan> {
+  const { observation, closer, now } = decision;
+  const { masters, cluster } = observation;
+  const failure =
+    checkObservationAge(observation, now) ??
+    checkApiReachable(observation) ??
+    withSizeEvidence(checkAlarms(observation), closer) ??
+    checkMembers(observation) ??
+    checkMeasurements(
+      closer,
+      masters.map(({ name }) => name),
+    );
+  if (failure || !closer) return refuseFor(failure ?? missingMemberIds(observation));
+  const full = checkDiskSpace(closer);
+  if (full) return refuseFor(full);
+  const evidence = spaceFacts(closer);
+  const busy = closer.members.filter(isDefragmenting).map(({ node }) => node);
+  if (busy.length > 0)
+    return wait(
+      'DefragmentationInProgress',
+      `etcd on ${busy.join(', ')} is already being defragmented`,
+      evidence,
+    );
+  const pins = parametersFor(decision, closer);
+  if ('reason' in pins) return refuseFor(pins);
+  const plan = planEtcdSpace({ cluster, pins });
+  return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
+}
+
+/** When reporting that etcd accepts writes, also report how full it is. */
+function withSizeEvidence(
+  found: SpacePreflightFailure | undefined,
+  closer?: SpaceMeasured,
+): SpacePreflightFailure | undefined {
+  if (found?.reason !== 'EtcdHasRoom' || !closer) return found;
+  return { ...found, evidence: [...found.evidence, ...spaceFacts(closer)] };
+}
+
+/**
+ * The snapshot is taken through the first master with enough space, regardless of the leader: no writes are happening,
+ * and a plan that changed with the leader would need new approvals.
+ */
+function parametersFor(
+  { observation, runId, scripts }: SpaceDecision,
+  closer: SpaceMeasured,
+): EtcdSpaceParameters | SpacePreflightFailure {
+  const needed = Object.values(spaceScripts);
+  const unnamed = checkScriptHashes(needed, { runId, scripts });
+  if (unnamed) return unnamed;
+  const members = observation.masters.map(({ name, member }) => ({
+    node: name,
+    memberId: (member && valueOf(member.self)?.memberId) ?? '',
+  }));
+  const [first] = observation.masters;
+  const clusterId = (first?.member && valueOf(first.member.self)?.clusterId) ?? '';
+  const withSpace = afterCompaction(closer)
+    .filter(hasSnapshotSpace)
+    .map(({ node }) => node);
+  const executor = members.find(({ node }) => withSpace.includes(node));
+  if (!executor || ![clusterId, ...members.map(({ memberId }) => memberId)].every(isMemberId))
+    return missingMemberIds(observation);
+  const named = Object.fromEntries(needed.map((name) => [name, scripts[name] ?? '']));
+  return { runId, scripts: named, clusterId, members, executor };
+}
+
+function missingMemberIds({ cluster }: Observation): SpacePreflightFailure {
+  const evidence = [{ fact: 'a member did not report its ID', source: 'the observation' }];
+  return preflightFailure(
+    'EvidenceIncomplete',
+    `the plan cannot be bound to the members of ${cluster}`,
+    evidence,
+  );
+}

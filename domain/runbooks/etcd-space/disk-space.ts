@@ -1,0 +1,44 @@
+import { listOf, sizeOf } from '../../text.ts';
+import type { KindSize, MemberSpace } from './observation.ts';
+
+/** Disk space requirements. Decisions and activities share them, so that no activity rejects what the plan allowed. */
+
+const mebibyte = 1024 ** 2;
+/** etcd preallocates WAL files of this size. */
+const walFileBytes = 64 * mebibyte;
+
+/**
+ * Defragmentation copies all live data into a second file with pages only 90% full, while the WAL keeps growing.
+ * Running out of space made etcd 3.5.16 members crash on their next write.
+ */
+export function spaceForDefragmentation({ inUseBytes }: Pick<MemberSpace, 'inUseBytes'>): number {
+  return Math.ceil(1.2 * inUseBytes) + 2 * walFileBytes;
+}
+
+/** A learner receives the leader's whole file, and starts a WAL. */
+export function spaceForMember(fileBytes: number): number {
+  return fileBytes + 2 * walFileBytes;
+}
+
+/** A snapshot is a copy of the whole file, and is still on disk when that member is defragmented. */
+export function spaceForSnapshot({ fileBytes }: Pick<MemberSpace, 'fileBytes'>): number {
+  return Math.ceil(1.1 * fileBytes) + walFileBytes;
+}
+
+/** Above this fraction, a defragmented file would soon be full again, and EtcdRecovery refuses to start. */
+const fullAt = 0.85;
+
+/** Whether the data left after compaction would fill the quota again. */
+export function isFilledBy(inUseBytes: number, { quotaBytes }: Pick<MemberSpace, 'quotaBytes'>): boolean {
+  return inUseBytes >= fullAt * quotaBytes;
+}
+
+/** The largest kinds in one line: `configmaps (64 objects, 43 MiB) and secrets (…)`. */
+export function largestOf(kinds: readonly KindSize[], atMost = 3): string {
+  const sorted = kinds.toSorted((one, other) => other.bytes - one.bytes).slice(0, atMost);
+  return listOf(sorted.map(kindText));
+}
+
+export function kindText({ kind, count, bytes }: KindSize): string {
+  return `${kind} (${count} ${count === 1 ? 'object' : 'objects'}, ${sizeOf(bytes)})`;
+}

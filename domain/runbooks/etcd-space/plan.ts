@@ -1,0 +1,32 @@
+import { snapshotDirectory } from '../../cluster/etcd/names.ts';
+import { planSteps } from '../../run/step.ts';
+import type { SpacePlanInput } from './context.ts';
+import type { EtcdSpacePlan } from './parameters.ts';
+import { spaceSteps } from './steps/index.ts';
+
+export function planEtcdSpace(input: SpacePlanInput): EtcdSpacePlan {
+  const { cluster, pins } = input;
+  const { executor, runId, members } = pins;
+  return {
+    runbook: 'EtcdSpace',
+    cluster,
+    target: cluster,
+    because:
+      'The etcd database has reached its quota, so etcd rejects every write. This never resolves on its own, because shrinking the database requires a write first.',
+    steps: planSteps(spaceSteps, input, cluster),
+    proof: [
+      'no member reports an alarm',
+      'every member’s database is below its quota',
+      'etcd commits writes',
+      `all ${members.length} members have the same data hash`,
+    ],
+    residualRisk: [
+      'Until the alarm is disarmed, nothing in the cluster can be created or changed.',
+      `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it.`,
+      'Up to OpenShift 4.19, the liveness probe restarts a member whose defragmentation takes more than 150 s, as several GiB on a slow disk can. The step then blocks instead of retrying.',
+      'Clients that watch from an old revision must relist, as after any compaction.',
+      'This run does not stop whatever filled etcd. Find the cause, or etcd will fill up again.',
+    ],
+    pins,
+  };
+}

@@ -1,0 +1,110 @@
+import type { EtcdMember, MemberView } from '../../../cluster/etcd/member.ts';
+import type { MasterObservation, Observation } from '../../../cluster/observation.ts';
+import { type Evidence, factOf, type Reading, valueOf } from '../../../cluster/reading.ts';
+import { preflightFailure } from '../../../run/refusals.ts';
+import { listOf } from '../../../text.ts';
+import type { SpacePreflightFailure } from '../refusals.ts';
+
+/** With fewer, the inventory may be incomplete, and etcd would be unavailable while a member is defragmented. */
+const minMasters = 3;
+
+/** Any member reports the alarms of all members, but only while there is quorum. */
+export function checkAlarms({ masters, cluster }: Observation): SpacePreflightFailure | undefined {
+  const reported = masters.flatMap(({ member }) => (member?.alarms.known ? [member.alarms] : []));
+  if (reported.length === 0) {
+    const because = `could not read the etcd alarms of ${cluster}`;
+    return preflightFailure('EvidenceIncomplete', because, masters.map(unreadAlarms));
+  }
+  const raised = reported.flatMap(({ value }) => value.map(({ type }) => type));
+  const evidence = reported.flatMap(({ value, source }) =>
+    value.map(({ type, memberId }) => ({ fact: `alarm ${type} on member ${memberId}`, source })),
+  );
+  if (raised.includes('CORRUPT'))
+    return preflightFailure('EtcdDataCorrupt', 'etcd has raised the CORRUPT alarm', evidence);
+  if (raised.includes('OTHER'))
+    return preflightFailure('EvidenceIncomplete', 'etcd has raised an unknown alarm', evidence);
+  if (raised.includes('NOSPACE')) return undefined;
+  const noAlarms = reported.map(({ source }) => ({ fact: 'no alarms listed', source }));
+  return preflightFailure('EtcdHasRoom', 'etcd has no active alarms, so it accepts writes', noAlarms);
+}
+
+function unreadAlarms({ name, member, etcd }: MasterObservation): Evidence {
+  return member ? factOf(member.alarms, `alarms from ${name}`, () => '') : notQueriedFact(name, etcd);
+}
+
+function notQueriedFact(name: string, etcd: Reading<unknown>): Evidence {
+  return factOf(etcd, `etcd on ${name}`, () => 'the member was not queried');
+}
+
+interface QueriedMaster {
+  name: string;
+  view: MemberView;
+}
+
+/** Every master has a responsive voter in the same cluster, and there are no other members. */
+export function checkMembers({ masters, cluster }: Observation): SpacePreflightFailure | undefined {
+  const queried = masters.flatMap(({ name, member }) => (member ? [{ name, view: member }] : []));
+  const unresponsive = queried.filter(({ view }) => valueOf(view.read)?.healthy === false);
+  if (unresponsive.length > 0) {
+    const names = listOf(unresponsive.map(({ name }) => name));
+    const because = `etcd on ${names} is not responding, and a member is defragmented only while all others respond`;
+    return preflightFailure('EtcdMemberSilent', because, queried.map(readFact));
+  }
+  const unread = [
+    ...masters.flatMap(({ name, member, etcd }) => (member ? [] : [notQueriedFact(name, etcd)])),
+    ...queried.flatMap(unreadFactsOf),
+  ];
+  if (unread.length > 0)
+    return preflightFailure('EvidenceIncomplete', 'some etcd members could not be queried', unread);
+  return checkMemberLists(queried, cluster);
+}
+
+function readFact({ name, view }: QueriedMaster): Evidence {
+  return factOf(view.read, `linearizable read on ${name}`, ({ healthy, detail }) =>
+    healthy ? 'succeeded' : `failed (${detail})`,
+  );
+}
+
+function unreadFactsOf({ name, view }: QueriedMaster): Evidence[] {
+  const { read, self, members, status } = view;
+  const readings: [string, Reading<unknown>][] = [
+    [`linearizable read on ${name}`, read],
+    [`identity of etcd on ${name}`, self],
+    [`member list from ${name}`, members],
+    [`etcd status on ${name}`, status],
+  ];
+  return readings.filter(([, { known }]) => !known).map(([what, one]) => factOf(one, what, () => ''));
+}
+
+function checkMemberLists(queried: QueriedMaster[], cluster: string): SpacePreflightFailure | undefined {
+  const evidence = queried.map(listFact);
+  const lists = new Set(queried.map(({ view }) => listText(valueOf(view.members))));
+  const clusters = new Set(queried.map(({ view }) => valueOf(view.self)?.clusterId));
+  const responders = new Set(queried.map(({ view }) => valueOf(view.self)?.memberId));
+  if (lists.size > 1 || clusters.size > 1 || responders.size < queried.length)
+    return preflightFailure('SurvivorsDisagree', 'the members disagree about cluster membership', evidence);
+  const members = valueOf(queried[0]?.view.members ?? notQueried) ?? [];
+  if (members.some(({ learner, clientUrls }) => learner || clientUrls.length === 0))
+    return preflightFailure('LearnerInTheWay', 'a member is a learner or has never started', evidence);
+  const isEach = members.length === queried.length && members.every(({ id }) => responders.has(id));
+  if (isEach && queried.length >= minMasters) return undefined;
+  const because = `etcd in ${cluster} has ${members.length} members and the inventory has ${queried.length} masters; they must match, and there must be at least ${minMasters}`;
+  return preflightFailure('UnexpectedMemberCount', because, evidence);
+}
+
+const notQueried: Reading<EtcdMember[]> = { known: false, why: 'no master was queried', source: '' };
+
+function listText(members: EtcdMember[] = []): string {
+  return members
+    .map(({ id, learner }) => `${id} ${learner}`)
+    .sort()
+    .join();
+}
+
+function listFact({ name, view }: QueriedMaster): Evidence {
+  return factOf(view.members, `member list from ${name}`, (members) =>
+    members
+      .map(({ id, name: own, learner }) => `${own || 'not started'} ${id}${learner ? ' (learner)' : ''}`)
+      .join(', '),
+  );
+}

@@ -1,0 +1,31 @@
+import { commonRefusals, createRefusers, type PreflightFailure, type Refusal } from '../../run/refusals.ts';
+import { etcdRefusals } from '../etcd-recovery/refusals.ts';
+
+/** Reasons to refuse freeing space in etcd. */
+export const spaceRefusals = {
+  EvidenceIncomplete: commonRefusals.EvidenceIncomplete,
+  ApiUnreachable: commonRefusals.ApiUnreachable,
+  EtcdHasRoom: {
+    handOver: 'No action needed: etcd accepts writes. `cpr diagnose` warns when etcd is almost full.',
+  },
+  EtcdDataCorrupt: etcdRefusals.EtcdDataCorrupt,
+  EtcdMemberSilent: {
+    handOver:
+      'Recover that member first: find out why etcd is not running there. If its data is lost, see `cpr explain EtcdSpace` for how to free space without it.',
+    lookAgain: 'always',
+  },
+  SurvivorsDisagree: etcdRefusals.SurvivorsDisagree,
+  UnexpectedMemberCount: etcdRefusals.UnexpectedMemberCount,
+  LearnerInTheWay: etcdRefusals.LearnerInTheWay,
+  NoRoomToDefragment: {
+    handOver:
+      'Free space on the /var/lib/etcd disk of each master listed in the evidence, then start again. A defragmentation that runs out of space can crash the member.',
+  },
+  NoRoomForSnapshot: {
+    handOver: 'Free space for a snapshot under /var/lib on one of the masters, then start again.',
+  },
+} satisfies Record<string, Refusal>;
+
+export type SpacePreflightFailure = PreflightFailure<keyof typeof spaceRefusals>;
+
+export const { refuseFor } = createRefusers(spaceRefusals);

@@ -1,0 +1,37 @@
+import type { Runbook } from '../../run/runbook.ts';
+import { decideEtcdSpace } from './decide.ts';
+import type { EtcdSpacePlan } from './parameters.ts';
+import { spaceRefusals } from './refusals.ts';
+import { spaceSteps } from './steps/index.ts';
+
+/**
+ * Frees space in etcd after a NOSPACE alarm, which never clears on its own. Takes a snapshot, compacts, defragments the
+ * members one at a time, and disarms the alarm. Deleting objects is left to people.
+ */
+export const etcdSpace = {
+  name: 'EtcdSpace',
+  command: 'recover',
+  title: 'Free space in etcd',
+  purpose:
+    'compacts etcd, which removes the history of all objects, and defragments the members one at a time. It does not delete any objects',
+  refusals: spaceRefusals,
+  healthyRefusal: 'EtcdHasRoom',
+  decide: decideEtcdSpace,
+  steps: spaceSteps,
+  detailActivity: 'measureEtcdSpace',
+  summary: () => ({
+    title: 'etcd was out of space',
+    problem: 'The etcd database is full, so nothing in the cluster can be created or changed.',
+    plan: 'Take a snapshot, compact etcd to remove the history of all objects, defragment the members one at a time, and disarm the alarm.',
+    done: 'Snapshot taken, history compacted, every member defragmented, alarm disarmed.',
+    impact:
+      'Each member is unresponsive for a few seconds while it is defragmented; the others keep serving.',
+    success: 'Recovered when the API accepts writes and the alarm stays clear.',
+    afterwards: 'Find out what filled etcd, or it will fill up again.',
+  }),
+  achieved: ({ cluster }: EtcdSpacePlan) => ({
+    sentence: `etcd in ${cluster} accepts writes again. This run did not delete any objects.`,
+  }),
+  // Applies to the whole cluster, regardless of the requested node.
+  oneAfterAnother: true,
+} satisfies Runbook;

@@ -1,0 +1,104 @@
+import type { ActivityResult } from '../../../run/activities.ts';
+import type { StepTimeouts } from '../../../run/context.ts';
+import type { SpaceContext, SpaceStep } from '../context.ts';
+import { spaceScripts } from '../scripts.ts';
+import { abortMeans } from './history.ts';
+
+/** A member is unresponsive while it copies its database: 6 s for 2 GB on a fast disk, minutes on a slow one. */
+const defragmentTimeouts: StepTimeouts = { startToCloseTimeout: '35m', scheduleToCloseTimeout: '2h' };
+const settleMs = 5 * 60_000;
+/** The final hash comparison makes every member read all of its data. */
+const compareMinutes = 15;
+
+export const defragment: SpaceStep = {
+  id: 'defragment',
+  title: 'Defragment the members',
+  text: ({ pins: { members } }) => ({
+    sentence: 'Defragment the members one at a time, the leader last',
+    changes: members.map(({ node }) => ({
+      what: `/var/lib/etcd/member/snap/db on ${node}`,
+      from: 'includes the space freed by compaction',
+      to: 'rewritten without that space; the member is unresponsive for a few seconds',
+    })),
+    undo: 'not needed: the data stays the same',
+    proof:
+      'no file is larger than its contents, and the other members still respond after each defragmentation',
+  }),
+  script: spaceScripts.defragment,
+  run: defragmentAll,
+  advice: ({ pins: { members } }) =>
+    `Do not restart or defragment any other member yet. Check that etcd responds and that /var/lib/etcd has enough space on ${members.map(({ node }) => node).join(', ')}. If a defragmentation failed, restart that member even if it looks healthy: etcd 3.5 may crash on its next write. If the liveness probe restarted it, see \`cpr explain EtcdSpace\`. When all members respond, retry. Members that are already defragmented are skipped.`,
+};
+
+async function defragmentAll(context: SpaceContext): Promise<ActivityResult> {
+  const { cluster, pins } = context.plan;
+  const { length: count } = pins.members;
+  let done = 0;
+  // One extra call confirms that no member is left.
+  for (let number = 1; number <= count + 1; number++) {
+    const note = number <= count ? `member ${number} of ${count}` : 'check for remaining members';
+    // An abort takes effect between members, because each may take minutes.
+    const one = await context.pastPointOfNoReturn(
+      () => context.activities.defragmentNext({ cluster, pins }, { ...defragmentTimeouts, note }),
+      abortMeans,
+    );
+    if (one.changed) {
+      done += 1;
+      context.log(one.sentence);
+    }
+    if (one.done && done === 0) return one;
+    if (one.done)
+      return {
+        changed: true,
+        sentence: `Defragmented ${done} of ${count} members; no other member has space to reclaim.`,
+      };
+  }
+  throw context.fail('every member was defragmented, but one database file is still too large');
+}
+
+export const disarm: SpaceStep = {
+  id: 'disarm',
+  title: 'Disarm the NOSPACE alarm',
+  text: ({ cluster }) => ({
+    sentence: 'Disarm the NOSPACE alarm so that etcd accepts writes again',
+    changes: { what: `etcd alarms in ${cluster}`, from: 'NOSPACE', to: 'none' },
+    undo: 'not needed: etcd raises the alarm again as soon as a file reaches its quota',
+    proof: 'etcd reports no alarms',
+  }),
+  script: spaceScripts.disarm,
+  run: (context) => {
+    const { cluster, pins } = context.plan;
+    return context.activities.disarmNoSpace({ cluster, pins });
+  },
+  // etcd has filled up again, or a member was missed.
+  retryFrom: { from: ['compact'], after: ['PreconditionFailed'] },
+};
+
+export const verify: SpaceStep = {
+  id: 'verify',
+  title: 'Verify that etcd accepts writes',
+  text: () => ({
+    sentence: 'Verify that etcd accepts writes and that the alarm stays clear',
+    proof: 'all of the plan’s success criteria hold for the soak time',
+  }),
+  script: spaceScripts.measure,
+  alsoRuns: [spaceScripts.hash],
+  verifies: true,
+  run: async (context) => {
+    const { plan, soakMs } = context;
+    const { cluster, pins } = plan;
+    const timeoutMs = settleMs + soakMs;
+    const minutes = Math.ceil(timeoutMs / 60_000) + compareMinutes;
+    const timeouts: StepTimeouts = {
+      startToCloseTimeout: `${minutes}m`,
+      scheduleToCloseTimeout: `${2 * minutes}m`,
+    };
+    const { outlook, ...result } = await context.activities.proveSpace(
+      { cluster, pins, soakMs, timeoutMs },
+      timeouts,
+    );
+    return { ...result, next: outlook };
+  },
+  // If the alarm returns, etcd has filled up again and needs another compaction.
+  retryFrom: { from: ['compact'] },
+};

@@ -1,0 +1,30 @@
+import type { Runbook } from '../run/runbook.ts';
+import { cleanup } from './cleanup/runbook.ts';
+import { etcdQuorumRestore } from './etcd-quorum-restore/runbook.ts';
+import { etcdRecovery } from './etcd-recovery/runbook.ts';
+import { etcdSpace } from './etcd-space/runbook.ts';
+import { kubeletAuthRecovery } from './kubelet-auth-recovery/runbook.ts';
+import { kubeletRestart } from './kubelet-restart/runbook.ts';
+import { nodeCertificates } from './node-certificates/runbook.ts';
+
+/**
+ * All runbooks, in the order they are proposed. Kubelets come before etcd, because a kubelet that cannot authenticate
+ * cannot stop or replace pods. Recoveries come before cleanup, because they need or replace an earlier run's leftovers.
+ */
+export const runbooks: readonly Runbook[] = [
+  kubeletAuthRecovery,
+  nodeCertificates,
+  kubeletRestart,
+  etcdSpace,
+  etcdRecovery,
+  etcdQuorumRestore,
+  cleanup,
+];
+
+/** Undefined for a runbook that exists only in another version of the worker. */
+export function runbookNamed(name: string): Runbook | undefined {
+  return runbooks.find((runbook) => runbook.name === name);
+}
+
+/** The runbooks that `cpr recover` chooses from. */
+export const recoveries = runbooks.filter(({ command }) => command === 'recover');

@@ -1,0 +1,227 @@
+import { isDurable } from '../../cluster/kubelet/bootstrap.ts';
+import { type Classification, kubeletClassNames } from '../../cluster/kubelet/classification/classes.ts';
+import { classify } from '../../cluster/kubelet/classification/classify.ts';
+import { apiAheadMs } from '../../cluster/kubelet/kubelet-csrs.ts';
+import { bootstrapPath, isRemovable, kubeconfigPath } from '../../cluster/kubelet/names.ts';
+import type { Observation } from '../../cluster/observation.ts';
+import { valueOf } from '../../cluster/reading.ts';
+import { isAnotherStarting } from '../../cluster/starting.ts';
+import type { Plan } from '../../run/plan.ts';
+import { type Endpoint, endpointFor } from '../../run/preflight/endpoint.ts';
+import {
+  checkBackupSpace,
+  checkBootstrapSecret,
+  checkCsrsReadable,
+  checkManifests,
+  checkOtherMasters,
+  checkRemediators,
+  type Situation,
+} from '../../run/preflight/masters.ts';
+import {
+  checkApiReachable,
+  checkKubernetesVersion,
+  checkObservationAge,
+} from '../../run/preflight/observation.ts';
+import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import { firstPreflightFailure } from '../../run/refusals.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
+import { scriptsOf } from '../../run/step.ts';
+import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
+import { sentenceCase } from '../../text.ts';
+import { buildParameters } from './plan/build-parameters.ts';
+import { planRecovery } from './plan/plan.ts';
+import { type KubeletPreflightFailure, refuse, refuseFor } from './refusals.ts';
+import { kubeletSteps } from './steps/index.ts';
+import { chooseStrategy, mostUsefulReason, type StrategyChoice } from './strategies/choose-strategy.ts';
+import { kubeletStrategies, type StrategyInput } from './strategies/strategy.ts';
+import {
+  chooseTargets,
+  type ChosenTarget,
+  masterRefusal,
+  reachabilityRefusal,
+  statusRefusal,
+} from './target.ts';
+
+/** The policy's approval mode is not checked here; the workflow enforces it (`ApprovalsNotConfigured`). */
+export type KubeletDecision = DecisionInput;
+
+/**
+ * Decides whether and how to recover a master's kubelet. The first failed check determines the refusal:
+ *
+ * 1. The observation is recent (`EvidenceIncomplete`), and the API server responds (`ApiUnreachable`) and can report a
+ *    kubelet's authenticated identity.
+ * 2. The named node is in the inventory (`UnknownNode`), or none is named and a master is affected (`NodeHealthy`). If
+ *    several cannot authenticate, the first recoverable one is chosen: each run recovers one master.
+ * 3. The node is a master (`NotAMaster`) and is reachable over SSH (`NodeUnreachable`).
+ * 4. It is unhealthy (`NodeHealthy`), its kubelet is running (`KubeletStopped`), and the fault is known
+ *    (`EvidenceIncomplete`) and is an authentication fault (`NotAnAuthenticationFault`).
+ * 5. etcd and the API server are healthy on every other master (`OtherMasterUnhealthy`, `OtherMasterUnknown`), and the
+ *    CSRs and remediators are readable (`EvidenceIncomplete`). The run waits for an API server that is starting or a
+ *    CSR that is being issued.
+ * 6. A strategy applies. If none does, the most useful reason is reported (`EvidenceIncomplete`, `TwoMatchingCsrs`,
+ *    `SignerDown`, `PowersMissing`, `BootstrapSecretMissing`, `ClassNotSupported`).
+ * 7. The static pods match their manifests (`ManifestChanged`), the server and CA are unambiguous (`EndpointMismatch`),
+ *    there is space for the backup (`NoRoomForBackup`), no unremovable admin credential exists (`ClassNotSupported`),
+ *    and the worker reports the hashes of its scripts (`EvidenceIncomplete`).
+ *
+ * The workflow adds `ApprovalsNotConfigured` before any change. Never throws; `digestOf` is SHA-256 of canonical JSON.
+ */
+export function decideKubeletAuthRecovery(
+  decision: KubeletDecision,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { observation, request } = decision;
+  const early =
+    checkObservationAge(observation, decision.now) ??
+    firstPreflightFailure(observation, [checkApiReachable, checkKubernetesVersion]);
+  if (early) return refuseFor(early);
+
+  const classes = observation.masters.map((master) => classify(master, observation));
+  const targets = chooseTargets(observation, request, classes);
+  if ('kind' in targets) return targets;
+  const verdicts = targets.map((chosen) => judgeTarget(chosen, classes, decision, digestOf));
+  return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
+}
+
+function judgeTarget(
+  { target, seen }: ChosenTarget,
+  classes: Classification[],
+  decision: KubeletDecision,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { observation, request } = decision;
+  const situation: Situation = { observation, target, classes };
+  const refusal = masterRefusal(target) ?? reachabilityRefusal(target, seen) ?? statusRefusal(seen, classes);
+  if (refusal) return refusal;
+  const failure = firstPreflightFailure(situation, [checkOtherMasters, checkCsrsReadable, checkRemediators]);
+  if (failure) return waitForStart(situation, failure) ?? refuseFor(failure);
+
+  const kubelet = valueOf(target.kubelet)!;
+  const strategyInput: StrategyInput = { ...situation, seen, kubelet, request };
+  const issuing = waitForIssuing(seen, decision);
+  if (issuing) return issuing;
+  const choice = chooseStrategy(strategyInput);
+  if ('none' in choice) return noStrategyRefusal(seen, choice.none);
+  const late = firstPreflightFailure(situation, [checkManifests, checkBackupSpace]);
+  if (late) return refuseFor(late);
+  return adminRefusal(strategyInput) ?? proceed(strategyInput, choice, decision, digestOf);
+}
+
+/** An API server that just started is not a fault on the other master; it is ready within a minute. */
+function waitForStart(
+  { observation, target }: Situation,
+  { reason, because, evidence }: KubeletPreflightFailure,
+): Verdict | undefined {
+  const isTransient = reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, target.name);
+  return isTransient ? wait('ApiServerStarting', because, evidence) : undefined;
+}
+
+function noStrategyRefusal(
+  seen: Classification,
+  none: [StrategyChoice['rung'], KubeletPreflightFailure][],
+): Refuse {
+  const { evidence } = seen;
+  const why = none.map(([rung, { because }]) => ({
+    fact: notApplicable(rung, because),
+    source: strategySource,
+  }));
+  const useful = mostUsefulReason(none.map(([, failure]) => failure));
+  if (useful) return refuse(useful.reason, useful.because, [...useful.evidence, ...evidence, ...why]);
+  return refuse('ClassNotSupported', `${withFaultClass(seen)}, and no recovery strategy applies`, [
+    ...evidence,
+    ...why,
+  ]);
+}
+
+/** A running signer issues an approved CSR within seconds; a CSR older than this will never be issued. */
+const maxIssuingMs = 2 * 60_000;
+
+function waitForIssuing(
+  { class: kind, sentence, evidence }: Classification,
+  { observation, now }: KubeletDecision,
+): Verdict | undefined {
+  if (kind !== 'C2' || !isBeingIssued(observation, now)) return undefined;
+  return wait('CsrBeingIssued', sentence, evidence);
+}
+
+function isBeingIssued(observation: Observation, now: string): boolean {
+  const nowThere = Date.parse(now) + apiAheadMs(observation);
+  return (valueOf(observation.csrs) ?? []).some(
+    ({ state, issued, createdAt }) =>
+      state === 'Approved' && !issued && nowThere - Date.parse(createdAt) < maxIssuingMs,
+  );
+}
+
+/** Admin credentials are removed only from the kubelet's own paths. One elsewhere would fail the final check. */
+function adminRefusal({ kubelet: { adminCredentials }, seen }: StrategyInput): Refuse | undefined {
+  const elsewhere = adminCredentials.filter((path) => !isRemovable(path));
+  if (elsewhere.length === 0) return undefined;
+  return refuse(
+    'ClassNotSupported',
+    `${withFaultClass(seen)}: the node has a system:masters certificate or an unreadable certificate (${elsewhere.join(', ')}); remove it first`,
+    seen.evidence,
+  );
+}
+
+function proceed(
+  input: StrategyInput,
+  choice: StrategyChoice,
+  decision: KubeletDecision,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { observation, target, seen, kubelet } = input;
+  const { runId, scripts } = decision;
+  const endpoint = endpointFor(input);
+  if ('reason' in endpoint) return refuseFor(endpoint);
+  const secretRefusal = bootstrapSecretRefusal(input, choice, endpoint);
+  if (secretRefusal) return secretRefusal;
+  const scriptsFailure = checkScriptHashes(scriptsOf(kubeletSteps), { scripts, runId });
+  if (scriptsFailure) return refuseFor(scriptsFailure);
+  const pins = buildParameters(input, choice.rung, endpoint, { runId, scripts });
+  if (!pins)
+    return refuse('EvidenceIncomplete', 'the plan cannot be bound to the files on the node', seen.evidence);
+  const because = planRationale(input, choice);
+  const plan = planRecovery({ cluster: observation.cluster, node: target.name, because, kubelet, pins });
+  return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence: evidenceOf(seen, choice) };
+}
+
+/** A kubelet's credentials must not be removed or elevated unless it can end up with a long-lived bootstrap file. */
+function bootstrapSecretRefusal(
+  input: StrategyInput,
+  { rung }: StrategyChoice,
+  { server, source }: Endpoint,
+): Refuse | undefined {
+  if (isDurable(input.kubelet, server)) return undefined;
+  // A bootstrap kubeconfig with cluster-admin must be replaced before the run can finish.
+  const bootstrapHasAdmin = input.kubelet.adminCredentials.includes(bootstrapPath);
+  const mayDefer = (rung === 'R1' || rung === 'R3') && source === kubeconfigPath && !bootstrapHasAdmin;
+  const failure = checkBootstrapSecret(input);
+  // If the secret was only unreadable, the run rechecks instead of leaving the node without the file.
+  return failure && !(mayDefer && failure.reason !== 'EvidenceIncomplete') ? refuseFor(failure) : undefined;
+}
+
+function planRationale({ seen, target, classes }: StrategyInput, { rung }: StrategyChoice): string {
+  const others = classes.filter(({ node, standing }) => standing === 'lost' && node !== target.name);
+  const several =
+    others.length === 0
+      ? ''
+      : ` ${sentenceCase(others.map(({ node }) => node).join(' and '))} cannot authenticate either. This run recovers only ${target.name}; each master needs its own run.`;
+  const { name, description } = kubeletStrategies[rung];
+  return `${sentenceCase(withFaultClass(seen))}. Strategy "${name}": ${description}.${several}`;
+}
+
+function evidenceOf({ evidence }: Classification, { passedOver }: StrategyChoice) {
+  const facts = passedOver.map(([rung, { because }]) => notApplicable(rung, because));
+  return [...evidence, ...facts.map((fact) => ({ fact, source: strategySource }))];
+}
+
+const strategySource = 'strategy selection';
+
+function notApplicable(rung: StrategyChoice['rung'], because: string): string {
+  return `"${kubeletStrategies[rung].name}" does not apply: ${because}`;
+}
+
+/** The plan summary strips this suffix by pattern; keep the two in sync. */
+function withFaultClass({ sentence, class: kind }: Classification): string {
+  return `${sentence} (fault class: ${kind === undefined ? 'unknown' : kubeletClassNames[kind]})`;
+}

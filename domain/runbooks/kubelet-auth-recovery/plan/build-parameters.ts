@@ -1,0 +1,111 @@
+import { isDurable } from '../../../cluster/kubelet/bootstrap.ts';
+import { reusableFiles } from '../../../cluster/kubelet/certificate.ts';
+import { isOwnSubject } from '../../../cluster/kubelet/identity.ts';
+import { bootstrapPath, csrPredicate, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
+import { valueOf } from '../../../cluster/reading.ts';
+import { priorFaultsOf } from '../../../run/postconditions/kubelet.ts';
+import { hasPlatform, operatorsUnhealthyBeforeNode } from '../../../run/postconditions/platform.ts';
+import type { Endpoint } from '../../../run/preflight/endpoint.ts';
+import { checkBootstrapSecret } from '../../../run/preflight/masters.ts';
+import { remediatorsToPause } from '../../../run/remediators/pausing.ts';
+import { findAdminKubeconfig } from '../strategies/break-glass.ts';
+import type { KubeletStrategy, StrategyInput } from '../strategies/strategy.ts';
+import type { KubeletParameters } from './parameters.ts';
+
+/** Undefined if the evidence lacks something that the activities need. */
+export function buildParameters(
+  input: StrategyInput,
+  rung: KubeletStrategy,
+  { server, caSha256, source }: Endpoint,
+  run: Pick<KubeletParameters, 'runId' | 'scripts'>,
+): KubeletParameters | undefined {
+  const { kubelet, target, observation } = input;
+  const { file } = kubelet.bootstrap;
+  // An unparsable file has no hash in the evidence, so the plan cannot be bound to it.
+  if (file.state === 'unreadable') return undefined;
+  const requester = rung === 'R3' ? valueOf(observation.powers)?.username : undefined;
+  const isBootstrapDeferred =
+    (rung === 'R1' || rung === 'R3') && !isDurable(kubelet, server) && checkBootstrapSecret(input);
+  const pins: KubeletParameters = {
+    ...run,
+    server,
+    caSha256,
+    bootstrapSha256: file.state === 'present' ? file.sha256 : 'missing',
+    csr: { ...csrPredicate(target.name), ...(requester === undefined ? {} : { requester }) },
+    rung,
+    ...(source === kubeconfigPath ? {} : { source }),
+    ...platformParameters(input),
+    ...priorFaultsOf(target),
+    ...(isBootstrapDeferred ? { bootstrapOwed: true as const } : {}),
+  };
+  return withCredentialParameters(input, rung, pins);
+}
+
+/** While another master or an etcd member is unhealthy, operators stay degraded regardless of this recovery. */
+function platformParameters({
+  observation,
+  classes,
+  target,
+}: StrategyInput): Pick<KubeletParameters, 'remediators' | 'platform' | 'unwellBefore'> {
+  const remediators = remediatorsToPause(valueOf(observation.platform.remediators));
+  const before = operatorsUnhealthyBeforeNode(observation, target);
+  const unwell = before.length === 0 ? {} : { unwellBefore: before };
+  const isOnlyFault =
+    !priorFaultsOf(target).etcdWasUnhealthy &&
+    observation.masters.every(({ name, node }) => name === target.name || valueOf(node)?.ready === 'True') &&
+    classes.every(({ node, standing }) => node === target.name || standing === 'healthy');
+  return {
+    ...(remediators.length === 0 ? {} : { remediators }),
+    ...(isOnlyFault && hasPlatform(observation) ? { platform: true as const, ...unwell } : {}),
+  };
+}
+
+function withCredentialParameters(
+  input: StrategyInput,
+  rung: KubeletStrategy,
+  pins: KubeletParameters,
+): KubeletParameters | undefined {
+  const unusable = unusableFile(input);
+  switch (rung) {
+    case 'R1': {
+      const [kept] = reusableFiles(input.kubelet, input.target.name);
+      return kept && { ...pins, kept: { path: kept.path, sha256: kept.sha256 } };
+    }
+    case 'R4a':
+    case 'R4b':
+      return withAdmin(input, rung, { ...pins, ...unusable });
+    case 'R2a':
+    case 'R2b':
+      return { ...pins, ...unusable };
+    case 'R0':
+    case 'G':
+    case 'R3':
+      return pins;
+  }
+}
+
+function withAdmin(
+  input: StrategyInput,
+  rung: KubeletStrategy,
+  pins: KubeletParameters,
+): KubeletParameters | undefined {
+  const admin = findAdminKubeconfig(input);
+  if (!admin) return undefined;
+  const withAdminFile = { ...pins, admin: { path: admin.path, sha256: admin.sha256 } };
+  // The admin copy replaces the bootstrap kubeconfig, so finalizing must read the CA from the admin kubeconfig.
+  return rung === 'R4a' && pins.source === bootstrapPath
+    ? { ...withAdminFile, source: admin.path, caSha256: admin.caSha256 }
+    : withAdminFile;
+}
+
+/** A readable certificate that must not be used: another node's, from an unknown CA, or not a symlink. */
+function unusableFile({ kubelet, target }: StrategyInput): Pick<KubeletParameters, 'unusable'> {
+  const { clientCertificate: certificate, clientFiles } = kubelet;
+  if (certificate.state !== 'present') return {};
+  const isBad =
+    !isOwnSubject(certificate, target.name) ||
+    !certificate.isSymlink ||
+    kubelet.identity.accepted === 'rejected';
+  const sha256 = isBad ? clientFiles.find(({ isCurrent }) => isCurrent)?.sha256 : undefined;
+  return sha256 === undefined ? {} : { unusable: sha256 };
+}

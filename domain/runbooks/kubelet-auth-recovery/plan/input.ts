@@ -1,0 +1,50 @@
+import { isDurable } from '../../../cluster/kubelet/bootstrap.ts';
+import { bootstrapPath, isRemovable, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
+import type { KubeletEvidence } from '../../../cluster/observation.ts';
+import type { KubeletStrategy } from '../strategies/strategy.ts';
+import type { KubeletParameters } from './parameters.ts';
+
+/** The input to planning. It stays the same as long as the fault does. */
+export interface KubeletPlanInput {
+  cluster: string;
+  node: string;
+  /** Must contain nothing volatile: it is part of the approved plan. */
+  because: string;
+  kubelet: KubeletEvidence;
+  pins: KubeletParameters;
+}
+
+export function strategyOf({ pins }: Pick<KubeletPlanInput, 'pins'>): KubeletStrategy {
+  return pins.rung ?? 'R2b';
+}
+
+/** Whether the kubelet's own credentials include cluster-admin. Finalizing replaces the bootstrap kubeconfig. */
+export function removesAdmin(input: KubeletPlanInput): boolean {
+  const held = input.kubelet.adminCredentials.some((path) => isRemovable(path) && path !== bootstrapPath);
+  return held && strategyOf(input) !== 'R4b';
+}
+
+/** No restart is needed if nothing the running kubelet reads changes and it need not write a kubeconfig. */
+export function restarts(input: KubeletPlanInput): boolean {
+  const rung = strategyOf(input);
+  if (rung === 'R0') return false;
+  return rung !== 'G' || isReadByKubelet(input) || finalizesCredentialsFirst(input);
+}
+
+/** A running kubelet reads its kubeconfig and certificates, and the bootstrap kubeconfig only if it has neither. */
+function isReadByKubelet({ kubelet }: Pick<KubeletPlanInput, 'kubelet'>): boolean {
+  return kubelet.adminCredentials.some((path) => path === kubeconfigPath || path.endsWith('.pem'));
+}
+
+export function finalizesCredentials({ kubelet, pins }: KubeletPlanInput): boolean {
+  if (pins.bootstrapOwed || pins.rung === 'R4b') return false;
+  return pins.rung === 'R2b' || pins.rung === 'R4a' || !isDurable(kubelet, pins.server);
+}
+
+/** A kubelet without a kubeconfig generates one from the bootstrap kubeconfig, which must be long-lived by then. */
+export function finalizesCredentialsFirst(input: KubeletPlanInput): boolean {
+  const { rung, source } = input.pins;
+  return (
+    (rung === 'R1' || rung === 'G' || rung === 'R3') && finalizesCredentials(input) && source !== undefined
+  );
+}

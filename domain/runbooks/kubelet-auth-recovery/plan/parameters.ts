@@ -1,0 +1,41 @@
+import type { CsrPredicate } from '../../../cluster/kubelet/names.ts';
+import type { PlannedRemediator } from '../../../cluster/platform-view.ts';
+import type { Plan, RunParameters } from '../../../run/plan.ts';
+import type { PriorFaults } from '../../../run/postconditions/kubelet.ts';
+import type { KubeletStrategy } from '../strategies/strategy.ts';
+
+export type KubeletPlan = Plan<'KubeletAuthRecovery', KubeletParameters>;
+
+/** The plan parameters of KubeletAuthRecovery. */
+export interface KubeletParameters extends RunParameters, PriorFaults {
+  /** Server and CA for both bootstrap kubeconfigs, taken from the node's own kubeconfig. */
+  server: string;
+  caSha256: string;
+  /** Hash of the bootstrap kubeconfig to replace, or `missing`. */
+  bootstrapSha256: string;
+  /** Criteria for the single CSR that may be approved. */
+  csr: CsrPredicate;
+  /** The strategy. Absent in old plans, where it is always R2b. */
+  rung?: KubeletStrategy;
+  /** The file on the node that supplies the server and CA. Defaults to the kubelet's own kubeconfig. */
+  source?: string;
+  /** R1: the new target of the symlink. */
+  kept?: FileWithHash;
+  /** SHA-256 of a readable client certificate file that the restart quarantines. */
+  unusable?: string;
+  /** R4a, R4b: the admin kubeconfig. */
+  admin?: FileWithHash;
+  /** Paused during the run, because they might remediate the master. */
+  remediators?: PlannedRemediator[];
+  /** The cluster has operators, and the run waits until they report the node healthy. */
+  platform?: true;
+  /** ClusterOperators that were unhealthy before the node failed. The run does not wait for them. */
+  unwellBefore?: string[];
+  /** A long-lived bootstrap kubeconfig cannot be created now, so follow-up is required. */
+  bootstrapOwed?: true;
+}
+
+export interface FileWithHash {
+  path: string;
+  sha256: string;
+}

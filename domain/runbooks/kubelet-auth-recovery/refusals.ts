@@ -1,0 +1,31 @@
+import { commonRefusals, createRefusers, type PreflightFailure, type Refusal } from '../../run/refusals.ts';
+
+export const kubeletRefusals = {
+  ...commonRefusals,
+  NodeHealthy: {
+    handOver: 'Nothing to do. If you still see a problem, run `cpr diagnose`.',
+  },
+  NotAMaster: {
+    handOver:
+      'This runbook only recovers masters. Run `cpr recover` without `--runbook`: other runbooks also repair worker nodes.',
+  },
+  KubeletStopped: {
+    handOver: 'Run `cpr recover` without `--runbook`: it starts the kubelet if the preflight checks pass.',
+  },
+  NotAnAuthenticationFault: {
+    handOver:
+      "Do not change the kubelet's certificates. `cpr diagnose` identifies the fault; if the kubelet is hung, `cpr recover` restarts it.",
+    // After a manual repair, the mirror pods appear a few seconds after the certificate.
+    lookAgain: 'was-shown',
+  },
+  PowersMissing: {
+    handOver:
+      'Grant the cpr worker’s account the permissions in deploy/rbac/20-kubelet-auth-recovery.yaml, then try again. If that is not possible, use `cpr recover --break-glass`.',
+  },
+} satisfies Record<string, Refusal>;
+
+export type KubeletRefusal = keyof typeof kubeletRefusals;
+
+export type KubeletPreflightFailure = PreflightFailure<KubeletRefusal>;
+
+export const { refuse, refuseFor } = createRefusers(kubeletRefusals);

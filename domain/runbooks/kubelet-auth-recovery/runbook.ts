@@ -1,0 +1,65 @@
+import type { PlanResult, Runbook } from '../../run/runbook.ts';
+import { decideKubeletAuthRecovery } from './decide.ts';
+import { followUpWorkflowId } from './follow-up.ts';
+import type { KubeletPlan } from './plan/parameters.ts';
+import { summaryOfKubeletPlan } from './plan/summary.ts';
+import { kubeletRefusals } from './refusals.ts';
+import { kubeletSteps } from './steps/index.ts';
+
+/**
+ * Recovers a master's kubelet that cannot authenticate, using the safest strategy that applies. Afterwards the kubelet
+ * has its own identity again, and a bootstrap kubeconfig that lets it recover automatically next time.
+ */
+export const kubeletAuthRecovery = {
+  name: 'KubeletAuthRecovery',
+  command: 'recover',
+  title: 'Recover kubelet authentication',
+  purpose:
+    'gives the kubelet a valid certificate and restarts it if needed. Running containers are not affected',
+  refusals: kubeletRefusals,
+  healthyRefusal: 'NodeHealthy',
+  decide: decideKubeletAuthRecovery,
+  steps: kubeletSteps,
+  summary: summaryOfKubeletPlan,
+  achieved,
+  // A kubelet that cannot authenticate restarts automatically every five minutes.
+  afterRollback:
+    'The original bootstrap kubeconfig is restored. If the kubelet restarted on its own while the new credential was installed, it may have submitted a CSR. Check the node with "cpr diagnose" and pending CSRs with "kubectl get csr".',
+  abortRefusal: (target: string) =>
+    `The kubelet on ${target} has already been restarted. Restoring the rejected credential would only bring the outage back.`,
+  changedParameters,
+  // CSRs cannot be created while etcd rejects writes.
+  blockedBy: ['EtcdOutOfSpace'],
+} satisfies Runbook;
+
+function achieved({ cluster, target, pins }: KubeletPlan): PlanResult {
+  if (pins.rung === 'R4b') return servingOnly(cluster, target);
+  const sentence = `The kubelet on ${target} is authenticated and can rotate its certificate.`;
+  if (!pins.bootstrapOwed) return { sentence };
+  const what = `install a long-lived bootstrap kubeconfig on ${target}; without it, the node cannot recover automatically if it loses its certificate again`;
+  return {
+    sentence: `${sentence} It still needs a long-lived bootstrap kubeconfig: run the recovery again once the secret is restored.`,
+    owed: { what, keptBy: `you, with "cpr recover ${cluster} --node ${target}"` },
+  };
+}
+
+function servingOnly(cluster: string, node: string): PlanResult {
+  const followUpWorkflow = `workflow ${followUpWorkflowId(cluster, node)}`;
+  return {
+    serving: true,
+    sentence: `The kubelet on ${node} is working again, but with temporary cluster-admin (system:masters). Its credentials must still be finalized.`,
+    owed: {
+      what: `finalize the credentials of ${node}: its kubelet runs as cluster-admin, bypassing authorization, until it has its own certificate`,
+      keptBy: followUpWorkflow,
+    },
+    handOver: `Restore the kube-controller-manager, which signs certificates. Then ${followUpWorkflow} starts a run to finalize the credentials, which requires approval. Until then, "cpr diagnose ${cluster}" reports AdminCredentialOnNode.`,
+  };
+}
+
+function changedParameters({ pins: before }: KubeletPlan, { pins: after }: KubeletPlan): string[] {
+  return [
+    ...(before.server === after.server ? [] : [`the API server address changed to ${after.server}`]),
+    ...(before.caSha256 === after.caSha256 ? [] : ['the CA changed']),
+    ...(before.bootstrapSha256 === after.bootstrapSha256 ? [] : ['the bootstrap kubeconfig changed']),
+  ];
+}

@@ -1,0 +1,103 @@
+import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
+import { bootstrapPath, isRemovable, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
+import type { StepText } from '../../../run/step.ts';
+import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
+import { type KubeletPlanInput, removesAdmin, strategyOf } from '../plan/input.ts';
+import { nextCredentialOf } from '../strategies/strategy.ts';
+import { restoreBackup, runRefOf } from './backup.ts';
+import { describeBootstrap } from './bootstrap.ts';
+
+/** Steps that give a kubelet temporary cluster-admin when nothing safer applies, and remove it. */
+
+const adminWarning = `${mastersGroup}, which bypasses authorization and can read every Secret and modify every object in the cluster`;
+
+/** The admin credential is not backed up, because any copy grants cluster-admin. The platform keeps the original. */
+export const withdrawAdmin: KubeletStep = {
+  id: 'withdraw-admin',
+  title: 'Remove cluster-admin from the kubelet',
+  when: removesAdmin,
+  text: ({ node, kubelet }) => ({
+    sentence: `Remove cluster-admin from the kubelet's credential files on ${node}`,
+    changes: kubelet.adminCredentials
+      .filter((path) => isRemovable(path) && path !== bootstrapPath)
+      .map((what) => ({
+        what,
+        from: `contains a ${mastersGroup} certificate`,
+        to: what === kubeconfigPath ? 'removed; the kubelet regenerates it' : 'removed',
+      })),
+    risk: 'irreversible',
+    proof: `immediately before, the API server accepts the kubelet's remaining credential from the node; afterwards, no ${mastersGroup} certificate remains at these paths`,
+    pointOfNoReturn: true,
+  }),
+  script: 'withdraw-admin.sh',
+  run: (context) =>
+    context.pastPointOfNoReturn(() =>
+      context.activities.withdrawAdmin({
+        ...runRefOf(context),
+        means: requiredParameter(nextCredentialOf(context.plan.pins.rung ?? 'R2b')),
+      }),
+    ),
+};
+
+export const adminBootstrap: KubeletStep = {
+  id: 'admin-bootstrap',
+  title: 'Bootstrap the kubelet as cluster-admin',
+  when: (input) => strategyOf(input) === 'R4a',
+  text: (input) => ({
+    ...temporaryAdminText(
+      input,
+      bootstrapPath,
+      describeBootstrap(input.pins.bootstrapSha256),
+      'until the long-lived bootstrap kubeconfig is installed',
+    ),
+    sentence: `Bootstrap the kubelet as cluster-admin on ${input.node} (BREAK-GLASS): it requests its certificate as ${adminWarning}`,
+    undo: 'the bootstrap kubeconfig is restored from the backup',
+  }),
+  script: 'install-admin.sh',
+  run: (context) => installAdmin(context, 'bootstrap'),
+  rollback: restoreBackup,
+};
+
+export const adminKubeconfig: KubeletStep = {
+  id: 'admin-kubeconfig',
+  title: 'Run the kubelet as cluster-admin',
+  when: (input) => strategyOf(input) === 'R4b',
+  text: (input) => ({
+    ...temporaryAdminText(
+      input,
+      kubeconfigPath,
+      'current file',
+      'until certificates can be signed and the credentials are finalized',
+    ),
+    sentence: `Run the kubelet as cluster-admin on ${input.node} (BREAK-GLASS): it authenticates as ${adminWarning}`,
+    undo: 'the kubeconfig is restored from the backup',
+  }),
+  script: 'install-admin.sh',
+  run: (context) => installAdmin(context, 'kubeconfig'),
+  rollback: restoreBackup,
+};
+
+function temporaryAdminText(
+  { pins: { admin } }: KubeletPlanInput,
+  what: string,
+  from: string,
+  until: string,
+): Pick<StepText, 'changes' | 'risk' | 'proof'> {
+  const to = `a copy of ${admin?.path ?? ''} (SHA-256 ${admin?.sha256 ?? ''}), made on the node, ${until}`;
+  return {
+    changes: [{ what, from, to }],
+    risk: 'break-glass',
+    proof: 'the API server accepts the kubeconfig from the node',
+  };
+}
+
+async function installAdmin(context: KubeletContext, place: 'bootstrap' | 'kubeconfig') {
+  await context.verifyOtherMasters('lending');
+  const { admin, bootstrapSha256 } = context.plan.pins;
+  return await context.activities.lendAdmin({
+    ...runRefOf(context),
+    admin: requiredParameter(admin),
+    place,
+    expectedBootstrapSha256: bootstrapSha256,
+  });
+}

@@ -1,0 +1,88 @@
+import {
+  bootstrapNamespace,
+  bootstrapPath,
+  bootstrapRequester,
+  bootstrapSecretName,
+} from '../../../cluster/kubelet/names.ts';
+import type { KubeletContext, KubeletStep } from '../context.ts';
+import {
+  finalizesCredentials,
+  finalizesCredentialsFirst,
+  type KubeletPlanInput,
+  removesAdmin,
+  restarts,
+  strategyOf,
+} from '../plan/input.ts';
+import { restoreBackup, runRefOf } from './backup.ts';
+
+export const bootstrap: KubeletStep = {
+  id: 'bootstrap',
+  title: 'Install a one-hour bootstrap credential',
+  when: (input) => strategyOf(input) === 'R2b',
+  text: ({ node, pins }) => ({
+    sentence: `Install a one-hour bootstrap credential on ${node}`,
+    changes: {
+      what: bootstrapPath,
+      from: describeBootstrap(pins.bootstrapSha256),
+      to: `one-hour token for ${bootstrapRequester}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
+    },
+    undo: 'the bootstrap kubeconfig is restored from the backup',
+    proof: 'the API server accepts the new kubeconfig from the node',
+  }),
+  script: 'install-bootstrap.sh',
+  run: (context) => context.activities.installBootstrapCredential(bootstrapInput(context)),
+  rollback: restoreBackup,
+};
+
+const finalization: KubeletStep = {
+  id: 'graduate',
+  title: 'Install a long-lived bootstrap kubeconfig',
+  text: (input) => {
+    const { node, pins } = input;
+    const isBeforePointOfNoReturn =
+      finalizesCredentialsFirst(input) || !(restarts(input) || removesAdmin(input));
+    return {
+      sentence: `Install a long-lived bootstrap kubeconfig on ${node}, so that it can recover automatically next time`,
+      changes: {
+        what: bootstrapPath,
+        from: describeReplacedBootstrap(input),
+        to: `non-expiring token from secret ${bootstrapNamespace}/${bootstrapSecretName}, server ${pins.server}, CA SHA-256 ${pins.caSha256}`,
+      },
+      undo: isBeforePointOfNoReturn
+        ? 'the bootstrap kubeconfig is restored from the backup'
+        : 'not needed: the running kubelet does not read this file',
+      proof: 'the API server accepts the new kubeconfig from the node, and its token does not expire',
+    };
+  },
+  script: 'install-bootstrap.sh',
+  run: (context) => context.activities.installDurableBootstrap(bootstrapInput(context)),
+  rollback: restoreBackup,
+};
+
+export const finalizeCredentialsFirst: KubeletStep = { ...finalization, when: finalizesCredentialsFirst };
+
+export const finalizeCredentials: KubeletStep = {
+  ...finalization,
+  when: (input) => finalizesCredentials(input) && !finalizesCredentialsFirst(input),
+};
+
+export function describeBootstrap(sha256: string): string {
+  return sha256 === 'missing' ? 'missing' : `SHA-256 ${sha256}`;
+}
+
+function describeReplacedBootstrap(input: KubeletPlanInput): string {
+  const rung = strategyOf(input);
+  if (rung === 'R2b') return `one-hour token for ${bootstrapRequester}`;
+  return rung === 'R4a' ? 'cluster-admin' : describeBootstrap(input.pins.bootstrapSha256);
+}
+
+function bootstrapInput(context: KubeletContext) {
+  const { server, caSha256, source, bootstrapSha256 } = context.plan.pins;
+  return {
+    ...runRefOf(context),
+    expectedBootstrapSha256: bootstrapSha256,
+    server,
+    caSha256,
+    ...(source === undefined ? {} : { source }),
+  };
+}

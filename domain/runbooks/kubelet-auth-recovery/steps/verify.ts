@@ -1,0 +1,86 @@
+import { backupDirectory } from '../../../cluster/kubelet/names.ts';
+import { listOf } from '../../../text.ts';
+import type { KubeletStep } from '../context.ts';
+import { type KubeletPlanInput, strategyOf } from '../plan/input.ts';
+import { retryFromCredential } from './restart.ts';
+
+const restoresIdentity = (input: KubeletPlanInput) => strategyOf(input) !== 'R4b';
+
+const onlyRecordsOutcome = 'not needed: the step only records the outcome in the run directory';
+
+export const verify: KubeletStep = {
+  id: 'verify',
+  title: 'Verify that the node is healthy',
+  when: restoresIdentity,
+  text: ({ node, pins }) => ({
+    sentence: `Verify that the node is healthy: ${node} has its own identity again and stays healthy`,
+    proof: `identity, kubeconfig, Lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, all stable for the soak time`,
+  }),
+  script: 'observe-kubelet.sh',
+  verifies: true,
+  run: (context) => context.verify('recovered'),
+  retryFrom: { from: retryFromCredential, after: ['IdentityMissing'] },
+  advice: ({ target }, errorType) =>
+    errorType === 'IdentityMissing'
+      ? `The kubelet on ${target} has no valid certificate of its own yet. Check why (journalctl -u kubelet). A retry renews the bootstrap credential if it has expired, and restarts the kubelet again.`
+      : undefined,
+};
+
+export const verifyServing: KubeletStep = {
+  id: 'verify-serving',
+  title: 'Verify that the node is serving',
+  when: (input) => !restoresIdentity(input),
+  text: ({ node, pins }) => ({
+    sentence: `Verify that the node is serving: ${node} works again, although not yet with its own identity`,
+    changes: {
+      what: `${backupDirectory(pins.runId)}/concluded`,
+      from: 'absent',
+      to: '`left owing` (follow-up required), once verification passes',
+    },
+    undo: onlyRecordsOutcome,
+    proof: 'Lease, Ready, every mirror pod, etcd and API server, all stable for the soak time',
+  }),
+  script: 'conclude-run.sh',
+  verifies: true,
+  run: async (context) => {
+    const report = await context.verify('serving');
+    await context.conclude('left owing');
+    return report;
+  },
+};
+
+export const verifyCredentialsFinalized: KubeletStep = {
+  id: 'verify-graduated',
+  title: 'Verify that no temporary credentials remain',
+  when: restoresIdentity,
+  text: ({ node, pins }) => ({
+    sentence: `Verify that no temporary credentials remain on ${node}, and no admin credentials`,
+    changes: {
+      what: `${backupDirectory(pins.runId)}/concluded`,
+      from: 'absent',
+      to: '`healed`, once verification passes; any copy of an expiring token is removed from the backup',
+    },
+    undo: onlyRecordsOutcome,
+    proof: `the node passes verification again; ${pins.bootstrapOwed ? 'the bootstrap kubeconfig needs follow-up and is not checked' : 'the bootstrap kubeconfig is long-lived'}; no other credential is in the kubelet’s directories or in cpr’s backups`,
+  }),
+  script: 'conclude-run.sh',
+  verifies: true,
+  run: async (context) => {
+    const report = await context.verify('graduated');
+    await context.conclude('healed');
+    return report;
+  },
+};
+
+export const verifyPlatform: KubeletStep = {
+  id: 'verify-platform',
+  title: 'Verify that the operators are healthy',
+  when: (input) => restoresIdentity(input) && input.pins.platform === true,
+  text: ({ node, pins: { unwellBefore } }) => ({
+    sentence: `Verify that the operators are healthy after the recovery of ${node}`,
+    proof: `guard pods ready, no installer pod unacknowledged, revisions equal, no operator degraded${unwellBefore ? ` (except ${listOf(unwellBefore)}: already unhealthy before ${node} failed)` : ''}, metal3 available`,
+    skipMeans: 'the node has its own identity again, but you must check the operators manually.',
+  }),
+  verifies: true,
+  run: (context) => context.verifyPlatform(),
+};

@@ -1,0 +1,30 @@
+import type { StepContext } from '../../run/context.ts';
+import type { Plan, RunParameters } from '../../run/plan.ts';
+import type { PriorFaults } from '../../run/postconditions/kubelet.ts';
+import type { Step } from '../../run/step.ts';
+import type { KubeletActivities } from '../kubelet-auth-recovery/activities.ts';
+import type { KubeletRestartActivities } from './activities.ts';
+import type { Stall } from './stall.ts';
+
+/** The input to planning. It stays the same as long as the fault does. */
+export interface KubeletRestartPlanInput {
+  cluster: string;
+  node: string;
+  because: string;
+  pins: KubeletRestartParameters;
+}
+
+export interface KubeletRestartParameters extends RunParameters, PriorFaults {
+  isMaster: boolean;
+  stall: Stall;
+}
+
+export type KubeletRestartPlan = Plan<'KubeletRestart', KubeletRestartParameters>;
+
+/** Includes one KubeletAuthRecovery activity, which records the run's outcome on the node. */
+export type KubeletRestartContext = StepContext<
+  KubeletRestartPlan,
+  KubeletRestartActivities & Pick<KubeletActivities, 'concludeRun'>
+>;
+
+export type KubeletRestartStep = Step<KubeletRestartPlanInput, KubeletRestartContext>;

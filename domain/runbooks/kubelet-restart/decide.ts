@@ -1,0 +1,133 @@
+import { classify } from '../../cluster/kubelet/classification/classify.ts';
+import { type Evidence, evidenceFrom } from '../../cluster/reading.ts';
+import { isAnotherStarting } from '../../cluster/starting.ts';
+import type { Plan } from '../../run/plan.ts';
+import { priorFaultsOf } from '../../run/postconditions/kubelet.ts';
+import { checkOtherMasters, checkRemediators, type Situation } from '../../run/preflight/masters.ts';
+import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
+import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import { firstPreflightFailure } from '../../run/refusals.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
+import { scriptsOf } from '../../run/step.ts';
+import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
+import { sentenceCase } from '../../text.ts';
+import { chooseNodes } from './choose-node.ts';
+import { nodeFacts } from './facts.ts';
+import type { InspectedNode, KubeletsInspection } from './observation.ts';
+import { planRestart } from './plan.ts';
+import { checkStaticPods } from './pods.ts';
+import {
+  checkApiConnectivity,
+  checkCertificate,
+  checkDisk,
+  checkKillable,
+  checkUnit,
+  type StalledNode,
+} from './preflight.ts';
+import { type KubeletRestartPreflightFailure, refuse, refuseFor } from './refusals.ts';
+import { describeStall, stallOf } from './stall.ts';
+import { kubeletRestartSteps } from './steps/index.ts';
+
+export interface KubeletRestartDecision extends DecisionInput {
+  closer?: KubeletsInspection;
+}
+
+/**
+ * Decides whether restarting a node's kubelet or container runtime is safe and would help. The first failed check
+ * determines the refusal:
+ *
+ * 1. The observation is recent and complete (`EvidenceIncomplete`), and the API server responds (`ApiUnreachable`).
+ * 2. The named node is in the cluster (`UnknownNode`), or none is named and one is stalled (`NodeHealthy`,
+ *    `NodeCordoned`). If several are, the first recoverable one is chosen: each run recovers one node.
+ * 3. The node could be inspected (`NodeUnreachable`) and is stalled (`NodeHealthy`).
+ * 4. Its unit can be started (`KubeletMasked`, `KubeletNotInstalled`) and is not already starting (`KubeletStarting`).
+ * 5. The kubelet would work afterwards: its certificate is valid (`CertificateUnusable`), it can reach the API server
+ *    (`NodeCutOff`), and its disk has space (`NoRoomForBackup`) and is writable (`DiskReadOnly`).
+ * 6. The process can be killed (`StuckInKernel`).
+ * 7. For a master: the other masters are healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`; the run waits for one
+ *    that is starting), and its static pods match their manifests (`ManifestChanged`).
+ * 8. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
+ *
+ * Never throws; `digestOf` is SHA-256 of the canonical JSON.
+ */
+export function decideKubeletRestart(
+  question: KubeletRestartDecision,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { observation, closer, request, now } = question;
+  const early = checkObservationAge(observation, now) ?? checkApiReachable(observation);
+  if (early) return refuseFor(early);
+  if (!closer) return refuse('EvidenceIncomplete', 'the kubelets were not inspected', []);
+  const chosen = chooseNodes(closer, request);
+  if ('kind' in chosen) return chosen;
+  const verdicts = chosen.map((node) => judgeNode(node, question, digestOf));
+  return verdicts.find(({ kind }) => kind !== 'refuse') ?? verdicts[0]!;
+}
+
+function judgeNode(
+  node: InspectedNode,
+  question: KubeletRestartDecision,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { kubelet, name, isMaster } = node;
+  if (!kubelet.known) return notInspectedRefusal(node);
+  const seen = kubelet.value;
+  const stall = stallOf(node, seen);
+  if (!stall)
+    return refuse(
+      'NodeHealthy',
+      `the kubelet and container runtime on ${name} are responding`,
+      evidenceOf(node),
+    );
+  const found: StalledNode = { node, seen, stall };
+  const failure =
+    firstPreflightFailure(found, nodeChecks) ?? (isMaster ? checkMaster(found, question) : undefined);
+  const { observation, runId, scripts } = question;
+  if (failure?.reason === 'OtherMasterUnhealthy' && isAnotherStarting(observation, name))
+    return wait('ApiServerStarting', failure.because, failure.evidence);
+  if (failure) return refuseFor(failure);
+  const scriptsFailure = checkScriptHashes(scriptsOf(kubeletRestartSteps), { scripts, runId });
+  if (scriptsFailure) return refuseFor(scriptsFailure);
+  const because = `${sentenceCase(describeStall(name, stall))}.`;
+  const pins = {
+    runId,
+    scripts,
+    isMaster,
+    stall,
+    ...priorFaultsOf(observation.masters.find((master) => master.name === name)),
+  };
+  const plan = planRestart({ cluster: observation.cluster, node: name, because, pins });
+  const evidence = [...evidenceOf(node), ...evidenceFrom(kubelet.source, seen.traces)];
+  return { kind: 'proceed', plan, digest: digestOf(plan), because, evidence };
+}
+
+const nodeChecks = [checkUnit, checkCertificate, checkApiConnectivity, checkDisk, checkKillable];
+
+function notInspectedRefusal(node: InspectedNode): Refuse {
+  const { kubelet, name } = node;
+  const { why = '', cause = 'NodeUnreachable' } = kubelet.known ? {} : kubelet;
+  // Any other cause means that SSH works: a failed script did run.
+  const reason = cause === 'NodeUnreachable' || cause === 'UnknownNode' ? cause : 'EvidenceIncomplete';
+  return refuse(reason, `${name} could not be inspected: ${why}`, evidenceOf(node));
+}
+
+function checkMaster(
+  found: StalledNode,
+  { observation }: KubeletRestartDecision,
+): KubeletRestartPreflightFailure | undefined {
+  const { name } = found.node;
+  const target = observation.masters.find((master) => master.name === name);
+  if (!target) {
+    const because = `${name} is a master but is not listed in clusters.yaml`;
+    return { reason: 'UnknownNode', because, evidence: [] };
+  }
+  const classes = observation.masters.map((master) => classify(master, observation));
+  const situation: Situation = { observation, target, classes };
+  return (
+    firstPreflightFailure(situation, [checkOtherMasters, checkRemediators]) ?? checkStaticPods(found, target)
+  );
+}
+
+function evidenceOf(node: InspectedNode): Evidence[] {
+  return evidenceFrom(node.kubelet.source, nodeFacts(node));
+}

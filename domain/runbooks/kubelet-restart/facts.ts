@@ -1,0 +1,24 @@
+import { sizeOf } from '../../text.ts';
+import type { InspectedKubelet, InspectedNode } from './observation.ts';
+
+/** Observed facts about one node. They vary between observations, so they are evidence and not part of the plan. */
+export function nodeFacts({ name, ready, cordoned, kubelet }: InspectedNode): string[] {
+  const node = `Node ${name}: Ready=${ready}${cordoned ? ', cordoned' : ''}`;
+  return kubelet.known
+    ? [node, ...kubeletFacts(name, kubelet.value)]
+    : [`${node}; not inspected: ${kubelet.why}`];
+}
+
+function kubeletFacts(
+  node: string,
+  { unit, healthz, runtime, process, api, disk }: InspectedKubelet,
+): string[] {
+  const { activeState, subState, result, startedAt = 'an unknown time' } = unit;
+  const running = process ? `process in state ${process.state}, ${process.threads} threads` : 'no process';
+  return [
+    `kubelet on ${node}: ${activeState} (${subState}), result ${result}, started ${startedAt}; ${running}`,
+    `port 10248: ${healthz}; ${runtime.unit}: ${runtime.state}`,
+    `kubelet certificate accepted by the API server (checked from ${node}): ${api.accepted}`,
+    `${disk.path}: ${sizeOf(disk.freeBytes)} free${disk.writable ? '' : ', not writable'}`,
+  ];
+}

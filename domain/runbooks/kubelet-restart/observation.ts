@@ -1,0 +1,43 @@
+import type { ApiFaults, KubeletUnit } from '../../cluster/kubelet-evidence.ts';
+import type { Reading } from '../../cluster/reading.ts';
+
+/**
+ * A detailed observation of kubelets that may be stopped or hung, collected on the nodes. Covers the named node, or
+ * all masters plus the worker nodes that are not Ready.
+ */
+export interface KubeletsInspection {
+  nodes: InspectedNode[];
+  /** Worker nodes that are not Ready and were skipped because there are too many for one observation. */
+  notExamined: number;
+}
+
+export interface InspectedNode {
+  name: string;
+  isMaster: boolean;
+  /** `spec.unschedulable` */
+  cordoned: boolean;
+  ready: 'True' | 'False' | 'Unknown';
+  /** Unknown if the node has no address, SSH fails, or the host key is unknown. */
+  kubelet: Reading<InspectedKubelet>;
+}
+
+export interface InspectedKubelet {
+  /** By the node's clock, ISO 8601. */
+  nodeTime: string;
+  /** `loadState`: `masked`, `loaded`, `not-found`. */
+  unit: KubeletUnit & { loadState: string };
+  /** Port 10248, probed again after ten seconds without a response. `silent`: the same process failed both probes. */
+  healthz: 'answers' | 'refused' | 'silent';
+  /** The container runtime, probed the same way, and its unit name: `crio`, `containerd`. */
+  runtime: { unit: string; state: 'answers' | 'silent' | 'stopped' };
+  /** Absent if the kubelet is not running. `stuckIn`: where its threads in uninterruptible sleep (state D) wait. */
+  process?: { state: string; threads: number; stuckIn: string[] };
+  /** Whether the API server authenticates the kubelet's certificate as this node, checked from the node. */
+  api: { accepted: 'yes' | 'rejected' } | { accepted: 'unknown'; fault?: keyof ApiFaults; detail: string };
+  /** The fault in the client certificate file, if any. */
+  certificateFault?: string;
+  /** The fullest of the file systems that the kubelet writes to. */
+  disk: { path: string; freeBytes: number; writable: boolean };
+  /** Diagnostics collected before any restart: the journal's last lines and what the threads wait on. No secrets. */
+  traces: string[];
+}

@@ -1,0 +1,26 @@
+import type { Runbook } from '../../run/runbook.ts';
+import type { KubeletRestartPlan } from './context.ts';
+import { decideKubeletRestart } from './decide.ts';
+import { summaryOfRestart } from './plan.ts';
+import { kubeletRestartRefusals } from './refusals.ts';
+import { kubeletRestartSteps } from './steps/index.ts';
+
+/** Restarts a stopped or hung kubelet whose certificate is valid, or a hung container runtime, on any node. */
+export const kubeletRestart = {
+  name: 'KubeletRestart',
+  command: 'recover',
+  title: 'Restart a kubelet',
+  purpose: 'restarts the kubelet or container runtime on one node. Running containers are not affected',
+  refusals: kubeletRestartRefusals,
+  healthyRefusal: 'NodeHealthy',
+  detailActivity: 'examineKubelets',
+  decide: decideKubeletRestart,
+  steps: kubeletRestartSteps,
+  summary: summaryOfRestart,
+  achieved: ({ target }: KubeletRestartPlan) => ({
+    sentence: `The kubelet on ${target} is responding again, and its Node is Ready.`,
+  }),
+  includesWorkers: true,
+  // While etcd is out of space, no kubelet can post its status, so a restart would not help.
+  blockedBy: ['EtcdOutOfSpace'],
+} satisfies Runbook;

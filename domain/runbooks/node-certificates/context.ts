@@ -1,0 +1,40 @@
+import type { StepContext } from '../../run/context.ts';
+import type { Step } from '../../run/step.ts';
+import type { NodeCertificateActivities } from './activities.ts';
+import type { PendingCertificates } from './observation.ts';
+import type { NodeCertificateParameters, NodeCertificatePlan } from './parameters.ts';
+
+export type NodeCertificateStep = Step<NodeCertificatePlanInput, NodeCertificateContext>;
+
+export interface NodeCertificatePlanInput {
+  cluster: string;
+  /** The node that the user specified. */
+  node?: string;
+  pins: NodeCertificateParameters;
+}
+
+/** The operations available to NodeCertificates steps. */
+export interface NodeCertificateContext extends StepContext<
+  NodeCertificatePlan,
+  NodeCertificateActivities & ReadActivities
+> {
+  memory: NodeCertificateMemory;
+}
+
+interface ReadActivities {
+  readAwaitedCertificates(input: { cluster: string }): Promise<PendingCertificates>;
+}
+
+/** State that steps pass to later steps. */
+export interface NodeCertificateMemory {
+  /** Counts the `approveNodes` calls: each restarts a kubelet at most once. */
+  attempt: number;
+  /** Nodes that received their certificates. */
+  approved: Set<string>;
+  /** Nodes that need manual attention, with the reason. */
+  unrecovered: Map<string, string>;
+}
+
+export function newMemory(): NodeCertificateMemory {
+  return { attempt: 0, approved: new Set(), unrecovered: new Map() };
+}

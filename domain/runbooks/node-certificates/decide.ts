@@ -1,0 +1,162 @@
+import { classify } from '../../cluster/kubelet/classification/classify.ts';
+import { type Evidence, factOf, valueOf } from '../../cluster/reading.ts';
+import type { Plan } from '../../run/plan.ts';
+import { checkSigner } from '../../run/preflight/masters.ts';
+import { checkApiReachable, checkObservationAge } from '../../run/preflight/observation.ts';
+import { checkScriptHashes } from '../../run/preflight/scripts.ts';
+import { preflightFailure, type PreflightFailure } from '../../run/refusals.ts';
+import type { DecisionInput } from '../../run/runbook.ts';
+import { scriptsOf } from '../../run/step.ts';
+import { type Refuse, type Verdict, wait } from '../../run/verdict.ts';
+import { listOf } from '../../text.ts';
+import type { NodeCsrStatus, PendingCertificates } from './observation.ts';
+import { planCertificates } from './plan.ts';
+import { checkEtcdMajority } from './quorum.ts';
+import { type CertificateRefusal, refuse, refuseFor } from './refusals.ts';
+import { certificateSteps } from './steps/index.ts';
+
+export interface CertificateQuestion extends DecisionInput {
+  closer: PendingCertificates;
+}
+
+/**
+ * Decides whether the kubelets' pending CSRs can be approved. Checks, in order:
+ *
+ * 1. The observation is recent (`EvidenceIncomplete`), the API server responds (`ApiUnreachable`), and the waiting
+ *    nodes are known (`EvidenceIncomplete`).
+ * 2. The named node exists (`UnknownNode`) and is waiting, or none is named and any node is waiting (`NothingAwaited`).
+ *    CSRs that no kubelet in the cluster could have submitted are ignored.
+ * 3. The signer is running (`SignerDown`), and cpr has permission to approve CSRs (`PowersMissing`).
+ * 4. A majority of etcd members is known to be healthy (`OtherMasterUnhealthy`, `OtherMasterUnknown`).
+ * 5. The worker reports the hashes of its scripts (`EvidenceIncomplete`).
+ */
+export function decideNodeCertificates(
+  question: CertificateQuestion,
+  digestOf: (plan: Plan) => string,
+): Verdict {
+  const { observation, closer, request, runId, scripts, now } = question;
+  const early = checkObservationAge(observation, now) ?? checkApiReachable(observation);
+  if (early) return refuseFor(early);
+  if (!closer.nodes.known)
+    return refuse('EvidenceIncomplete', 'could not determine which nodes are waiting for certificates', [
+      factOf(closer.nodes, 'Nodes and CSRs', () => ''),
+    ]);
+  const all = closer.nodes.value;
+  const { cluster } = observation;
+  const nodes = request.node === undefined ? all : all.filter(({ name }) => name === request.node);
+  if (request.node !== undefined && nodes.length === 0)
+    return refuse('UnknownNode', `${cluster} has no Node ${request.node}`, []);
+  const evidence = evidenceOf(closer, nodes);
+  const late = notWaitingVerdict(question, nodes, evidence) ?? runPreflightChecks(question, all);
+  if (late) return late;
+  const scriptsFailure = checkScriptHashes(scriptsOf(certificateSteps), { scripts, runId });
+  if (scriptsFailure) return refuseFor(scriptsFailure);
+  const namesOf = (isMaster: boolean) =>
+    nodes.filter((node) => node.isMaster === isMaster).map(({ name }) => name);
+  const plan = planCertificates({
+    cluster,
+    ...(request.node === undefined ? {} : { node: request.node }),
+    pins: { runId, scripts, masters: namesOf(true), ...workerParameters(namesOf(false), closer) },
+  });
+  return { kind: 'proceed', plan, digest: digestOf(plan), because: plan.because, evidence };
+}
+
+function workerParameters(workers: string[], closer: PendingCertificates) {
+  const withoutHostKey = workers.filter((name) => closer.withoutHostKey?.includes(name));
+  return { workers, ...(withoutHostKey.length > 0 && { withoutHostKey }) };
+}
+
+function notWaitingVerdict(
+  question: CertificateQuestion,
+  nodes: NodeCsrStatus[],
+  evidence: Evidence[],
+): Verdict | undefined {
+  const { observation, request } = question;
+  if (nodes.some(isWaiting)) return undefined;
+  // A bootstrap CSR is trusted only once the kubelet stops posting status, and the Node lags by a minute or more.
+  const lagging = observation.masters
+    .filter(({ name, node }) => (request.node ?? name) === name && valueOf(node)?.ready !== 'Unknown')
+    .map((master) => classify(master, observation))
+    .filter((kubelet) => kubelet.standing === 'lost' && kubelet.class === 'C1')
+    .map(({ node }) => node);
+  // Without a controller manager the status never changes.
+  if (lagging.length > 0)
+    return (
+      runPreflightChecks(question, nodes) ??
+      wait(
+        'NodeStatusStale',
+        `the kubelet on ${listOf(lagging)} has no valid certificate, but its CSR is trusted only once the Node's status is Unknown, which takes about a minute`,
+        evidence,
+      )
+    );
+  const because = `no kubelet ${request.node === undefined ? `in ${observation.cluster}` : `on ${request.node}`} is waiting for a certificate`;
+  return refuse('NothingAwaited', because, evidence);
+}
+
+function isWaiting({ pending }: NodeCsrStatus): boolean {
+  return pending.client + pending.serving > 0;
+}
+
+function runPreflightChecks(
+  { observation, closer }: CertificateQuestion,
+  all: NodeCsrStatus[],
+): Refuse | undefined {
+  const masters = all.filter(({ isMaster }) => isMaster).map(({ name }) => name);
+  const failure =
+    checkSigner({ observation }) ??
+    checkPermissions(closer) ??
+    checkEtcdMajority(observation.masters, masters);
+  return failure && refuseFor(failure);
+}
+
+function checkPermissions({ powers }: PendingCertificates): PreflightFailure<CertificateRefusal> | undefined {
+  const value = valueOf(powers);
+  if (value?.approveClient && value.approveServing) return undefined;
+  const missing = [
+    ...(value?.approveClient ? [] : ['client']),
+    ...(value?.approveServing ? [] : ['serving']),
+  ];
+  const fact = factOf(powers, "cpr's permissions", () => `cannot approve ${listOf(missing)} CSRs`);
+  return value
+    ? preflightFailure('PowersMissing', 'the cpr account does not have permission to approve kubelet CSRs', [
+        fact,
+      ])
+    : preflightFailure('EvidenceIncomplete', 'could not determine which CSRs the cpr account may approve', [
+        fact,
+      ]);
+}
+
+const maxShown = 20;
+
+/** Counts and states vary between observations, so they are evidence and not part of the plan. */
+function evidenceOf(
+  { nodes: { source }, strangers }: PendingCertificates,
+  nodes: NodeCsrStatus[],
+): Evidence[] {
+  const waiting = nodes.filter(isWaiting);
+  const notReady = nodes.filter((node) => !isWaiting(node) && node.ready !== 'True');
+  const more = waiting.length - maxShown;
+  return [
+    ...waiting.slice(0, maxShown).map(waitingFact),
+    ...(more > 0 ? [`${more} more nodes are waiting`] : []),
+    ...(notReady.length > 0
+      ? [`not Ready, with no pending CSR: ${listOf(notReady.slice(0, maxShown).map(({ name }) => name))}`]
+      : []),
+    ...strangers.map(
+      ({ because, count, examples }) =>
+        `ignored: ${csrCount(count)} ${because} (${examples.join(', ')}${count > examples.length ? ', …' : ''})`,
+    ),
+  ].map((fact) => ({ fact, source }));
+}
+
+function waitingFact({ name, ready, pending: { client, serving } }: NodeCsrStatus): string {
+  const kinds = [
+    ...(client > 0 ? [`a client certificate (${csrCount(client)})`] : []),
+    ...(serving > 0 ? [`a serving certificate (${csrCount(serving)})`] : []),
+  ];
+  return `${name} is waiting for ${listOf(kinds)}; Ready: ${ready}`;
+}
+
+function csrCount(count: number): string {
+  return count === 1 ? '1 CSR' : `${count} CSRs`;
+}

@@ -1,0 +1,14 @@
+import type { Plan, RunParameters } from '../../run/plan.ts';
+
+export type NodeCertificatePlan = Plan<'NodeCertificates', NodeCertificateParameters>;
+
+/**
+ * The nodes whose kubelets may get certificates: all nodes, or the named one, rather than those waiting right now. A
+ * cluster that was powered off starts over many minutes, and each newly waiting node would invalidate the approvals.
+ */
+export interface NodeCertificateParameters extends RunParameters {
+  masters: string[];
+  workers: string[];
+  /** Worker nodes that cannot be recovered because their SSH host key is unknown, if any. */
+  withoutHostKey?: string[];
+}

@@ -1,0 +1,58 @@
+import type { PlanResult, Runbook } from '../../run/runbook.ts';
+import { newMemory } from './context.ts';
+import { decideNodeCertificates } from './decide.ts';
+import type { NodeCertificatePlan } from './parameters.ts';
+import { hostKeyWarning } from './plan.ts';
+import { certificateRefusals } from './refusals.ts';
+import { certificateSteps } from './steps/index.ts';
+
+/**
+ * Approves the pending kubelet CSRs of masters and worker nodes, after a cluster was powered off for weeks or lost its
+ * CSR approver. Only CSRs that a node's own kubelet would submit are approved.
+ */
+export const nodeCertificates = {
+  name: 'NodeCertificates',
+  command: 'recover',
+  title: 'Approve kubelet CSRs',
+  purpose: 'approves only the CSRs that kubelets are waiting for. Running containers are not affected',
+  refusals: certificateRefusals,
+  healthyRefusal: 'NothingAwaited',
+  detailActivity: 'readAwaitedCertificates',
+  decide: decideNodeCertificates,
+  steps: certificateSteps,
+  newMemory,
+  includesWorkers: true,
+  summary: ({ cluster, target, because, pins }: NodeCertificatePlan) => ({
+    title:
+      target === cluster
+        ? 'kubelets were waiting for certificates'
+        : `${target}'s kubelet was waiting for a certificate`,
+    problem: because,
+    plan:
+      target === cluster
+        ? 'For each node, approve the single CSR that its kubelet is waiting for: masters first, then worker nodes.'
+        : `Approve the single CSR that the kubelet on ${target} is waiting for.`,
+    done: 'Approved only the CSRs that kubelets were waiting for.',
+    impact: [
+      'A kubelet with several pending CSRs restarts once. Running containers are not affected.',
+      ...hostKeyWarning({ cluster, pins }),
+    ].join(' '),
+    success: `Recovered when ${target === cluster ? 'the nodes are' : `${target} is`} Ready, and \`oc logs\` and \`oc exec\` work there.`,
+    afterwards: 'If the cluster was not powered off, find out why the CSRs were not approved.',
+  }),
+  achieved,
+  // A full etcd rejects approvals, which is why the CSRs pile up.
+  blockedBy: ['EtcdOutOfSpace'],
+} satisfies Runbook;
+
+function achieved({ cluster, target }: NodeCertificatePlan, kept: readonly string[]): PlanResult {
+  const [left] = kept;
+  if (left === undefined)
+    return {
+      sentence: `No kubelet on ${target} is still waiting for a certificate, and the nodes are serving.`,
+    };
+  return {
+    sentence: `The recoverable kubelets on ${target} have their certificates, and their nodes are serving. The others need manual attention.`,
+    owed: { what: left.replace(/\.$/, ''), keptBy: `you, with "cpr recover ${cluster}"` },
+  };
+}

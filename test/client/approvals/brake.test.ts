@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { failure } from '../../../client/failure.ts';
+import type { Gateway, PauseGateway } from '../../../client/gateway.ts';
+import type {
+  PauseReading,
+  PauseRequest,
+  PauseState,
+  ResumeRequest,
+} from '../../../domain/approvals/pause.ts';
+import { cpr } from '../support/console.ts';
+import { runThrough } from '../support/runs.ts';
+import { acting, brake, waiting } from '../support/states.ts';
+
+const on: PauseReading = { state: 'on', brake };
+const off: PauseReading = { state: 'off' };
+
+describe('cpr pause', () => {
+  it('puts the brake on without asking anything, in the name of whoever types it', async () => {
+    const { gateway, requests } = braked({ pause: async () => 'on' });
+    const { code, out } = await cpr("pause lab --reason 'switch is being replaced'", gateway);
+    assert.equal(code, 0);
+    assert.match(out, /^lab: on; .*cpr resume lab/);
+    assert.deepEqual(requests, [{ cluster: 'lab', by: 'anna@bastion', reason: 'switch is being replaced' }]);
+  });
+
+  it('without a cluster does nothing: all of them takes --all', async () => {
+    const { gateway, requests } = braked({ pause: async () => 'on' });
+    const { code, err } = await cpr("pause --reason 'x'", gateway);
+    assert.equal(code, 2);
+    assert.match(err, /--all/);
+    assert.equal((await cpr("pause lab --all --reason 'x'", gateway)).code, 2);
+    assert.deepEqual(requests, []);
+  });
+
+  it('with --all stops every cluster of the inventory, and shows the result of each', async () => {
+    const { gateway, requests } = braked({
+      pause: async ({ cluster }) => {
+        if (cluster === 'lab') throw failure('RefusedByRun', { what: 'It is not signed.' });
+        return 'on';
+      },
+    });
+    const { code, out } = await cpr("pause --all --reason 'stop'", gateway);
+    assert.equal(code, 5, 'one failed');
+    assert.match(out, /lab: failed; It is not signed/);
+    assert.match(out, /prod-eu-1: on;/);
+    assert.deepEqual(
+      requests.map(({ cluster }) => cluster),
+      ['lab', 'prod-eu-1'],
+    );
+  });
+
+  it('says who had already put it on', async () => {
+    const { gateway } = braked({ pause: async () => 'on already', read: async () => on });
+    const { code, out } = await cpr("pause lab --reason 'x'", gateway);
+    assert.equal(code, 0);
+    assert.match(out, /on already; .*by olga: the switch/);
+  });
+
+  it('does not report a brake as on that was released in the same moment', async () => {
+    const { gateway } = braked({ pause: async () => 'on already', read: async () => off });
+    const { code, out } = await cpr("pause lab --reason 'x'", gateway);
+    assert.equal(code, 1);
+    assert.match(out, /released it since; pause\s+again/);
+  });
+
+  it('does not report a brake as on that no worker has confirmed', async () => {
+    const { gateway } = braked({ pause: async () => 'unconfirmed' });
+    const { code, out } = await cpr("pause lab --reason 'x'", gateway);
+    assert.equal(code, 1);
+    assert.match(out, /no worker has confirmed it yet/);
+  });
+});
+
+describe('cpr resume', () => {
+  it('releases the brake, and says which run continues with which step', async () => {
+    const { gateway, releases } = braked({ read: async () => on });
+    const held = { ...acting(), paused: brake };
+    const { code, out } = await cpr("resume lab --reason 'it is there'", { ...gateway, ...runThrough(held) });
+    assert.equal(code, 0);
+    assert.match(out, /lab: released; KubeletAuthRecovery of master-1 continues with step approve-csr/);
+    assert.deepEqual(releases, [{ by: 'anna@bastion', reason: 'it is there' }]);
+  });
+
+  it('has nothing to do if the brake is off', async () => {
+    const { gateway, releases } = braked({ read: async () => off });
+    const { code, out } = await cpr("resume lab --reason 'x'", gateway);
+    assert.equal(code, 0);
+    assert.match(out, /was not on/);
+    assert.deepEqual(releases, []);
+  });
+
+  it('says of a terminated brake why it is still on, and what to do', async () => {
+    const { gateway } = braked({ read: async () => ({ ...on, ended: 'terminated' }) });
+    const { code, err } = await cpr("resume lab --reason 'x'", gateway);
+    assert.equal(code, 5);
+    assert.match(err, /terminated and not released/);
+    assert.match(err, /cpr pause lab/);
+  });
+});
+
+describe('cpr status', () => {
+  it('shows a brake that is on, with and without a run', async () => {
+    const { gateway } = braked({ read: async () => on });
+    const { out } = await cpr('status lab', { ...gateway, ...runThrough(waiting()) });
+    assert.match(out, /Paused by olga since 04:01 CET: the switch is being replaced/);
+    const alone = await cpr('status lab', { ...gateway, newestRun: async () => undefined });
+    assert.match(alone.out, /Paused by olga/);
+    const unanswered = await cpr('status lab', {
+      ...gateway,
+      ...runThrough(waiting()),
+      state: () => Promise.reject(failure('NoWorker', { what: 'No worker answers.' })),
+    });
+    assert.equal(unanswered.code, 1);
+    assert.match(unanswered.out, /Paused by olga/);
+    const all = await cpr('status', { ...gateway, ...runThrough(waiting()), openRuns: async () => [] });
+    assert.match(all.out, /Paused by olga: the switch/);
+  });
+});
+
+function braked(given: Partial<PauseGateway>) {
+  const requests: PauseRequest[] = [];
+  const releases: ResumeRequest[] = [];
+  const { pause } = given;
+  const gateway: Partial<Gateway> = {
+    newestRun: async () => undefined,
+    brake: {
+      read: async () => off,
+      state: async () => state,
+      resume: async (_cluster, release) => {
+        releases.push(release);
+        return 'Released.';
+      },
+      ...given,
+      pause: async (request) => {
+        requests.push(request);
+        return pause ? await pause(request) : 'on';
+      },
+    },
+  };
+  return { gateway, requests, releases };
+}
+
+const state: PauseState = {
+  cluster: 'lab',
+  workflow: 'brake/lab',
+  firstRun: 'f-1',
+  nonce: 'n-1',
+  mode: 'open',
+  phase: 'on',
+  brake,
+  refused: [],
+  refusedCount: 0,
+};

@@ -1,0 +1,253 @@
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import { verifySignature } from '../../../activities/approve/verify.ts';
+import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
+import { pasteable } from '../../../domain/approvals/input.ts';
+import type { Statement } from '../../../domain/approvals/signed-fields.ts';
+import { statementOf } from '../../../domain/approvals/statement.ts';
+import type { ResolveStep, RunState } from '../../../domain/run/run.ts';
+import { keyRing, startAgent } from '../../support/signing-keys.ts';
+import { type ConsoleOptions, cpr, type Ran } from '../support/console.ts';
+import { acceptingRun, runThrough } from '../support/runs.ts';
+import { blocked, gate, waiting } from '../support/states.ts';
+
+const keys = keyRing();
+const anna = 'anna@example.com';
+const digest12 = '3f9a0b12c4d5';
+
+before(() => {
+  keys.make('anna');
+  keys.make('bob');
+  keys.write('allowed', `${anna} ${keys.publicKey('anna')}\nb1,b2 ${keys.publicKey('bob')}\n`);
+});
+
+after(() => keys.remove());
+
+const allowedSigners = new Map([['lab', keys.path('allowed')]]);
+
+function signed(state: RunState): RunState {
+  const open: RunState = { ...state, approvals: 'signed' };
+  return state.gate ? { ...open, gate: { ...state.gate, mode: 'signed' } } : open;
+}
+
+function type(line: string, state: RunState, options: ConsoleOptions = {}) {
+  const { gateway, sent } = acceptingRun(signed(state));
+  const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('anna'), SSH_AUTH_SOCK: '', ...options.env };
+  return cpr(line, gateway, { allowedSigners, ...options, env }).then((ran) => ({ ...ran, sent }));
+}
+
+/** How the worker judges what the command line has sent or printed. */
+function verdictOn(said: object) {
+  const { signature = '', ...statement } = { ...said } as Record<string, string>;
+  const approvers = { allowedSigners: keys.path('allowed') };
+  return verifySignature(approvers, { cluster: 'lab', statement, signature }, new AbortController().signal);
+}
+
+async function assertProves(said: object | undefined, name = anna): Promise<void> {
+  assert.ok(said, 'something was sent');
+  const verdict = await verdictOn(said);
+  assert.ok(verdict.valid, JSON.stringify(verdict));
+  assert.equal(verdict.proof.principal, name);
+}
+
+describe('where approvals are signed', () => {
+  it('cpr approve shows every field, signs after the name was typed, and sends what the worker accepts', async () => {
+    const { code, err, sent } = await type("approve lab --reason 'read it'", waiting(), { answers: ['lab'] });
+    assert.equal(code, 0, err);
+    const [vote] = sent;
+    await assertProves(vote);
+    for (const value of Object.values({ ...vote, signature: anna })) assert.ok(err.includes(value), value);
+  });
+
+  it('signs nothing before the plan was confirmed', async () => {
+    const { code, err, sent } = await type('approve lab', waiting(), { answers: ['prod-eu-1'] });
+    assert.equal(code, 2);
+    assert.doesNotMatch(err, /You sign/);
+    assert.deepEqual(sent, []);
+  });
+
+  it('a script approves the plan whose digest it names', async () => {
+    const { sent } = await type(`approve lab --digest ${digest12}`, waiting());
+    await assertProves(sent[0]);
+  });
+
+  it('signs with a key that only ssh-agent holds', async () => {
+    const agent = startAgent(keys.path('agent'));
+    try {
+      keys.addTo(agent.env, 'anna');
+      const env = { ...agent.env, CPR_USER: '', CPR_SIGNING_KEY: '' };
+      const { sent, err } = await type(`approve lab --digest ${digest12}`, waiting(), { env });
+      assert.equal(sent.length, 1, err);
+      await assertProves(sent[0]);
+      keys.addTo(agent.env, 'bob');
+      const two = await type(`approve lab --by ${anna} --digest ${digest12}`, waiting(), { env });
+      assert.equal(two.code, 2);
+      assert.match(two.err, /ssh-agent has 2 keys: anna, bob/);
+    } finally {
+      agent.stop();
+    }
+  });
+
+  for (const [line, state, decided] of [
+    ["reject lab --reason 'not now'", waiting, { decision: 'reject' }],
+    ["withdraw lab --reason 'it is back'", waiting, { decision: 'withdraw' }],
+    ["abort lab --reason 'wrong cluster'", waiting, { kind: 'abort' }],
+    ["resolve lab skip --reason 'did it by hand'", blocked, { action: 'skip', stepId: 'restart' }],
+    ["resolve lab abort --reason 'is being replaced'", blocked, { action: 'abort', stepId: 'restart' }],
+  ] as const) {
+    it(`\`cpr ${line}\` is signed`, async () => {
+      const { sent, code, err } = await type(line, state());
+      assert.equal(code, 0, err);
+      await assertProves(sent[0]);
+      assert.partialDeepStrictEqual(sent[0], decided);
+    });
+  }
+
+  it('retrying a step needs no signature', async () => {
+    const { sent, code } = await type("resolve lab retry --reason 'disk is free'", blocked());
+    assert.equal(code, 0);
+    assert.deepEqual((sent[0] as ResolveStep).signature, undefined);
+  });
+
+  it('the name comes from the allowed-signers file, unless that lists two for the key', async () => {
+    const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('bob') };
+    const { code, err } = await type(`approve lab --digest ${digest12}`, waiting(), { env });
+    assert.equal(code, 2);
+    assert.match(err, /lists this key for b1 and b2/);
+    const named = await type(`approve lab --by b2 --digest ${digest12}`, waiting(), { env });
+    await assertProves(named.sent[0], 'b2');
+  });
+
+  it('a signature expires after the time set with --expires', async () => {
+    const { sent } = await type(`approve lab --digest ${digest12} --expires 2h`, waiting());
+    assert.equal(sent[0]?.expires, '2026-11-22T05:05:00.000Z');
+  });
+});
+
+describe('before anything is signed, an error says what to do about', () => {
+  it('no key', async () => {
+    const { code, err } = await type(`approve lab --by x --digest ${digest12}`, waiting(), {
+      env: { CPR_SIGNING_KEY: '' },
+    });
+    assert.equal(code, 2);
+    assert.match(err, /ssh-agent has none[^]*--key/);
+  });
+
+  it('a missing key', async () => {
+    const { code, err } = await type(`approve lab --by x --key /nowhere/key --digest ${digest12}`, waiting());
+    assert.equal(code, 2);
+    assert.match(err, /\/nowhere\/key does not exist/);
+  });
+
+  it('a key whose passphrase nobody can type', async () => {
+    keys.keygen('-q', '-t', 'ed25519', '-N', 'secret words', '-f', keys.path('locked'));
+    const line = `approve lab --by x --key ${keys.path('locked')} --digest ${digest12}`;
+    const { code, err, sent } = await type(line, waiting());
+    assert.equal(code, 1);
+    assert.match(err, /no signature[^]*ssh-add/);
+    assert.deepEqual(sent, []);
+  });
+
+  it('--key although nothing is signed', async () => {
+    const { code, err } = await cpr(`approve lab --key k --digest ${digest12}`, runThrough(waiting()));
+    assert.equal(code, 2);
+    assert.match(err, /Approvals of lab are not signed/);
+  });
+});
+
+const blanks = { by: '<your name>', reason: '<why>', issued: '<now>', expires: '<until>' };
+/** The JSON on the run's page, with blanks for what only the person knows. */
+function copied(more: Statement = {}): Statement {
+  const statement = statementOf(gate().subject, { gate: 'plan-1', decision: 'approve' }, blanks);
+  return { ...statement, signature: '<…>', ...more };
+}
+
+function fromPage(
+  statement: object,
+  options: ConsoleOptions = {},
+  line = 'approve lab --reason ok --print',
+): Promise<Ran> {
+  const file = keys.write('copied.json', pasteable({ ...statement }));
+  const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('anna'), SSH_AUTH_SOCK: '' };
+  return cpr(`${line} --from ${file}`, {}, { allowedSigners, env, ...options });
+}
+
+describe('cpr approve --print', () => {
+  it('sends nothing and prints exactly the JSON to paste', async () => {
+    const { code, out, sent } = await type(`approve lab --digest ${digest12} --print`, waiting());
+    assert.equal(code, 0);
+    assert.deepEqual(sent, []);
+    await assertProves(JSON.parse(out) as object);
+  });
+
+  it('--from signs what was copied from the Web UI, without Temporal', async () => {
+    const { code, out, err } = await fromPage(copied(), { answers: ['lab'] });
+    assert.equal(code, 0, err);
+    await assertProves(JSON.parse(out) as object);
+    assert.match(err, /plan +3f9a0b12c4d5/);
+  });
+
+  it('--from signs what went through other programs on its way, and names curly quotes', async () => {
+    const spaced = JSON.stringify(copied(), undefined, 1).replaceAll('\n ', '\n\u00A0');
+    const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('anna'), SSH_AUTH_SOCK: '' };
+    const sign = (content: string | Buffer) =>
+      cpr(
+        `approve lab --reason ok --print --from ${keys.write('copied.json', content)}`,
+        {},
+        { allowedSigners, env, answers: ['lab'] },
+      );
+    for (const content of [spaced, Buffer.from(`\uFEFF${spaced}`, 'utf16le')]) {
+      const { out, err } = await sign(content);
+      assert.notEqual(out, '', err);
+      await assertProves(JSON.parse(out) as object);
+    }
+    assert.match((await sign(spaced.replaceAll('"', '”'))).err, /has curly quotes/);
+  });
+
+  it('--from signs a rejection too', async () => {
+    const { out } = await fromPage(copied(), {}, 'reject lab --reason no --print');
+    const vote = JSON.parse(out) as ApprovalResponse;
+    assert.equal(vote.decision, 'reject');
+    await assertProves(vote);
+  });
+
+  it('--from signs nothing when the name of another cluster was typed', async () => {
+    const { code, out } = await fromPage(copied(), { answers: ['prod-eu-1'] });
+    assert.equal(code, 2);
+    assert.equal(out, '');
+  });
+
+  const { plan: _, ...planless } = copied();
+  for (const [what, statement, says] of [
+    [
+      'is for another cluster',
+      copied({ cluster: 'prod-eu-1' }),
+      /is for the cluster "prod-eu-1", not for lab/,
+    ],
+    ['is for another workflow', copied({ workflow: 'recovery/prod-eu-1' }), /no recovery of lab/],
+    ['is of another kind', copied({ kind: 'abort' }), /is of kind "abort", not "vote"/],
+    ['has a field that is not known', copied({ alsoDo: 'wipe' }), /has a field "alsoDo"/],
+    ['has no plan', planless, /has no plan/],
+    ['names no digest', copied({ plan: 'the good one' }), /does not have the plan's digest/],
+    ['hides characters', copied({ gate: 'plan-\u202e1' }), /invisible characters in gate/],
+    ['needs no signature', { gate: 'plan-1', nonce: 'n', decision: 'approve' }, /"kind" is missing/],
+  ] as const) {
+    it(`--from refuses what ${what}`, async () => {
+      const { code, out, err } = await fromPage(statement, { answers: ['lab'] });
+      assert.equal(code, 2);
+      assert.equal(out, '');
+      assert.match(err, says);
+      assert.match(err, /Nothing was signed/);
+    });
+  }
+
+  it('--from without a terminal needs the digest of the plan', async () => {
+    const without = await fromPage(copied());
+    assert.equal(without.code, 2);
+    assert.match(without.err, /--digest 3f9a0b12c4d5/);
+    const other = await fromPage(copied(), {}, `approve lab --reason ok --print --digest ${'a'.repeat(12)}`);
+    assert.equal(other.code, 5);
+    const { out } = await fromPage(copied(), {}, `approve lab --reason ok --print --digest ${digest12}`);
+    await assertProves(JSON.parse(out) as object);
+  });
+});

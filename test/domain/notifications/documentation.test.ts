@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { it } from 'node:test';
+import { renderNotifiers } from '../../../client/commands/notify/render.ts';
+import {
+  type Message,
+  type NotificationEvent,
+  notifierKinds,
+} from '../../../domain/notifications/notification.ts';
+import { payloadBuilders } from '../../../domain/notifications/payloads/payloads.ts';
+import { formatUtc, notificationFor } from '../../../domain/notifications/text.ts';
+import { runLink } from '../../../domain/pages/run-link.ts';
+import type { RunState } from '../../../domain/run/run.ts';
+import { observedAt, secondsAfter } from '../../support/observations.ts';
+import { blockedRun, healedRun, waitingRun } from '../../support/run-state.ts';
+
+const page = readFileSync(new URL('../../../docs/notifications.md', import.meta.url), 'utf8');
+const cluster = 'prod-eu-1';
+const workflow = `recovery/${cluster}`;
+const at = secondsAfter(observedAt, 2);
+
+function told(run: RunState, event: NotificationEvent): Message {
+  const state = { ...run, cluster, workflow };
+  const notice = notificationFor(state, { event, reminder: false, at, runId: state.firstRun });
+  const place = { webUi: 'https://temporal.example.net', namespace: 'default' };
+  return { ...notice, page: runLink(place, { workflowId: workflow, runId: state.firstRun }) };
+}
+
+it('docs/notifications.md shows the JSON as it is sent', () => {
+  const [, shown = ''] = /```json\n([^`]*)```/.exec(page) ?? [];
+  assert.deepEqual(
+    JSON.parse(shown),
+    JSON.parse(JSON.stringify(payloadBuilders.json(told(waitingRun(), 'approval-needed'), ''))),
+  );
+});
+
+it('it explains every field of the JSON, and no other', () => {
+  const [, table = ''] = /\| field \| meaning \|\n([^]*?)\n\n/.exec(page) ?? [];
+  const explained = [...table.matchAll(/^\| (.*?) \|/gm)].flatMap(([, names = '']) =>
+    [...names.matchAll(/`(\w+)`/g)].map(([, name]) => name),
+  );
+  const sent = [told(waitingRun(), 'approval-needed'), told(healedRun(), 'ended')].flatMap((message) =>
+    Object.keys(
+      JSON.parse(JSON.stringify(payloadBuilders.json({ ...message, reminder: true }, ''))) as object,
+    ),
+  );
+  assert.deepEqual(new Set(explained), new Set(sent));
+});
+
+it('it shows the messages word for word, and has a row for each kind and event', () => {
+  const words = page.replaceAll(/\s+/g, ' ');
+  for (const { sentence, details, command = '', until } of [
+    told(waitingRun(), 'approval-needed'),
+    told(blockedRun(), 'decision-needed'),
+  ]) {
+    const lines = [sentence, ...details, command, ...(until === undefined ? [] : [formatUtc(until)])];
+    for (const line of lines) assert.ok(words.includes(line), line);
+  }
+  const rows = [...page.matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name);
+  for (const name of [...notifierKinds, 'approval-needed', 'decision-needed', 'paused', 'ended'])
+    assert.ok(rows.includes(name), name);
+});
+
+it('it shows the screen of cpr notify', () => {
+  process.env['TZ'] = 'Europe/Berlin';
+  const notifiers = [
+    { name: 'oncall', kind: 'pagerduty' as const },
+    { name: 'ops', kind: 'slack' as const },
+  ];
+  const sentence =
+    'ops was not told: it answers 404: no_service; check what /etc/cpr/notify/ops holds, or make a new webhook or key and put it there';
+  const failed = [{ at: '2026-11-22T11:50:00Z', sentence }];
+  const screen = renderNotifiers(cluster, notifiers, failed, Date.parse(observedAt));
+  assert.ok(page.includes(`\n${screen}\n`), `docs/notifications.md does not show:\n${screen}`);
+});

@@ -1,0 +1,199 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import {
+  type Message,
+  type NotificationEvent,
+  type NotifierKind,
+  notifierKinds,
+} from '../../../domain/notifications/notification.ts';
+import { payloadBuilders } from '../../../domain/notifications/payloads/payloads.ts';
+import { notificationFor, testNotification } from '../../../domain/notifications/text.ts';
+import type { Plan } from '../../../domain/run/plan.ts';
+import type { Outcome, OutcomeStatus, RunState } from '../../../domain/run/run.ts';
+import { observedAt, secondsAfter } from '../../support/observations.ts';
+import { blockedRun, healedRun, runState, waitingRun } from '../../support/run-state.ts';
+
+const at = secondsAfter(observedAt, 3);
+const told = (state: RunState, event: NotificationEvent, reminder = false) =>
+  notificationFor(state, { event, reminder, at, runId: 'run-2' });
+const ended = (status: OutcomeStatus, more: Partial<Outcome> = {}) =>
+  told(
+    waitingRun({
+      outcome: { status, sentence: 'It ended so.', evidence: [], votes: [], endedAt: at, ...more },
+    }),
+    'ended',
+  );
+
+describe('what a run tells others', () => {
+  it('names the cluster, the fault, what it waits for, until when, and the command', () => {
+    const { sentence, until, command, details, needsSomebody } = told(waitingRun(), 'approval-needed');
+    assert.equal(
+      sentence,
+      'lab waits for an approval: the client certificate of the kubelet on master-1 is missing, and its bootstrap credential is rejected.',
+    );
+    assert.equal(until, secondsAfter(observedAt, 4 * 3_600));
+    assert.equal(command, 'cpr approve lab');
+    assert.match(
+      details.join('\n'),
+      /^Plan: Give it a new bootstrap credential.*\nThe kubelet restarts once/,
+    );
+    assert.ok(needsSomebody);
+  });
+
+  it('says of a reminder that it still waits, and for how many', () => {
+    const state = waitingRun();
+    assert.ok(state.gate);
+    state.gate.votesNeeded = 2;
+    assert.match(told(state, 'approval-needed', true).sentence, /^lab still waits for 2 approvals: /);
+  });
+
+  it('names the step that failed, and why', () => {
+    const { sentence, details, command } = told(blockedRun(), 'decision-needed');
+    assert.match(sentence, /^lab waits for a decision: .* “Install a bootstrap credential .*”\.$/);
+    assert.equal(details[0], 'master-1: no space left on device (NodeScriptFailed)');
+    assert.equal(command, 'cpr status lab');
+  });
+
+  it('says who holds the brake; one that is only assumed cannot be released', () => {
+    const paused = { by: 'anna', reason: 'switch is being replaced', since: at };
+    const held = told(waitingRun({ paused }), 'paused', true);
+    assert.match(held.sentence, /held by the brake: switch is being replaced \(anna\)/);
+    assert.equal(held.command, "cpr resume lab --reason '…'");
+    const unknown = told(waitingRun({ paused: { ...paused, assumed: true } }), 'paused', true);
+    assert.equal(unknown.command, 'cpr status lab');
+  });
+
+  it('says what was done when it has healed', () => {
+    const { sentence, details, needsSomebody, run } = told(healedRun(), 'ended');
+    assert.match(sentence, /^lab is healed: the kubelet on master-1 speaks for its node again/);
+    assert.match(details[0] ?? '', /^Done: New bootstrap credential/);
+    assert.equal(needsSomebody, false);
+    assert.equal(run?.status, 'healed');
+  });
+
+  it('says what is still wrong if nobody approved in time, and who ended it if somebody did', () => {
+    assert.match(
+      ended('expired').sentence,
+      /^Nobody approved the plan for lab in time: the client certificate /,
+    );
+    assert.equal(ended('expired').command, 'cpr recover lab');
+    const sentence = 'anna aborted the run: wrong night. Nothing was done.';
+    assert.equal(ended('aborted', { sentence }).sentence, 'lab: anna aborted the run: wrong night.');
+  });
+
+  const endings: [OutcomeStatus, string, boolean][] = [
+    ['expired', 'GateExpired', true],
+    ['refused', 'EvidenceIncomplete', true],
+    ['refused', 'NodeHealthy', false],
+    ['rejected', 'RejectedByHuman', false],
+    ['aborted', 'AbortedByHuman', false],
+    ['resolved', 'FaultGone', false],
+  ];
+  for (const [status, reason, isLeft] of endings) {
+    it(`after ${status} (${reason}) ${isLeft ? 'somebody' : 'nobody'} is needed`, () => {
+      assert.equal(ended(status, { reason }).needsSomebody, isLeft);
+    });
+  }
+
+  it('has another id for each event, and the same one for the same event', () => {
+    const occasion = { event: 'approval-needed', reminder: false, at, runId: 'x' } as const;
+    const { id } = notificationFor(waitingRun(), occasion);
+    assert.equal(notificationFor(waitingRun(), occasion).id, id);
+    assert.notEqual(notificationFor(waitingRun(), { ...occasion, event: 'ended' }).id, id);
+    assert.notEqual(notificationFor(waitingRun(), { ...occasion, at: secondsAfter(at, 1) }).id, id);
+  });
+
+  it('is short, and one line each, whatever the cluster says', () => {
+    const error = `\u001b[2Jbad\n<!channel> ${'x'.repeat(9_000)}`;
+    const { details } = told(blockedRun({ error }), 'decision-needed');
+    assert.ok(details.every((detail) => detail.length <= 600 && !/\p{Cc}/u.test(detail)));
+  });
+
+  it('is told, with less words, even if the state is not what it should be', () => {
+    const { sentence, needsSomebody } = told({ ...runState(), plan: {} as Plan }, 'approval-needed');
+    assert.match(sentence, /lab/);
+    assert.ok(needsSomebody);
+  });
+});
+
+/** What the tests read of the services' forms. */
+interface Sent {
+  [field: string]: unknown;
+  text: string;
+  blocks: { text: { type: string; text: string } }[];
+  attachments: { contentType: string; content: { body: { type: string }[]; actions: object[] } }[];
+  payload: { severity: string; summary: string };
+}
+
+function sentTo(kind: NotifierKind, message: Message): Sent {
+  return payloadBuilders[kind](message, 'R0UTINGKEY') as Sent;
+}
+
+describe('its forms', () => {
+  const page = 'https://temporal.example.net/namespaces/default/workflows/recovery%2Flab/run-2/user-metadata';
+  const waiting: Message = { ...told(waitingRun(), 'approval-needed'), page };
+  const nasty = { ...waiting, sentence: '<!channel> *lab* [x](http://evil) & `y`', details: ['<@U1> _z_'] };
+
+  it('Slack gets blocks and a plain text, in which nothing is formatted or mentioned but what is ours', () => {
+    const { text, blocks } = sentTo('slack', nasty);
+    assert.match(text, /^&lt;!channel&gt; /);
+    assert.deepEqual(
+      blocks.map((block) => block.text.type),
+      ['plain_text', 'plain_text', 'mrkdwn'],
+    );
+    assert.equal(
+      blocks[2]?.text.text,
+      `Until <!date^1795363200^{time}, {date_long}|16:00 UTC on 2026-11-22>\n\`\`\`cpr approve lab\`\`\`\n<${page}|Open the run>`,
+    );
+  });
+
+  it('Teams gets an Adaptive Card whose texts are never read as Markdown, and whose only button opens the run', () => {
+    const { type, attachments } = sentTo('teams', nasty);
+    const [card] = attachments;
+    assert.equal(type, 'message');
+    assert.equal(card?.contentType, 'application/vnd.microsoft.card.adaptive');
+    assert.ok(card.content.body.every((block) => block.type === 'RichTextBlock'));
+    assert.deepEqual(card.content.actions, [{ type: 'Action.OpenUrl', title: 'Open the run', url: page }]);
+  });
+
+  it('PagerDuty gets one alert for a run: opened when somebody is needed, resolved when nobody is', () => {
+    const opened = sentTo('pagerduty', waiting);
+    const reminded = sentTo('pagerduty', told(blockedRun(), 'decision-needed', true));
+    const closed = sentTo('pagerduty', told(healedRun(), 'ended'));
+    const all = [opened, reminded, closed];
+    assert.deepEqual(
+      all.map((event) => event['event_action']),
+      ['trigger', 'trigger', 'resolve'],
+    );
+    assert.equal(new Set(all.map((event) => event['dedup_key'])).size, 1);
+    assert.deepEqual([opened['routing_key'], opened.payload.severity], ['R0UTINGKEY', 'critical']);
+    const long = sentTo('pagerduty', { ...waiting, sentence: 'x'.repeat(5_000) });
+    assert.equal(long.payload.summary.length, 1_024);
+  });
+
+  it('PagerDuty keeps the alert open if nobody approved in time', () => {
+    assert.equal(payloadBuilders.pagerduty(ended('expired'), 'R0UTINGKEY'), undefined);
+  });
+
+  it('any other webhook gets flat fields, with an id by which it knows a repeated message', () => {
+    const { id, event, cluster, runbook, workflow, run, page: link } = sentTo('json', waiting);
+    assert.deepEqual(
+      [id, event, cluster, runbook, workflow, run, link],
+      [waiting.id, 'approval-needed', 'lab', 'KubeletAuthRecovery', 'recovery/lab', 'run-2', page],
+    );
+  });
+
+  it('none holds what a vote needs', () => {
+    const { gate, nonce, digest } = waitingRun();
+    for (const kind of notifierKinds) {
+      const sent = JSON.stringify(sentTo(kind, waiting));
+      for (const secret of [gate?.nonce, nonce, digest]) assert.ok(secret && !sent.includes(secret));
+    }
+  });
+
+  it('a test says that it is one', () => {
+    const notice = testNotification('lab', 'anna', at, 'x');
+    assert.match(sentTo('slack', notice).text, /^This is a test: /);
+    assert.equal(sentTo('pagerduty', notice).payload.severity, 'info');
+  });
+});

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { known, unknown } from '../../../../domain/cluster/reading.ts';
+import { verifyServingState } from '../../../../domain/runbooks/etcd-quorum-restore/postconditions.ts';
+
+const nodes = ['master-0', 'master-1'] as const;
+const listed = { compared: 344, differing: 0, examples: [], listedAt: 1500, revision: 1519, lease: 1510 };
+
+function serving(last = {}, member = {}) {
+  const hash = { clusterId: 'c1', memberId: 'a', revision: 1519, hash: '7', compactRevision: 1000 };
+  return {
+    apiServers: nodes.map((node, at) => ({
+      node,
+      comparison: known({ ...listed, ...(at > 0 && last) }, ''),
+      leaseBefore: 1400,
+    })),
+    collected: known(true, ''),
+    members: known(
+      [
+        { node: nodes[0], ...hash },
+        { node: nodes[1], ...hash, ...member },
+      ],
+      '',
+    ),
+  };
+}
+
+test('a cluster that serves is proved', () =>
+  assert.deepEqual(verifyServingState(serving(), 1000).missing, []));
+
+const unproved = [
+  ['an API server is ahead of etcd', serving({ listedAt: 5918 }), /master-1 .* not raised/],
+  ['etcd is below the promised revision', serving({ listedAt: 900, revision: 900 }), /not raised/],
+  [
+    'only an API server lists an object',
+    serving({ differing: 1, examples: ['phantom pods/a/b'] }),
+    /phantom pods/,
+  ],
+  ['nothing was compared', serving({ compared: 0 }), /no objects/],
+  ['a lease stands still', serving({ lease: 1400 }), /leases: not yet that of master-1/],
+  ['no controller acts', { ...serving(), collected: known(false, '') }, /garbage collector/],
+  ['a member is of another cluster', serving({}, { clusterId: 'c2' }), /master-1 is of c2/],
+  ['a member has other data', serving({}, { hash: '8' }), /with 8/],
+  ['a member does not answer', { ...serving(), members: unknown('timed out', '') }, /timed out/],
+] as const;
+for (const [what, seen, why] of unproved)
+  test(`it is not if ${what}`, () => assert.match(verifyServingState(seen, 1000).missing.join(), why));

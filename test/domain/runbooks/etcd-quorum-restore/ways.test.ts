@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { requiredApprovals } from '../../../../domain/approvals/approval.ts';
+import { summaryOf } from '../../../../domain/pages/summaries.ts';
+import { defaultPolicy } from '../../../../domain/run/policy.ts';
+import type { EtcdNodeState } from '../../../../domain/runbooks/etcd-quorum-restore/inspection.ts';
+import {
+  decideQuorum,
+  type Fate,
+  fates,
+  on,
+  quorumPlan,
+  snapshotFile,
+  surveyed,
+} from '../../../support/etcd/quorum.ts';
+
+function wayOf(...args: Parameters<typeof quorumPlan>): string {
+  const { restore, asTheyAre } = quorumPlan(...args).pins;
+  return restore
+    ? `${restore.source.way} ${restore.source.node}`
+    : asTheyAre.map(({ node }) => node).join(' ');
+}
+
+test('the survivor gives its snapshot before anything is stopped, and is the last to be stopped', () => {
+  const { steps, pins } = quorumPlan(surveyed('runs', 'lost', 'corrupt'));
+  assert.equal(
+    steps.map(({ id }) => id).join(' '),
+    'prepare note-loss fence restore api join verify-serving verify verify-platform',
+  );
+  assert.deepEqual(
+    [pins.restore?.source.way, pins.fenced],
+    ['survivor', ['master-1', 'master-2', 'master-0']],
+  );
+});
+
+test('a survivor whose files were deleted under it still gives a snapshot', () => {
+  const survey = surveyed('runs', 'lost', 'lost');
+  Object.assign(on(survey, 0), { directories: [], lastWriteAt: '2026-11-22T08:00:00.000Z' });
+  assert.equal(wayOf(survey), 'survivor master-0');
+});
+
+test('two people must approve, whatever the inventory says', () => {
+  const policy = { ...defaultPolicy, votes: { reversible: 1, irreversible: 1, breakGlass: 1 } };
+  assert.equal(requiredApprovals(quorumPlan(surveyed('runs', 'lost', 'lost')), policy), 2);
+});
+
+test('two readable directories are started as they are, though one is far behind and was set aside', () => {
+  const survey = surveyed('runs', 'stopped', 'lost');
+  const old = on(survey, 1).directories[0]!;
+  Object.assign(old, { path: '/var/lib/etcd-backup/member', log: { ...old.log!, term: 2, index: 1008 } });
+  assert.equal(wayOf(survey, { intact: ['master-1'] }), 'master-0 master-1');
+  assert.match(
+    summaryOf(quorumPlan(survey, { intact: ['master-1'] })).impact,
+    /^No acknowledged write is lost.*master-1 was not set back/,
+  );
+});
+
+test('a third member that was set back is fenced before the two others start', () => {
+  const { pins } = quorumPlan(surveyed('runs', 'stopped', 'stopped'), {
+    intact: ['master-1'],
+    setBack: ['master-2'],
+  });
+  assert.deepEqual([pins.restore, pins.fenced], [undefined, ['master-2']]);
+});
+
+const noVoter: Record<string, (own: EtcdNodeState, other: EtcdNodeState) => unknown> = {
+  'its member was removed': (own, other) =>
+    other.directories[0]!.database!.removed.push(own.directories[0]!.log!.memberId),
+  'it was copied from another master': (own, other) => (own.directories = other.directories),
+  'a later log of that master shows that it is an old copy': ({ directories }) =>
+    directories.push({ path: '/tmp/member', bytes: 1, log: { ...directories[0]!.log!, index: 99_999 } }),
+  'etcd has found it corrupt': (own) => (own.host!.log.dataCorrupt = 1),
+  'a restore has begun since': (own) => (own.restoredAt = 1_000_080_044),
+};
+for (const [why, change] of Object.entries(noVoter))
+  test(`a directory does not vote again, whatever people say, if ${why}`, () => {
+    const survey = surveyed('runs', 'stopped', 'lost');
+    change(on(survey, 1), on(survey, 0));
+    assert.equal(wayOf(survey, { intact: ['master-1'] }), 'survivor master-0');
+  });
+
+test('pasts are compared by term, then by last index, and never by revision', () => {
+  const survey = surveyed('stopped', 'stopped', 'lost');
+  const [follower, leader] = [on(survey, 0).directories[0]!, on(survey, 1).directories[0]!];
+  const setBack = ['master-0', 'master-1'];
+  [follower.database!.revision, follower.log!.index] = [3479, 3515];
+  [leader.database!.revision, leader.log!.index] = [3454, 3517];
+  assert.equal(wayOf(survey, { setBack }), 'copy master-1');
+  follower.log!.term += 1;
+  assert.equal(wayOf(survey, { setBack }), 'copy master-0');
+});
+
+test('a snapshot comes last, unless it is newer than every directory or a person chooses it', () => {
+  const survey = surveyed('stopped', 'lost', 'lost');
+  on(survey, 2).snapshots = [snapshotFile()];
+  assert.equal(wayOf(survey), 'copy master-0');
+  assert.match(
+    quorumPlan(survey).because,
+    /Another way: --way snapshot --node master-2, with revision 70000/,
+  );
+  assert.equal(wayOf(survey, { way: 'snapshot' }), 'snapshot master-2');
+  on(survey, 2).snapshots = [snapshotFile({ revision: 90_000, until: '2026-11-22T08:30:00.000Z' })];
+  assert.equal(wayOf(survey), 'snapshot master-2');
+});
+
+test('the plan says from which revision and time to which writes are lost', () => {
+  const survey = surveyed('runs', 'lost', 'lost');
+  Object.assign(on(survey, 2), { snapshots: [snapshotFile()], lastWriteAt: '2026-11-22T08:00:07.000Z' });
+  assert.match(
+    summaryOf(quorumPlan(survey, { way: 'snapshot' })).impact,
+    /revision 70000 of 2026-11-21 08:00:00 UTC\. Lost: .* revision 80044 and 2026-11-22 08:00:07 UTC/,
+  );
+});
+
+test('a snapshot that is restored a second time is raised above the first restore', () => {
+  const survey = surveyed('corrupt', 'corrupt', 'corrupt');
+  Object.assign(on(survey, 2), { snapshots: [snapshotFile()], restoredAt: 1_000_070_000 });
+  assert.equal(quorumPlan(survey).pins.restore?.raisedTo, 2_000_070_000);
+});
+
+test('sizes and free space change no plan', () => {
+  const later = surveyed('stopped', 'lost', 'lost');
+  on(later, 0).directories[0]!.bytes += 4096;
+  on(later, 0).host!.data.freeBytes -= 4096;
+  assert.deepEqual(quorumPlan(later), quorumPlan(surveyed('stopped', 'lost', 'lost')));
+});
+
+test('those who approve confirm by name which machines are off', () => {
+  const plan = quorumPlan(surveyed('runs', 'off', 'off'), { off: ['master-1', 'master-2'] });
+  assert.match(
+    plan.steps.find(({ id }) => id === 'restore')!.changes[0]!.to,
+    /off, and stay off: master-1 and master-2/,
+  );
+});
+
+test('whatever has become of three masters, a restore leaves no two old members and gives up no quorum', () => {
+  const all = Object.keys(fates) as Fate[];
+  const plans = all
+    .flatMap((a) => all.flatMap((b) => all.map((c) => [a, b, c])))
+    .flatMap((each) => {
+      const verdict = decideQuorum(surveyed(...each), { intact: ['master-0', 'master-1', 'master-2'] });
+      return verdict.kind === 'proceed' && verdict.plan.pins.restore ? [{ each, plan: verdict.plan }] : [];
+    });
+  assert.equal(plans.length, 48);
+  for (const { each, plan } of plans) {
+    assert.ok(plan.pins.fenced.length >= 2, each.join());
+    assert.equal(
+      plan.steps.some(({ id }) => id === 'guard'),
+      plan.pins.fenced.length < 3,
+      each.join(),
+    );
+    assert.equal(
+      each.filter((fate) => ['runs', 'stopped', 'unreached'].includes(fate)).length,
+      1,
+      each.join(),
+    );
+  }
+});

@@ -1,0 +1,192 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { EtcdMember, EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
+import { quorumGuardOf } from '../../../../domain/cluster/etcd/operator-kind.ts';
+import { known, unknown } from '../../../../domain/cluster/reading.ts';
+import {
+  missingForRevision,
+  missingForRollout,
+  missingForVoter,
+  waitsForMachine,
+} from '../../../../domain/runbooks/etcd-recovery/goals.ts';
+import { planFor } from '../../../support/etcd/decisions.ts';
+import { addressChanged } from '../../../support/etcd/faults.ts';
+import { replaced } from '../../../support/etcd/healed.ts';
+import {
+  etcdObservedAt as at,
+  certificatesFor,
+  condition,
+  etcdMaster,
+  knownValue,
+  podOf,
+  replaceCondition,
+} from '../../../support/etcd/observations.ts';
+
+const { pins } = planFor(addressChanged());
+const node = 'master-2';
+
+function target(seen: EtcdObservation) {
+  return etcdMaster(seen, node);
+}
+
+test('a revision is there when it is newer, and the certificates are current where the plan asks for that', () => {
+  const seen = replaced({ pins });
+  const stale = {
+    secrets: certificatesFor(node, ['10.78.0.13']),
+    inAllCerts: certificatesFor(node, pins.target.addresses),
+  };
+  const asking = { ...pins, certificates: { cure: 'operator' as const, secrets: ['etcd-peer-master-2'] } };
+  const wanting = (after: number, of = pins) =>
+    missingForRevision({ operator: seen.operator, target: target(seen) }, { after, pins: of, at });
+  assert.deepEqual(wanting(4), []);
+  assert.match(wanting(5).join(), /revision of the etcd operator is 5, not yet one after 5/);
+  assert.deepEqual(wanting(4, asking), []);
+  target(seen).certificates = known(stale, '');
+  assert.deepEqual(wanting(4), []);
+  assert.match(wanting(4, asking).join(), /secret etcd-peer-master-2 is for 10.78.0.13/);
+  target(seen).certificates = unknown('Forbidden', '');
+  assert.match(wanting(4, asking).join(), /could not be read \(Forbidden\)/);
+  seen.operator = unknown('timed out', '');
+  assert.match(wanting(4).join(), /etcds\/cluster could not be read/);
+});
+
+function rollOutAfter(change: (seen: EtcdObservation) => unknown): string {
+  const seen = replaced({ pins });
+  change(seen);
+  return missingForRollout(seen.operator, target(seen).pod, pins).join('; ');
+}
+
+test('a roll-out is there when the pod is of the newest revision and names the node’s addresses', () => {
+  assert.equal(
+    rollOutAfter(() => {}),
+    '',
+  );
+  assert.match(
+    rollOutAfter((seen) => (podOf(seen, node).revision = 4)),
+    /of revision 4, not yet of 5/,
+  );
+  assert.match(
+    rollOutAfter((seen) => (podOf(seen, node).terminating = true)),
+    /being deleted/,
+  );
+  assert.match(
+    rollOutAfter((seen) => (podOf(seen, node).env['NODE_master_2_IP'] = '10.78.0.13')),
+    /NODE_master_2_IP=10.78.0.13/,
+  );
+  assert.match(
+    rollOutAfter((seen) => delete podOf(seen, node).env['NODE_master_2_ETCD_URL_HOST']),
+    /ETCD_URL_HOST=nothing/,
+  );
+  assert.match(
+    rollOutAfter((seen) => (target(seen).pod = known({ state: 'absent' }, ''))),
+    /no pod etcd-master-2/,
+  );
+  assert.match(
+    rollOutAfter((seen) => (target(seen).pod = unknown('timed out', ''))),
+    /timed out/,
+  );
+});
+
+test('a voter is there when every survivor lists and reaches the same one', () => {
+  const after = (change: (seen: EtcdObservation) => unknown, of = pins) => {
+    const seen = replaced({ pins });
+    change(seen);
+    return missingForVoter(seen.masters, of).join('; ');
+  };
+  const [address = ''] = pins.target.addresses;
+  const listed = (seen: EtcdObservation, by: string): EtcdMember => {
+    const found = knownValue(etcdMaster(seen, by).view.members).find(({ peerUrls }) =>
+      peerUrls[0]?.includes(address),
+    );
+    return found ?? assert.fail('not listed');
+  };
+  assert.equal(
+    after(() => {}),
+    '',
+  );
+  assert.match(
+    after((seen) => (listed(seen, 'master-0').learner = true)),
+    /^master-0 lists .* still a learner$/,
+  );
+  assert.match(
+    after((seen) => (listed(seen, 'master-1').clientUrls = [])),
+    /^master-1 lists .* has not started$/,
+  );
+  assert.match(
+    after((seen) => (listed(seen, 'master-1').id = 'abc')),
+    /different members|does not reach/,
+  );
+  assert.match(
+    after((seen) => (listed(seen, 'master-1').peerUrls = [])),
+    /^master-1 lists no member at/,
+  );
+  assert.match(
+    after((seen) => (etcdMaster(seen, 'master-0').view.reach = unknown('cut', ''))),
+    /^master-0 does not reach/,
+  );
+  assert.match(
+    after((seen) => (etcdMaster(seen, 'master-0').view.members = unknown('cut', ''))),
+    /^master-0 does not list/,
+  );
+  assert.match(
+    after((seen) => (seen.masters = seen.masters.slice(1))),
+    /^master-0 was not looked at$/,
+  );
+  assert.match(
+    after(() => {}, { ...pins, clusterId: 'ff' }),
+    /not of cluster ff/,
+  );
+});
+
+test('the member that was to be removed does not count as the new voter, however healthy it is', () => {
+  const seen = replaced({ pins });
+  const own = knownValue(target(seen).view.self).memberId;
+  const still = { ...pins, target: { ...pins.target, member: { id: own, peerUrls: [] } } };
+  assert.match(missingForVoter(seen.masters, still).join(), /still lists the old member/);
+  assert.deepEqual(missingForVoter(seen.masters, { ...still, strategy: 'in-place' }), []);
+});
+
+test('a Machine with the node’s old address is waited for, and one with the new address is not', () => {
+  const seen = replaced({ pins });
+  const machine = knownValue(target(seen).machine);
+  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+  if (machine.state === 'present') machine.addresses = ['10.78.0.13'];
+  assert.match(
+    waitsForMachine(seen.masters, pins) ?? '',
+    /Machine lab-master-2 has 10.78.0.13, and the Node master-2 has 10.78.0.23/,
+  );
+  assert.equal(waitsForMachine(seen.masters, { ...pins, strategy: 'in-place' }), undefined);
+  target(seen).node = unknown('timed out', '');
+  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+  target(seen).machine = known({ state: 'none' }, '');
+  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+});
+
+test('of two address families only that of etcd has to be in the Machine', () => {
+  const seen = replaced({ pins });
+  knownValue(target(seen).node).internalIps = ['fd00::23', '10.78.0.23'];
+  const machine = knownValue(target(seen).machine);
+  if (machine.state === 'present') machine.addresses = ['fd00::23', '10.78.0.13'];
+  assert.match(waitsForMachine(seen.masters, pins) ?? '', /until the Machine follows/);
+  if (machine.state === 'present') machine.addresses = ['fd00::13', '10.78.0.23'];
+  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+});
+
+test('Machines of which none is running are not waited for', () => {
+  const seen = replaced({ pins });
+  for (const { machine } of seen.masters)
+    Object.assign(knownValue(machine), { phase: 'Provisioning', addresses: [] });
+  assert.equal(waitsForMachine(seen.masters, pins), undefined);
+});
+
+test('the gate is unknown while a condition that would tell of it is missing', () => {
+  const operator = knownValue(addressChanged().operator);
+  assert.match(
+    quorumGuardOf(operator).because,
+    /^RevisionControllerDegraded=True \(SyncError\): CheckSafeToScale/,
+  );
+  replaceCondition(operator, condition('RevisionControllerDegraded', 'Unknown', '', ''));
+  assert.equal(quorumGuardOf(operator).gate, 'unknown');
+  operator.conditions = operator.conditions.filter(({ type }) => type !== 'RevisionControllerDegraded');
+  assert.equal(quorumGuardOf(operator).gate, 'unknown');
+});

@@ -1,0 +1,232 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { known, unknown } from '../../../../domain/cluster/reading.ts';
+import { riskOf } from '../../../../domain/run/plan.ts';
+import type { SpaceDecision } from '../../../../domain/runbooks/etcd-space/decide.ts';
+import {
+  spaceForDefragmentation,
+  spaceForSnapshot,
+} from '../../../../domain/runbooks/etcd-space/disk-space.ts';
+import { spaceRefusals } from '../../../../domain/runbooks/etcd-space/refusals.ts';
+import { decideSpace, type FullCluster, fullCluster, spaceOf, viewOf } from '../../../support/etcd-space.ts';
+import { knownValue, memberOf } from '../../../support/etcd/observations.ts';
+import { apiUnreachable, laterLook, secondsAfter, unreachableBySsh } from '../../../support/observations.ts';
+import { ownRefusals } from '../../../support/refusals.ts';
+
+const objects = { inUseBytes: 9 * 1024 ** 2 };
+const each = ['master-0', 'master-1', 'master-2'];
+
+function planOf(full: FullCluster) {
+  const verdict = decideSpace(full);
+  assert.equal(verdict.kind, 'proceed', verdict.because);
+  return verdict.kind === 'proceed' ? verdict : assert.fail();
+}
+
+test('under the alarm it plans everything that ends it, in the order that ends it', () => {
+  const { plan, evidence } = planOf(fullCluster());
+  assert.deepEqual(
+    plan.steps.map(({ id }) => id),
+    ['snapshot', 'compact', 'objects-fit', 'defragment', 'disarm', 'verify'],
+  );
+  assert.equal(plan.target, 'lab');
+  assert.equal(riskOf(plan), 'irreversible', 'history does not come back');
+  const said = evidence.map(({ fact }) => fact).join('\n');
+  assert.match(said, /objects 9 MiB, their history about 54 MiB/);
+  assert.match(said, /configmaps \(300 objects, 9 MiB\)/);
+});
+
+const irrelevant: [string, (full: FullCluster) => unknown][] = [
+  ['a later look, with other times and a smaller disk', (full) => later(full)],
+  ['another leader', (full) => each.forEach((name) => (knownValue(viewOf(full, name).status).leader = 'f'))],
+  ['objects that are deleted meanwhile', (full) => (full.closer.kinds = known([], ''))],
+  ['one member more whose file has reached its quota', (full) => (spaceOf(full, 'master-1').fileBytes += 1)],
+];
+
+function later(full: FullCluster): void {
+  full.observation = laterLook(full.observation, 30);
+  for (const name of each) spaceOf(full, name).freeBytes -= 5_000_000;
+}
+
+for (const [what, change] of irrelevant) {
+  test(`${what} leaves the plan as it was approved`, () => {
+    const full = fullCluster();
+    change(full);
+    assert.equal(planOf(full).digest, planOf(fullCluster()).digest);
+  });
+}
+
+test('what is history is not guessed while some objects were not weighed', () => {
+  const full = fullCluster();
+  full.closer.unweighed = 70_000;
+  const said = planOf(full).evidence.map(({ fact }) => fact);
+  assert.ok(said.includes('what fills it: objects more than 9 MiB; there was no time to weigh 70000 others'));
+});
+
+test('another member on a master makes another plan', () => {
+  const full = fullCluster();
+  for (const name of each) {
+    const { self, members } = viewOf(full, name);
+    for (const member of knownValue(members)) if (member.name === 'master-2') member.id = 'abcdef';
+    if (name === 'master-2') knownValue(self).memberId = 'abcdef';
+  }
+  assert.notEqual(planOf(full).digest, planOf(fullCluster()).digest);
+});
+
+test('the snapshot is taken through a master with room for it', () => {
+  const full = fullCluster();
+  const space = spaceOf(full, 'master-0');
+  space.freeBytes = spaceForDefragmentation(objects) + spaceForSnapshot(space) - 1;
+  assert.equal(planOf(full).plan.pins.executor.node, 'master-1');
+  space.freeBytes += 1;
+  assert.equal(planOf(full).plan.pins.executor.node, 'master-0');
+});
+
+test('8 GiB of history on a 10 GiB disk is repaired if the snapshot fits on the main disk', () => {
+  const [full, gibibyte] = [fullCluster(), 1024 ** 3];
+  for (const node of each)
+    Object.assign(spaceOf(full, node), {
+      fileBytes: 8 * gibibyte,
+      inUseBytes: 8 * gibibyte,
+      freeBytes: gibibyte,
+      snapshotFreeBytes: (node === 'master-2' ? 60 : 12) * gibibyte,
+    });
+  assert.equal(planOf(full).plan.pins.executor.node, 'master-2');
+});
+
+test('while somebody defragments a member it waits', () => {
+  const full = fullCluster();
+  spaceOf(full, 'master-2').isDefragmenting = true;
+  const verdict = decideSpace(full);
+  assert.deepEqual(
+    [verdict.kind, verdict.kind === 'wait' && verdict.reason],
+    ['wait', 'DefragmentationInProgress'],
+  );
+  assert.match(verdict.because, /master-2/);
+});
+
+function alarm(full: FullCluster, type?: 'CORRUPT' | 'OTHER'): void {
+  for (const name of each) {
+    const alarms = knownValue(viewOf(full, name).alarms);
+    if (type === undefined) alarms.length = 0;
+    else alarms.push({ memberId: 'f', type });
+  }
+}
+
+function everyList(full: FullCluster, change: (members: ReturnType<typeof memberOf>[]) => unknown): void {
+  for (const name of each) change(knownValue(viewOf(full, name).members));
+}
+
+const refused: [
+  string,
+  keyof typeof spaceRefusals,
+  (full: FullCluster) => unknown,
+  Partial<SpaceDecision>?,
+][] = [
+  [
+    'the look is eleven minutes old',
+    'EvidenceIncomplete',
+    () => {},
+    { now: secondsAfter(fullCluster().observation.at, 660) },
+  ],
+  ['the API does not answer', 'ApiUnreachable', (full) => apiUnreachable(full.observation)],
+  ['there is no alarm', 'EtcdHasRoom', (full) => alarm(full)],
+  [
+    'nobody tells the alarms',
+    'EvidenceIncomplete',
+    (full) => each.forEach((name) => (viewOf(full, name).alarms = unknown('timed out', ''))),
+  ],
+  ['the members hold different data too', 'EtcdDataCorrupt', (full) => alarm(full, 'CORRUPT')],
+  ['there is an alarm that nobody knows', 'EvidenceIncomplete', (full) => alarm(full, 'OTHER')],
+  [
+    'a member does not answer a linearizable read',
+    'EtcdMemberSilent',
+    (full) => (viewOf(full, 'master-1').read = known({ healthy: false, detail: 'connection refused' }, '')),
+  ],
+  [
+    'nobody could ask a member',
+    'EvidenceIncomplete',
+    (full) => unreachableBySsh(full.observation, 'master-1'),
+  ],
+  [
+    'a member does not list the others',
+    'EvidenceIncomplete',
+    (full) => (viewOf(full, 'master-1').members = unknown('timed out', '')),
+  ],
+  [
+    'a member is of another cluster',
+    'SurvivorsDisagree',
+    (full) => (knownValue(viewOf(full, 'master-1').self).clusterId = 'f'),
+  ],
+  [
+    'the members list different ones',
+    'SurvivorsDisagree',
+    (full) => knownValue(viewOf(full, 'master-1').members).pop(),
+  ],
+  [
+    'one member answers on two masters',
+    'SurvivorsDisagree',
+    (full) => (viewOf(full, 'master-1').self = viewOf(full, 'master-0').self),
+  ],
+  [
+    'a member is a learner',
+    'LearnerInTheWay',
+    (full) => everyList(full, (members) => (members[2]!.learner = true)),
+  ],
+  [
+    'there is a member without a master',
+    'UnexpectedMemberCount',
+    (full) => everyList(full, (members) => members.push(memberOf('ghost', 'abcdef', '10.78.0.99'))),
+  ],
+  ['the cluster has one master', 'UnexpectedMemberCount', onlyOne],
+  [
+    'a disk could not be measured',
+    'EvidenceIncomplete',
+    (full) => (full.closer.members[2]!.space = unknown('timed out', 'ssh master-2')),
+  ],
+  ['a master was not measured', 'EvidenceIncomplete', (full) => full.closer.members.pop()],
+  ['nothing was measured', 'EvidenceIncomplete', () => {}, { closer: undefined as never }],
+  [
+    'one disk has no room for the copy',
+    'NoRoomToDefragment',
+    (full) => (spaceOf(full, 'master-1').freeBytes = spaceForDefragmentation(objects) - 1),
+  ],
+  [
+    'no disk has room for a snapshot beside it',
+    'NoRoomForSnapshot',
+    (full) =>
+      each.forEach((name) => (spaceOf(full, name).freeBytes = spaceForDefragmentation(spaceOf(full, name)))),
+  ],
+  ['the worker does not name its scripts', 'EvidenceIncomplete', () => {}, { scripts: {} }],
+];
+
+function onlyOne({ observation, closer }: FullCluster): void {
+  observation.masters.length = 1;
+  closer.members.length = 1;
+  knownValue(observation.masters[0]!.member!.members).length = 1;
+}
+
+for (const [name, reason, change, decision] of refused) {
+  test(`it is refused as ${reason} when ${name}`, () => {
+    const full = fullCluster();
+    change(full);
+    const verdict = decideSpace(full, decision);
+    assert.equal(verdict.kind === 'refuse' && verdict.reason, reason, verdict.because);
+    assert.ok(verdict.evidence.length > 0, 'a refusal says what it rests on');
+    assert.match(verdict.because, /^\S.*\S\.$/, 'one sentence');
+  });
+}
+
+test('every refusal of EtcdSpace is reached by a case above', () => {
+  const reached = new Set<string>(refused.map(([, reason]) => reason));
+  assert.deepEqual(
+    ownRefusals(spaceRefusals).filter((reason) => !reached.has(reason)),
+    [],
+  );
+});
+
+test('a large database without an alarm starts nothing, and the answer says how large it is', () => {
+  const full = fullCluster();
+  alarm(full);
+  const { evidence } = decideSpace(full);
+  assert.match(evidence.map(({ fact }) => fact).join(), /its file has 64 MiB of 64 MiB/);
+});

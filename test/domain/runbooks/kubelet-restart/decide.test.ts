@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { known } from '../../../../domain/cluster/reading.ts';
+import { masterOf, observedAt, secondsAfter } from '../../../support/observations.ts';
+import { type Asked, judgeStalled, restartPlanIn } from '../../../support/stalls.ts';
+import { assertUndoAsTold } from '../../../support/undo.ts';
+
+const hangs = { hangs: 'kubelet' } as const;
+
+const planFor = async (...asked: Parameters<typeof judgeStalled>) =>
+  restartPlanIn(await judgeStalled(...asked));
+
+async function stepsOf(...asked: Parameters<typeof judgeStalled>): Promise<string[]> {
+  const plan = await planFor(...asked);
+  assertUndoAsTold(plan);
+  assert.ok(
+    plan.steps.every(({ script }) => script !== undefined),
+    'each step pins its code',
+  );
+  return plan.steps.map(({ id }) => id);
+}
+
+const targetOf = async (...asked: Parameters<typeof judgeStalled>) => (await planFor(...asked)).target;
+
+async function answerTo(...asked: Parameters<typeof judgeStalled>): Promise<string> {
+  const verdict = await judgeStalled(...asked);
+  return verdict.kind === 'refuse' ? verdict.reason : verdict.kind;
+}
+
+const runtimeHangsToo = ({ on }: Asked) => (on('worker-1').runtime.state = 'silent');
+const isMasked = ({ on }: Asked) => (on('master-0').unit.loadState = 'masked');
+const isCordoned = ({ node }: Asked) => (node('worker-1').cordoned = true);
+const isFrozen = ({ node }: Asked) => (node('master-1').ready = 'Unknown');
+
+function aMinuteLater({ on }: Asked): void {
+  const seen = on('master-1');
+  seen.nodeTime = secondsAfter(seen.nodeTime, 60);
+  seen.process!.threads += 5;
+  seen.disk.freeBytes -= 1_000_000;
+  seen.traces = ['another line'];
+}
+
+describe('the plan of KubeletRestart', () => {
+  it('keeps the traces of a kubelet that hangs, restarts it and proves that it serves', async () => {
+    assert.deepEqual(await stepsOf({ 'master-1': hangs }), ['keep-traces', 'restart', 'verify']);
+  });
+
+  it('restarts only the runtime if only that hangs', async () => {
+    assert.deepEqual(await stepsOf({ 'master-1': { hangs: 'runtime' } }), [
+      'keep-traces',
+      'restart-runtime',
+      'verify',
+    ]);
+  });
+
+  it('restarts the runtime before the kubelet if both hang', async () => {
+    assert.deepEqual(await stepsOf({ 'worker-1': hangs }, runtimeHangsToo), [
+      'keep-traces',
+      'restart-runtime',
+      'restart',
+      'verify',
+    ]);
+  });
+
+  it('starts a kubelet that is stopped, and does not say that it hung', async () => {
+    const verdict = await judgeStalled({ 'worker-1': { kubeletActive: false } });
+    const plan = restartPlanIn(verdict);
+    assert.equal(plan.because, 'The kubelet on worker-1 does not run.');
+    assert.match(plan.steps.find(({ id }) => id === 'restart')?.sentence ?? '', /^Start the kubelet/);
+  });
+
+  it('has the same digest at the next look, and what changed is in the evidence', async () => {
+    const [first, second] = [
+      await judgeStalled({ 'master-1': hangs }),
+      await judgeStalled({ 'master-1': hangs }, aMinuteLater),
+    ];
+    assert.ok(first.kind === 'proceed' && second.kind === 'proceed');
+    assert.equal(first.digest, second.digest);
+    assert.ok(second.evidence.some(({ fact }) => fact === 'another line'));
+  });
+});
+
+describe('of several nodes KubeletRestart takes', () => {
+  it('a master before a worker', async () => {
+    assert.equal(await targetOf({ 'worker-1': hangs, 'master-2': hangs }), 'master-2');
+  });
+
+  it('the first that can be mended', async () => {
+    assert.equal(await targetOf({ 'master-0': hangs, 'master-2': hangs }, isMasked), 'master-2');
+  });
+
+  it('the one that is named, also if it is cordoned', async () => {
+    assert.equal(
+      await targetOf({ 'worker-1': hangs, 'master-2': hangs }, isCordoned, 'worker-1'),
+      'worker-1',
+    );
+  });
+});
+
+it('KubeletRestart waits for an API server that was only just started on another master', async () => {
+  const verdict = await judgeStalled({ 'master-1': hangs }, ({ observation }) => {
+    const other = masterOf(observation, 'master-2');
+    other.apiServer = known({ healthy: false, detail: '500' }, 'ssh');
+    assert.ok(other.mirrorPods.known);
+    for (const pod of other.mirrorPods.value) pod.statusTime = observedAt;
+  });
+  assert.deepEqual([verdict.kind, verdict.kind === 'wait' && verdict.reason], ['wait', 'ApiServerStarting']);
+});
+
+describe('KubeletRestart leaves alone what only looks like its fault', () => {
+  it('a connection that is only frozen: the Node is Unknown, and the kubelet answers', async () => {
+    assert.equal(await answerTo({}, isFrozen), 'NodeHealthy');
+    assert.equal(await answerTo({}, isFrozen, 'master-1'), 'NodeHealthy');
+  });
+
+  it('a kubelet whose health port is closed on purpose', async () => {
+    assert.equal(await answerTo({}, ({ on }) => (on('master-1').healthz = 'refused')), 'NodeHealthy');
+  });
+});

@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ClientCsr } from '../../../../domain/cluster/observation.ts';
+import {
+  chooseClientCsr,
+  chooseServingCsr,
+  type CsrChoice,
+} from '../../../../domain/runbooks/node-certificates/choice.ts';
+import { kubeletCsr } from '../../../support/observations.ts';
+import { seeded } from '../../../support/seeded.ts';
+
+const started = 100;
+
+function request(uid: string, second: number, change: Partial<ClientCsr> = {}): ClientCsr {
+  return kubeletCsr('master-1', { uid, createdAt: new Date(second * 1000).toISOString(), ...change });
+}
+
+const own = { requester: 'system:node:master-1', requesterGroups: ['system:nodes'] };
+const isYounger = ({ createdAt }: ClientCsr) => Date.parse(createdAt) >= started * 1000;
+const said = (found: CsrChoice) => (found.choice === 'one' ? found.request.uid : found.choice);
+
+const cases: [string, string, ClientCsr[]][] = [
+  ['none there', 'none', []],
+  ['the only one since the start', 'new', [request('old', 10), request('new', 101)]],
+  ['only older ones, also if they came in numbers', 'none', [request('a', 10), request('b', 99)]],
+  ['a rival beside it, however young', 'several', [request('new', 101), request('rival', 5000)]],
+  [
+    'a rival that was approved',
+    'several',
+    [request('new', 101), request('rival', 102, { state: 'Approved' })],
+  ],
+  ['a rival that was denied', 'new', [request('new', 101), request('rival', 102, { state: 'Denied' })]],
+  ['the node’s own, whoever else asks', 'own', [request('own', 101, own), request('rival', 200)]],
+  ['the newest of its own', 'b', [request('a', 101, own), request('b', 102, own)]],
+  ['its own from before the start', 'new', [request('own', 10, own), request('new', 101)]],
+];
+
+for (const [name, expected, requests] of cases) {
+  test(`for a client certificate, ${name}: ${expected}`, () => {
+    assert.equal(said(chooseClientCsr(requests, isYounger)), expected);
+    assert.equal(said(chooseClientCsr(requests.toReversed(), isYounger)), expected, 'in any order');
+  });
+}
+
+test('whatever a rival files with the bootstrap credential, it is approved only if the kubelet has asked for nothing', () => {
+  const random = seeded(7);
+  const some = (uid: string, change: Partial<ClientCsr> = {}) =>
+    Array.from({ length: Math.floor(random() * 4) }, (_, index) =>
+      request(`${uid}-${index}`, Math.floor(random() * 200), change),
+    );
+  for (let round = 0; round < 5000; round++) {
+    const kubelets = request('kubelet', started + Math.floor(random() * 900));
+    const requests = [...some('rival'), kubelets, ...some('rival-denied', { state: 'Denied' })];
+    assert.match(said(chooseClientCsr(requests, isYounger)), /^(kubelet|several)$/);
+  }
+});
+
+test('for a serving certificate the newest, which is approved already if its answer was lost', () => {
+  const [first, second, third] = [request('a', 1, own), request('b', 2, own), request('c', 3, own)];
+  assert.equal(said(chooseServingCsr([first, third, second])), 'c');
+  assert.equal(said(chooseServingCsr([first, { ...third, state: 'Failed' }, second])), 'b');
+  const found = chooseServingCsr([first, { ...third, state: 'Approved' }]);
+  assert.equal(found.choice === 'one' && found.request.state, 'Approved');
+  assert.equal(said(chooseServingCsr([])), 'none');
+});

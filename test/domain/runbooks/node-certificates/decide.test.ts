@@ -1,0 +1,183 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { digestOf } from '../../../../activities/decide/index.ts';
+import { unknown } from '../../../../domain/cluster/reading.ts';
+import { defaultPolicy } from '../../../../domain/run/policy.ts';
+import {
+  type CertificateQuestion,
+  decideNodeCertificates,
+} from '../../../../domain/runbooks/node-certificates/decide.ts';
+import type { NodeCsrStatus } from '../../../../domain/runbooks/node-certificates/observation.ts';
+import { certificateRefusals } from '../../../../domain/runbooks/node-certificates/refusals.ts';
+import { activitiesOn } from '../../../../simulator/activities.ts';
+import { startedAgain } from '../../../support/certificates.ts';
+import { kubeletCsr } from '../../../support/observations.ts';
+import { ownRefusals } from '../../../support/refusals.ts';
+
+/** All kubelets of a cluster wait that was off for weeks, and one thing is changed. */
+async function ask(change: (question: CertificateQuestion, nodes: NodeCsrStatus[]) => unknown = () => {}) {
+  const cluster = startedAgain('lab');
+  const looks = activitiesOn(cluster);
+  const observation = await looks.observeControlPlane({ cluster: 'lab' });
+  const closer = await looks.readAwaitedCertificates({ cluster: 'lab' });
+  const question: CertificateQuestion = {
+    observation,
+    closer,
+    request: { cluster: 'lab', requester: 'anna', origin: 'cli' },
+    policy: defaultPolicy,
+    runId: 'r1',
+    scripts: cluster.scripts,
+    now: observation.at,
+  };
+  change(question, closer.nodes.known ? closer.nodes.value : []);
+  return decideNodeCertificates(question, digestOf);
+}
+
+async function plan(change?: Parameters<typeof ask>[0]) {
+  const verdict = await ask(change);
+  assert.ok(verdict.kind === 'proceed', verdict.because);
+  return verdict;
+}
+
+const nobody = (nodes: NodeCsrStatus[]) => {
+  for (const node of nodes) node.pending = { client: 0, serving: 0 };
+};
+
+const refusals: [string, string, Parameters<typeof ask>[0]][] = [
+  ['EvidenceIncomplete', 'the look is old', (asked) => (asked.now = '2030-01-01T00:00:00Z')],
+  [
+    'ApiUnreachable',
+    'the API does not answer',
+    ({ observation }) => (observation.api = unknown('no', 'GET')),
+  ],
+  ['EvidenceIncomplete', 'the requests were not read', ({ closer }) => (closer.nodes = unknown('no', 'GET'))],
+  ['UnknownNode', 'no Node has that name', ({ request }) => (request.node = 'worker-9')],
+  ['NothingAwaited', 'nobody waits', (_, nodes) => nobody(nodes)],
+  [
+    'NothingAwaited',
+    'others wait, and not the one that was named',
+    ({ request }, nodes) => {
+      request.node = 'worker-0';
+      nobody(nodes.filter(({ name }) => name === 'worker-0'));
+    },
+  ],
+  [
+    'SignerDown',
+    'nobody can sign',
+    ({ observation: { signer } }) => signer.known && (signer.value.alive = false),
+  ],
+  [
+    'PowersMissing',
+    'we may approve client certificates only',
+    ({ closer: { powers } }) => powers.known && (powers.value.approveServing = false),
+  ],
+  [
+    'EvidenceIncomplete',
+    'nobody says what we may approve',
+    ({ closer }) => (closer.powers = unknown('no', 'GET')),
+  ],
+  [
+    'OtherMasterUnhealthy',
+    'etcd has no quorum',
+    ({ observation: { masters } }) => {
+      for (const { etcd } of masters.slice(1)) if (etcd.known) etcd.value.healthy = false;
+    },
+  ],
+  [
+    'OtherMasterUnknown',
+    'most members of etcd were not asked',
+    ({ observation: { masters } }) => {
+      for (const master of masters.slice(1)) master.etcd = unknown('no', 'ssh');
+    },
+  ],
+  [
+    'OtherMasterUnknown',
+    'the inventory names one master of three',
+    ({ observation }) => (observation.masters = observation.masters.slice(1, 2)),
+  ],
+  ['EvidenceIncomplete', 'the worker does not name its code', (asked) => (asked.scripts = {})],
+];
+
+for (const [reason, when, change] of refusals) {
+  test(`${reason} when ${when}`, async () => {
+    const verdict = await ask(change);
+    assert.equal(verdict.kind === 'refuse' ? verdict.reason : verdict.kind, reason);
+  });
+}
+
+test('each refusal of its own is reached above', () => {
+  for (const reason of ownRefusals(certificateRefusals))
+    assert.ok(
+      refusals.some(([one]) => one === reason),
+      reason,
+    );
+});
+
+test('one plan is for all nodes, masters first', async () => {
+  const { plan: made, evidence } = await plan();
+  assert.deepEqual(
+    made.steps.map(({ id, risk }) => [id, risk]),
+    [
+      ['masters', 'irreversible'],
+      ['workers', 'irreversible'],
+      ['verify', 'reversible'],
+    ],
+  );
+  assert.deepEqual(made.pins, {
+    ...made.pins,
+    masters: ['master-0', 'master-1', 'master-2'],
+    workers: ['worker-0', 'worker-1'],
+  });
+  assert.equal(evidence.filter(({ fact }) => fact.includes('waits for a client certificate')).length, 5);
+});
+
+test('for one named node the plan is for that one', async () => {
+  const { plan: made } = await plan(({ request }) => (request.node = 'worker-1'));
+  assert.equal(made.target, 'worker-1');
+  assert.deepEqual(made.pins, { ...made.pins, masters: [], workers: ['worker-1'] });
+  assert.deepEqual(
+    made.steps.map(({ id }) => id),
+    ['workers', 'verify'],
+  );
+});
+
+test('the plan stays the same while nodes come up, ask again, and are helped by others', async () => {
+  const { digest } = await plan();
+  const later = await plan(({ closer }, nodes) => {
+    nobody(nodes.slice(0, 2));
+    Object.assign(nodes[0]!, { ready: 'True' });
+    nodes[3]!.pending = { client: 3, serving: 1 };
+    closer.strangers = [{ because: 'for no Node of this cluster', count: 7, examples: ['csr-1'] }];
+  });
+  assert.equal(later.digest, digest);
+});
+
+test('one broken member of etcd does not keep the others waiting', async () => {
+  await plan(({ observation: { masters } }) => (masters[2]!.etcd = unknown('no', 'ssh')));
+});
+
+test('requests that no kubelet has made are shown, and start nothing', async () => {
+  const cluster = startedAgain('lab');
+  for (const node of Object.values({ ...cluster.nodes, ...cluster.workers })) node.certificate = 'present';
+  cluster.csrs.push(kubeletCsr('worker-9', { name: 'csr-strange', createdAt: new Date().toISOString() }));
+  const closer = await activitiesOn(cluster).readAwaitedCertificates({ cluster: 'lab' });
+  const verdict = await ask((question) => (question.closer = closer));
+  assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NothingAwaited');
+  assert.match(
+    JSON.stringify(verdict.evidence),
+    /left alone: 1 request for no Node of this cluster \(csr-strange\)/,
+  );
+});
+
+test('it waits while the Nodes of kubelets without a certificate still show Ready', async () => {
+  const verdict = await ask(({ observation }, nodes) => {
+    nobody(nodes);
+    for (const { node } of observation.masters) if (node.known) node.value.ready = 'True';
+  });
+  assert.equal(verdict.kind === 'wait' && verdict.reason, 'NodeStatusStale', verdict.because);
+});
+
+test('the plan counts the workers without a host key', async () => {
+  const verdict = await plan(({ closer }) => (closer.withoutHostKey = ['worker-1']));
+  assert.match(verdict.plan.residualRisk[0]!, /1 of 2 workers \(worker-1\)/);
+});

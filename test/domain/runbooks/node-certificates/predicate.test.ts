@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  createCsrMatcher,
+  type KnownNode,
+  type KubeletCsr,
+} from '../../../../domain/runbooks/node-certificates/predicate.ts';
+import { servingCsr } from '../../../../simulator/pending-csrs.ts';
+import { kubeletCsr } from '../../../support/observations.ts';
+import { seeded } from '../../../support/seeded.ts';
+
+const nodes: KnownNode[] = [
+  node('master-0', '10.0.0.10'),
+  node('master-1', '10.0.0.11', { ready: 'Unknown' }),
+  node('worker-0', '10.0.0.20', { isMaster: false }),
+  node('worker-6', 'fd00::6', { isMaster: false }),
+];
+
+function node(name: string, ip: string, change: Partial<KnownNode> = {}): KnownNode {
+  const addresses = [
+    { type: 'Hostname', address: name },
+    { type: 'InternalDNS', address: `${name}.example.org` },
+    { type: 'InternalIP', address: ip },
+  ];
+  return { name, isMaster: true, ready: 'True', addresses, ...change };
+}
+
+const noNames = { dnsNames: [], addresses: [], others: 0 };
+const client: KubeletCsr = { ...kubeletCsr('master-1'), names: noNames };
+const serving: KubeletCsr = {
+  ...servingCsr('worker-0', new Date(0)),
+  names: { dnsNames: ['worker-0'], addresses: ['10.0.0.20'], others: 0 },
+};
+const named = (names: Partial<KubeletCsr['names']>) => ({ names: { ...serving.names, ...names } });
+
+const fitting: [string, KubeletCsr][] = [
+  ['a silent kubelet’s with the bootstrap credential', client],
+  ['with key encipherment', { ...client, usages: [...client.usages, 'key encipherment'] }],
+  ['a node’s own renewal', renewalOf('master-0')],
+  ['for a serving certificate', serving],
+  [
+    'for a serving certificate, with key encipherment',
+    { ...serving, usages: [...serving.usages, 'key encipherment'] },
+  ],
+  ['with its long name too', { ...serving, ...named({ dnsNames: ['worker-0', 'worker-0.example.org'] }) }],
+  ['with its name alone', { ...serving, ...named({ addresses: [] }) }],
+  [
+    'with an IPv6 address in its long form',
+    { ...servingCsr('worker-6', new Date(0)), names: { ...noNames, addresses: ['FD00:0:0:0:0:0:0:6'] } },
+  ],
+];
+
+function renewalOf(name: string): KubeletCsr {
+  const requester = `system:node:${name}`;
+  return { ...client, ...kubeletCsr(name, { requester, requesterGroups: ['system:nodes'] }) };
+}
+
+for (const [name, request] of fitting) {
+  test(`a request fits: ${name}`, () => {
+    const judgement = createCsrMatcher(nodes)(request);
+    assert.ok(judgement.fits, judgement.fits ? '' : judgement.because);
+    assert.equal(`system:node:${judgement.node}`, request.commonName);
+    assert.equal(judgement.kind, request.usages.includes('server auth') ? 'serving' : 'client');
+  });
+}
+
+const another = 'for what no kubelet asks for';
+const notOwn = 'with names or addresses that are not the node’s own';
+
+const strange: [string, RegExp | string, KubeletCsr][] = [
+  ['for no Node', /no Node/, { ...client, commonName: 'system:node:master-9' }],
+  ['for a name in capitals', /no Node/, { ...client, commonName: 'system:node:MASTER-1' }],
+  ['for a name with an invisible letter', /no Node/, { ...client, commonName: 'system:node:master-1\u200B' }],
+  ['for a name in look-alike letters', /no Node/, { ...client, commonName: 'system:node:mаster-1' }],
+  ['for what every object has', /no Node/, { ...client, commonName: 'system:node:__proto__' }],
+  ['that could not be read', /no Node/, { ...client, commonName: '', names: { ...noNames, others: 1 } }],
+  ['of another signer', /signer/, { ...client, signerName: 'kubernetes.io/kube-apiserver-client' }],
+  ['by an admin', 'made by "system:admin"', { ...client, requester: 'system:admin' }],
+  ['by another node', /made by "system:node:worker-0"/, { ...client, requester: 'system:node:worker-0' }],
+  [
+    'by somebody who is only called like the node',
+    /made by/,
+    { ...renewalOf('master-0'), requesterGroups: ['system:authenticated'] },
+  ],
+  [
+    'with the bootstrap credential for a node that speaks for itself',
+    /does not need/,
+    { ...client, ...kubeletCsr('master-0') },
+  ],
+  ['for cluster-admin', another, { ...client, organizations: ['system:masters'] }],
+  ['for a client with names', another, { ...client, names: { ...noNames, dnsNames: ['master-1'] } }],
+  ['to serve and to ask', another, { ...serving, usages: [...serving.usages, 'client auth'] }],
+  ['to serve without server auth', another, { ...serving, usages: ['digital signature'] }],
+  ['to serve as cluster-admin', another, { ...serving, organizations: ['system:nodes', 'system:masters'] }],
+  ['to serve without a name', another, { ...serving, names: noNames }],
+  ['to serve with an e-mail address', another, { ...serving, ...named({ others: 1 }) }],
+  ['to serve another node’s name', notOwn, { ...serving, ...named({ dnsNames: ['master-0'] }) }],
+  ['to serve another node’s address', notOwn, { ...serving, ...named({ addresses: ['10.0.0.10'] }) }],
+  ['to serve any name', notOwn, { ...serving, ...named({ dnsNames: ['*'] }) }],
+  ['to serve its address as a name', notOwn, { ...serving, ...named({ dnsNames: ['10.0.0.20'] }) }],
+  [
+    'to serve, made with the bootstrap credential',
+    /made by/,
+    { ...serving, requester: client.requester, requesterGroups: client.requesterGroups },
+  ],
+];
+
+for (const [name, because, request] of strange) {
+  test(`a request does not fit: ${name}`, () => {
+    const judgement = createCsrMatcher(nodes)(request);
+    assert.ok(!judgement.fits);
+    assert.match(judgement.because, typeof because === 'string' ? new RegExp(`^${because}$`) : because);
+  });
+}
+
+test('of two Nodes that claim one address neither gets a certificate for it, and each still gets one for its name', () => {
+  const thief = node('worker-9', '10.0.0.20', { isMaster: false });
+  const judge = createCsrMatcher([...nodes, thief]);
+  const stolen = { ...servingCsr('worker-9', new Date(0)), names: { ...serving.names, dnsNames: [] } };
+  for (const request of [serving, stolen]) {
+    const judgement = judge(request);
+    assert.equal(judgement.fits ? '' : judgement.because, 'with a name or address that several Nodes claim');
+    const name = request.commonName.replace('system:node:', '');
+    assert.ok(judge({ ...request, names: { ...noNames, dnsNames: [name] } }).fits);
+  }
+});
+
+test('whatever is mixed into a request, it fits only with the subject, the requester and the names of one and the same Node', () => {
+  const random = seeded(14);
+  const pick = <T>(from: readonly T[]): T => from[Math.floor(random() * from.length)]!;
+  const models = [...fitting, ...strange.map(([name, , request]) => [name, request] as const)].map(
+    ([, request]) => request,
+  );
+  const judge = createCsrMatcher(nodes);
+  let fits = 0;
+  for (let round = 0; round < 20_000; round++) {
+    const request = { ...pick(models) };
+    // Two fields of other requests.
+    for (const field of [pick(Object.keys(request)), pick(Object.keys(request))])
+      Object.assign(request, { [field]: pick(models)[field as keyof KubeletCsr] });
+    const judgement = judge(request);
+    if (!judgement.fits) continue;
+    fits += 1;
+    const own = nodes.find(({ name }) => name === judgement.node)!;
+    assert.equal(request.commonName, `system:node:${own.name}`);
+    assert.deepEqual(request.organizations, ['system:nodes']);
+    assert.ok([request.commonName, client.requester].includes(request.requester));
+    const claims = [...request.names.dnsNames, ...request.names.addresses.map((one) => one.toLowerCase())];
+    const addresses = [...own.addresses.map(({ address }) => address), 'fd00:0:0:0:0:0:0:6'];
+    assert.ok(claims.every((claim) => addresses.includes(claim)));
+    assert.equal(claims.length > 0, judgement.kind === 'serving');
+  }
+  assert.ok(fits > 100, `${fits} of them fit`);
+});

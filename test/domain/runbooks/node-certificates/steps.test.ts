@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { known } from '../../../../domain/cluster/reading.ts';
+import {
+  newMemory,
+  type NodeCertificateContext,
+} from '../../../../domain/runbooks/node-certificates/context.ts';
+import { certificateSteps } from '../../../../domain/runbooks/node-certificates/steps/index.ts';
+
+/** One master, which waits until an act has helped it, and then fails. */
+function waitingMaster() {
+  const on = { waits: true, proved: [] as string[] };
+  const stage = {
+    memory: newMemory(),
+    soakMs: 0,
+    plan: { cluster: 'prod', target: 'prod', pins: { masters: ['master-0'], workers: [] } },
+    unpaused: (look: () => unknown) => look(),
+    beyondReturn: (act: () => unknown) => act(),
+    keep: () => {},
+    fail: (message: string) => new Error(message),
+    do: {
+      readAwaitedCertificates: async () => ({
+        nodes: known([{ name: 'master-0', pending: { client: on.waits ? 1 : 0, serving: 0 } }], ''),
+      }),
+      approveNodes: async () => {
+        on.waits = false;
+        throw new Error('the API refuses us');
+      },
+      proveNodesServe: async ({ nodes }: { nodes: string[] }) => {
+        on.proved = nodes;
+        return { changed: false, sentence: '' };
+      },
+    },
+    // Steps that verify, or approve, use nothing else of a stage.
+  } as unknown as NodeCertificateContext;
+  const act = (id: string) => {
+    const step = certificateSteps.find((one) => one.id === id) ?? assert.fail(`no step ${id}`);
+    return step.run(stage, '');
+  };
+  return { on, act };
+}
+
+describe('the proof of NodeCertificates', () => {
+  it('does not hold while nodes wait whose steps were skipped', async () => {
+    const { on, act } = waitingMaster();
+    await assert.rejects(act('verify'), /still waiting for certificates: master-0/);
+    on.waits = false;
+    assert.match((await act('verify')).sentence, /somebody else has approved/);
+  });
+
+  it('covers nodes that were helped by an act which failed afterwards', async () => {
+    const { on, act } = waitingMaster();
+    await assert.rejects(act('masters'), /refuses us/);
+    await act('masters');
+    await act('verify');
+    assert.deepEqual(on.proved, ['master-0']);
+  });
+});

@@ -1,0 +1,201 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { WorkflowHandle } from '@temporalio/client';
+import { readBrake as readRealBrake } from '../../../activities/temporal/pause.ts';
+import type { PauseReading } from '../../../domain/approvals/pause.ts';
+import { brokenCluster, healthyCluster } from '../../simulator/state.ts';
+import { pause, resume } from '../support/approvals/brakes.ts';
+import { abort, approve } from '../support/approvals/commands.ts';
+import { ended, untilState } from '../support/recoveries.ts';
+import { serveClusters } from '../support/served-clusters.ts';
+
+/** The acts of KubeletAuthRecovery that obey the brake, as worker/interceptors/pause-guard.ts lists them, and what each one changes. */
+const actsUnderBrake = {
+  backUpKubelet: /^back up/,
+  installBootstrapCredential: /^install bootstrap/,
+  restartKubelet: /^restart/,
+  approveKubeletCsr: /^approve/,
+  installDurableBootstrap: /^graduate/,
+};
+const acts = Object.keys(actsUnderBrake) as (keyof typeof actsUnderBrake)[];
+
+const names = [
+  'paused',
+  'neighbour',
+  'aborted-paused',
+  'undone-paused',
+  'unreadable',
+  'forms',
+  'late-brake',
+  'long-hold',
+  ...acts,
+];
+
+/** Clusters whose brake cannot be read just now. */
+const unreadable = new Set<string>();
+
+describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
+  const recoveries = serveClusters(names, {
+    readBrake: async ({ workflowId }) => await reading(workflowId),
+    awaitBrake: async ({ workflowId, unlike }) => {
+      for (;;) {
+        const seen = await reading(workflowId);
+        if (seen.state !== unlike.state) return seen;
+        await sleep(50);
+      }
+    },
+  });
+
+  it('a paused run starts no act, says who paused it and why, and goes on at the same place after the release', async () => {
+    const { cluster, calls } = recoveries.host(brokenCluster('paused'));
+    const brake = await pause(recoveries, 'paused');
+    const recovery = await recoveries.start(cluster);
+    await approve(recovery);
+    const { paused, timeline } = await untilState(recovery, (state) => state.paused !== undefined);
+    assert.equal(paused?.by, 'olga');
+    assert.equal(paused?.reason, 'the switch is being replaced');
+    assert.ok(timeline.some(({ text }) => text.startsWith('Paused by olga')));
+    assert.deepEqual(cluster.effects, []);
+
+    const looks = calls.filter((name) => name === 'observeControlPlane').length;
+    await resume(brake);
+    const { outcome, state } = await ended(recovery);
+    assert.equal(outcome.status, 'healed');
+    assert.equal(state.paused, undefined);
+    assert.equal(
+      calls.filter((name) => name === 'observeControlPlane').length,
+      looks + 3,
+      'after the pause, before the restart, and for other faults at the end',
+    );
+  });
+
+  for (const act of acts) {
+    it(`put on during ${act}, it lets that act finish; after the release every other act is done once`, async () => {
+      const simulator = recoveries.host(brokenCluster(act));
+      const recovery = await recoveries.start(simulator.cluster);
+      let brake: WorkflowHandle | undefined;
+      simulator.intercept(act, async (perform, call) => {
+        if (call === 1) brake = await pause(recoveries, act);
+        return await perform();
+      });
+      await approve(recovery);
+      const { phase } = await untilState(
+        recovery,
+        (state) => state.paused !== undefined || state.phase === 'closed',
+      );
+      assert.notEqual(phase, 'closed');
+      const soFar = [...simulator.cluster.effects];
+      assert.match(soFar.at(-1) ?? '', actsUnderBrake[act]);
+      await resume(brake!);
+      assert.equal((await ended(recovery)).outcome.status, 'healed');
+      assert.deepEqual(simulator.cluster.effects.slice(0, soFar.length), soFar);
+      assert.equal(simulator.cluster.effects.length, 5, 'each act once');
+    });
+  }
+
+  it('put on before the second attempt of an act, it keeps that attempt from starting', async () => {
+    const simulator = recoveries.host(brokenCluster('late-brake'));
+    let brake: WorkflowHandle | undefined;
+    // The first attempt is lost before its effect; the brake is on when the second one begins.
+    simulator.intercept('installBootstrapCredential', async (perform, call) => {
+      if (call > 1) return await perform();
+      brake = await pause(recoveries, 'late-brake');
+      throw new Error('socket hang up');
+    });
+    const recovery = await recoveries.start(simulator.cluster);
+    await approve(recovery);
+    const { steps } = await untilState(recovery, (state) => state.paused !== undefined);
+    assert.equal(steps.find(({ id }) => id === 'bootstrap')?.state, 'pending');
+    assert.deepEqual(simulator.cluster.effects, ['back up master-1']);
+    await resume(brake!);
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+  });
+
+  it('after a pause just before the restart, the other masters are checked again', async () => {
+    const simulator = recoveries.host(brokenCluster('long-hold'));
+    let brake: WorkflowHandle | undefined;
+    simulator.intercept('recordCsrs', async (perform, call) => {
+      if (call === 1) brake = await pause(recoveries, 'long-hold');
+      return await perform();
+    });
+    const recovery = await recoveries.start(simulator.cluster);
+    await approve(recovery);
+    const { pastPointOfNoReturn } = await untilState(recovery, (state) => state.paused !== undefined);
+    assert.equal(pastPointOfNoReturn, undefined);
+    const soFar = simulator.calls.length;
+    await resume(brake!);
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.deepEqual(simulator.calls.slice(soFar, soFar + 4), [
+      'observeControlPlane',
+      'objectToRestart',
+      'recordCsrs',
+      'restartKubelet',
+    ]);
+  });
+
+  it('the brake of one cluster pauses no other', async () => {
+    recoveries.host(healthyCluster('neighbour'));
+    const brake = await pause(recoveries, 'neighbour');
+    const { cluster } = recoveries.host(brokenCluster('forms'));
+    const recovery = await recoveries.start(cluster);
+    await approve(recovery);
+    const { outcome, state } = await ended(recovery);
+    assert.equal(outcome.status, 'healed');
+    assert.ok(!state.timeline.some(({ text }) => text.startsWith('Paused')));
+    await resume(brake);
+  });
+
+  it('a paused run that has changed nothing ends at once when it is aborted', async () => {
+    const { cluster } = recoveries.host(brokenCluster('aborted-paused'));
+    const brake = await pause(recoveries, 'aborted-paused');
+    const recovery = await recoveries.start(cluster);
+    await approve(recovery);
+    await untilState(recovery, (state) => state.paused !== undefined);
+    await abort(recovery);
+    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.deepEqual(cluster.effects, []);
+    await resume(brake);
+  });
+
+  it('what an abort puts back waits for the release, too', async () => {
+    const simulator = recoveries.host(brokenCluster('undone-paused'));
+    let brake: WorkflowHandle | undefined;
+    simulator.intercept('installBootstrapCredential', async (perform) => {
+      brake = await pause(recoveries, 'undone-paused');
+      return await perform();
+    });
+    const recovery = await recoveries.start(simulator.cluster);
+    await approve(recovery);
+    await untilState(recovery, (state) => state.paused !== undefined);
+    await abort(recovery);
+    await untilState(
+      recovery,
+      ({ paused, timeline }) =>
+        paused !== undefined && timeline.some(({ text }) => text === 'Aborted while paused'),
+    );
+    assert.ok(!simulator.cluster.effects.includes('restore master-1'));
+    await resume(brake!);
+    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.equal(simulator.cluster.effects.at(-1), 'restore master-1');
+  });
+
+  it('a brake that cannot be read counts as on, and the run says so', async () => {
+    const { cluster } = recoveries.host(brokenCluster('unreadable'));
+    unreadable.add('unreadable');
+    const recovery = await recoveries.start(cluster);
+    await approve(recovery);
+    const { paused } = await untilState(recovery, (state) => state.paused !== undefined);
+    assert.match(paused?.reason ?? '', /could not be read, so it counts as on: .*permission denied/);
+    assert.equal(paused?.assumed, true);
+    assert.deepEqual(cluster.effects, []);
+    unreadable.delete('unreadable');
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+  });
+});
+
+async function reading(workflowId: string): Promise<PauseReading> {
+  if (unreadable.has(workflowId.replace('brake/', '')))
+    return { state: 'unknown', because: 'permission denied' };
+  return await readRealBrake({ workflowId });
+}

@@ -1,0 +1,177 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { WorkflowHandle } from '@temporalio/client';
+import { awaitBrake, readBrake as readRealBrake } from '../../../activities/temporal/pause.ts';
+import type { PauseReading } from '../../../domain/approvals/pause.ts';
+import type { Simulator } from '../../simulator/simulator.ts';
+import { brokenCluster, nodeIn } from '../../simulator/state.ts';
+import { pause, resume } from '../support/approvals/brakes.ts';
+import { abort, approve, castVote, voteAt } from '../support/approvals/commands.ts';
+import { lastTask, reset } from '../support/approvals/resets.ts';
+import { ended, type Recovery, refusalOf, untilGate, untilState } from '../support/recoveries.ts';
+import { type Recoveries, serveClusters } from '../support/served-clusters.ts';
+
+const names = [
+  'reset',
+  'aborted',
+  'rejected',
+  'withdrawn',
+  'after-the-vote',
+  'just-before-the-first-act',
+  'not-started',
+  'in-doubt',
+];
+
+/** How many more times the runs of a cluster read its brake as off. The worker's own guard reads the real one. */
+const blind = new Map<string, number>();
+
+describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
+  const recoveries = serveClusters(names, {
+    readBrake: ({ workflowId }) => reading(workflowId),
+    awaitBrake,
+  });
+
+  /** A run that is paused just before the restart: all else of that step is done. */
+  async function heldBeforeRestart(name: string) {
+    const simulator = recoveries.host(brokenCluster(name));
+    let brake: WorkflowHandle | undefined;
+    simulator.intercept('recordCsrs', async (perform, call) => {
+      if (call === 1) brake = await pause(recoveries, name);
+      return await perform();
+    });
+    const recovery = await recoveries.start(simulator.cluster);
+    await approve(recovery);
+    await untilState(recovery, ({ paused }) => paused !== undefined);
+    return { simulator, recovery, brake: brake! };
+  }
+
+  it('after a reset just before the restart, nothing is restarted without new votes', async () => {
+    const { simulator, recovery, brake } = await heldBeforeRestart('reset');
+    const again = await reset(recoveries, recovery, lastTask);
+    await untilState(again, ({ timeline }) => timeline.some(({ text }) => text.includes('was reset')));
+    await resume(brake);
+    await untilGate(again, 'plan-2');
+    assert.equal(restarts(simulator), 0);
+    await approve(again, 'plan-2');
+    assert.equal((await ended(again)).outcome.status, 'healed');
+    assert.equal(restarts(simulator), 1);
+  });
+
+  it('an abort just before the restart is obeyed, and the restart is shown as never started', async () => {
+    const { simulator, recovery, brake } = await heldBeforeRestart('aborted');
+    await abort(recovery);
+    await resume(brake);
+    const { outcome, state } = await ended(recovery);
+    assert.equal(outcome.status, 'aborted');
+    assert.equal(restarts(simulator), 0);
+    assert.equal(simulator.cluster.effects.at(-1), 'restore master-1');
+    const restart = state.steps.find(({ id }) => id === 'restart');
+    assert.deepEqual([restart?.state, restart?.startedAt], ['pending', undefined]);
+  });
+
+  it('a rejection ends the run before its first act', async () => {
+    const { cluster } = recoveries.host(brokenCluster('rejected'));
+    const { recovery, brake } = await approvedWhilePaused(recoveries, cluster);
+    assert.deepEqual((await recovery.describe()).searchAttributes['IncidentState'], ['paused']);
+    await vote(recovery, 'reject', 'ben');
+    assert.equal((await ended(recovery)).outcome.status, 'rejected');
+    assert.deepEqual(cluster.effects, []);
+    await resume(brake);
+  });
+
+  it('a withdrawn approval takes the run back to the same gate', async () => {
+    const { cluster } = recoveries.host(brokenCluster('withdrawn'));
+    const { recovery, brake } = await approvedWhilePaused(recoveries, cluster);
+    await vote(recovery, 'withdraw', 'grace');
+    await untilGate(recovery);
+    await resume(brake);
+    await approve(recovery, 'plan-1', 'ben');
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+  });
+
+  // The run reads the brake when the votes are in, and again before its first act.
+  for (const [place, misread] of [
+    ['after the vote', 0],
+    ['just before the first act', 1],
+  ] as const) {
+    it(`a plan that changes during a pause ${place} needs new votes`, async () => {
+      const { cluster } = recoveries.host(brokenCluster(place.replaceAll(' ', '-')));
+      blind.set(cluster.name, misread);
+      const { recovery, brake } = await approvedWhilePaused(recoveries, cluster);
+      nodeIn(cluster, 'master-1').bootstrap.sha256 = 'ef'.repeat(32);
+      await resume(brake);
+      await untilGate(recovery, 'plan-2');
+      assert.deepEqual(cluster.effects, []);
+      await abort(recovery);
+      await ended(recovery);
+    });
+  }
+
+  it('an abort is still possible when the worker did not start the restart', async () => {
+    const { simulator, recovery, brake } = await pausedAtRestart('not-started', 0);
+    await abort(recovery);
+    await resume(brake);
+    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+    assert.equal(restarts(simulator), 0);
+  });
+
+  it('no abort is possible when the restart may have happened and its reply was lost', async () => {
+    const { recovery, brake } = await pausedAtRestart('in-doubt', 1);
+    const refusal = await refusalOf(abort(recovery));
+    assert.equal(refusal.type, 'PastPointOfNoReturn');
+    const { steps } = await untilState(recovery, ({ paused }) => paused !== undefined);
+    assert.match(steps.find(({ id }) => id === 'restart')?.note ?? '', /an earlier one may have/);
+    await resume(brake);
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+  });
+
+  /** The brake goes on after the run has read it for the last time, and before the attempt that follows the `lost` ones. */
+  async function pausedAtRestart(name: string, lost: number) {
+    const simulator = recoveries.host(brokenCluster(name));
+    let brake: WorkflowHandle | undefined;
+    const goOn = async () => {
+      brake = await pause(recoveries, name);
+    };
+    simulator.intercept('recordCsrs', async (perform, call) => {
+      if (call > 1) return await perform();
+      blind.set(name, 1);
+      if (lost === 0) await goOn();
+      return await perform();
+    });
+    simulator.intercept('restartKubelet', async (perform, call) => {
+      const report = await perform();
+      if (call > lost) return report;
+      await goOn();
+      throw new Error('socket hang up');
+    });
+    const recovery = await recoveries.start(simulator.cluster);
+    await approve(recovery);
+    await untilState(recovery, ({ paused }) => paused !== undefined);
+    return { simulator, recovery, brake: brake! };
+  }
+});
+
+function restarts({ cluster }: Simulator): number {
+  return cluster.effects.filter((effect) => effect.startsWith('restart')).length;
+}
+
+async function approvedWhilePaused(recoveries: Recoveries, cluster: Simulator['cluster']) {
+  const brake = await pause(recoveries, cluster.name);
+  const recovery = await recoveries.start(cluster);
+  await approve(recovery);
+  await untilState(recovery, ({ paused }) => paused !== undefined);
+  return { recovery, brake };
+}
+
+async function vote(recovery: Recovery, decision: 'reject' | 'withdraw', by: string): Promise<void> {
+  const { gate } = await untilState(recovery, (state) => state.gate !== undefined);
+  await castVote(recovery, voteAt(gate!, by, decision));
+}
+
+async function reading(workflowId: string): Promise<PauseReading> {
+  const name = workflowId.replace('brake/', '');
+  const left = blind.get(name) ?? 0;
+  if (left === 0) return await readRealBrake({ workflowId });
+  blind.set(name, left - 1);
+  return { state: 'off' };
+}

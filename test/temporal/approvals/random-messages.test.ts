@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
+import { statementFor } from '../../../domain/approvals/statement.ts';
+import { stateQuery, voteSignal } from '../../../workflows/messages.ts';
+import { brokenCluster } from '../../simulator/state.ts';
+import { seeded } from '../../support/seeded.ts';
+import { ended, untilGate } from '../support/recoveries.ts';
+import { serveClusters } from '../support/served-clusters.ts';
+import {
+  askAnything,
+  type Barrage,
+  noTaskFailed,
+  signalAnything,
+  signalTooMuch,
+  updateAnything,
+} from './random-messages.ts';
+
+/** Temporal accepts 2,000 updates for a run, and 10 at once, so the messages are spread over several runs. */
+const runs = [
+  { name: 'anything-1', approvals: 'open' },
+  { name: 'anything-2', approvals: 'open' },
+  { name: 'anything-3', approvals: 'signed' },
+  { name: 'anything-4', approvals: 'signed' },
+] as const;
+
+/** Each round is 60 signals, 10 updates and 10 queries at once; with four runs that makes 5,000 messages. */
+const rounds = 16;
+
+describe('Random messages', { concurrency: 4, timeout: 600_000 }, () => {
+  const recoveries = serveClusters(runs.map(({ name }) => name));
+
+  for (const [seed, { name, approvals }] of runs.entries()) {
+    it(`do not harm a run with ${approvals} approvals (${name}), and the next valid vote counts`, async () => {
+      // On a busy machine so many messages take longer than the gates of the other tests stay open.
+      const policy = { approvals, gateDeadlineMs: 3_600_000 };
+      const { cluster } = recoveries.host(brokenCluster(name, policy));
+      const recovery = await recoveries.start(cluster);
+      const barrage: Barrage = { recoveries, recovery, random: seeded(20_261_122 + seed), good: {} };
+      const vote = goodVote(await untilGate(recovery));
+      // The simulator accepts only the signature `good`; any other is checked and refused.
+      barrage.good = { ...vote, signature: 'of a stranger' };
+      if (approvals === 'open') delete barrage.good['cluster'];
+      for (let round = 0; round < rounds; round++) await fire(barrage);
+      await signalTooMuch(barrage);
+      await Promise.all(Array.from({ length: 60 }, () => recovery.signal(voteSignal, 7 as never)));
+
+      const state = await recovery.query(stateQuery);
+      assert.equal(state.phase, 'waiting-for-approval');
+      assert.deepEqual(state.gate?.votes, []);
+      assert.ok(state.refusedCount > 200, `${state.refusedCount} were counted`);
+      assert.equal(state.refused.length, 50);
+      assert.ok(JSON.stringify(state).length < 60_000, 'the state stays small');
+      assert.deepEqual(cluster.effects, []);
+
+      await recovery.signal(voteSignal, { ...vote, signature: 'good' });
+      const { outcome } = await ended(recovery);
+      assert.equal(outcome.status, 'healed');
+      assert.deepEqual(
+        outcome.votes.map(({ by }) => by),
+        ['grace'],
+      );
+      await noTaskFailed(recovery);
+    });
+  }
+});
+
+async function fire(barrage: Barrage): Promise<void> {
+  await Promise.all([
+    ...Array.from({ length: 60 }, () => signalAnything(barrage)),
+    ...Array.from({ length: 10 }, () => updateAnything(barrage)),
+    ...Array.from({ length: 10 }, () => askAnything(barrage)),
+  ]);
+}
+
+function goodVote(state: Awaited<ReturnType<typeof untilGate>>): ApprovalResponse {
+  const expires = new Date(Date.now() + 3_600_000).toISOString();
+  const said = { by: 'grace', reason: 'reviewed', issued: new Date().toISOString(), expires };
+  return statementFor(state, { kind: 'vote', decision: 'approve' }, said) as Record<string, string> &
+    ApprovalResponse;
+}

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { reportQuery } from '../../../workflows/messages.ts';
+import { brokenCluster, nodeIn } from '../../simulator/state.ts';
+import { approve, castVote, voteAt, votesNeeded } from '../support/approvals/commands.ts';
+import { refusedAs } from '../support/approvals/signed-votes.ts';
+import { ended, untilGate } from '../support/recoveries.ts';
+import { serveClusters } from '../support/served-clusters.ts';
+
+describe('A new gate opens', { concurrency: 4, timeout: 540_000 }, () => {
+  const recoveries = serveClusters(['drifting', 'drifted-late', 'mode-changes']);
+
+  it('when the plan changes while the run waits: it shows line by line what changed, and votes for the old plan are refused', async () => {
+    const { cluster } = recoveries.host(brokenCluster('drifting', { reobserveEveryMs: 200 }));
+    const recovery = await recoveries.start(cluster);
+    const { gate: first } = await untilGate(recovery);
+    nodeIn(cluster, 'master-1').bootstrap.sha256 = 'ef'.repeat(32);
+    const { gate: second, timeline, drifts: [drift] = [] } = await untilGate(recovery, 'plan-2');
+    assert.ok(first && second && drift);
+    assert.notEqual(second.nonce, first.nonce);
+    assert.notEqual(second.digest, first.digest);
+    assert.ok(
+      timeline.some(({ text }) => text.includes('plan-1 is void') && text.includes('bootstrap')),
+      JSON.stringify(timeline),
+    );
+    assert.deepEqual([drift.gate, drift.before, drift.after], ['plan-1', first.digest, second.digest]);
+    assert.ok(drift.lines.some((line) => line.startsWith('- ') && line.includes('dededededede')));
+    assert.ok(drift.lines.some((line) => line.startsWith('+ ') && line.includes('efefefefefef')));
+    assert.match(await recovery.query(reportQuery), /## Plans that were overtaken/);
+
+    await assert.rejects(castVote(recovery, voteAt(first, 'grace')), (error: Error) =>
+      (error.cause as Error).message.includes(second.nonce),
+    );
+    assert.deepEqual(cluster.effects, []);
+    await approve(recovery, 'plan-2');
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+  });
+
+  it('when the plan has changed between the last look and the vote: the new plan needs votes of its own', async () => {
+    const simulator = recoveries.host(brokenCluster('drifted-late'));
+    const { cluster } = simulator;
+    simulator.before('observeControlPlane', 2, () => {
+      nodeIn(cluster, 'master-1').bootstrap.sha256 = 'ef'.repeat(32);
+    });
+    const recovery = await recoveries.start(cluster);
+    await approve(recovery);
+    const { gate } = await untilGate(recovery, 'plan-2');
+    assert.deepEqual(gate?.votes, []);
+    assert.deepEqual(cluster.effects, []);
+    await approve(recovery, 'plan-2', 'edsger');
+    const { outcome } = await ended(recovery);
+    assert.equal(outcome.status, 'healed');
+    assert.deepEqual(
+      outcome.votes.map((vote) => `${vote.gate} ${vote.by}`),
+      ['plan-1 grace', 'plan-2 edsger'],
+    );
+  });
+
+  it('when the inventory begins to demand signatures: unsigned votes are void, and the run says why', async () => {
+    const policy = { reobserveEveryMs: 300, votes: votesNeeded(2) };
+    const { cluster } = recoveries.host(brokenCluster('mode-changes', policy));
+    const recovery = await recoveries.start(cluster);
+    const { gate } = await untilGate(recovery);
+    await castVote(recovery, voteAt(gate!, 'anna'));
+    cluster.policy.approvals = 'signed';
+    const state = await untilGate(recovery, 'plan-2');
+    assert.equal(state.gate?.mode, 'signed');
+    assert.ok(state.timeline.some(({ text }) => text.includes('approvals of this cluster are now signed')));
+    await refusedAs(recovery, voteAt(gate!, 'ben'), 'NoSignature');
+    assert.deepEqual(cluster.effects, []);
+    await recovery.terminate();
+  });
+});

@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { brokenCluster } from '../../simulator/state.ts';
+import { approve, castVote } from '../support/approvals/commands.ts';
+import { hostSigned, makeApprovers, signedVote } from '../support/approvals/signed-votes.ts';
+import { kubeletRecoveryEffects } from '../support/effects.ts';
+import { ended, untilGate } from '../support/recoveries.ts';
+import { serveClusters } from '../support/served-clusters.ts';
+
+/** One after the other, since they share the server that is killed. */
+describe('A Temporal server killed with SIGKILL', { timeout: 540_000 }, () => {
+  const approvers = makeApprovers();
+  const recoveries = serveClusters(['after-the-vote', 'before-the-act', 'between-votes']);
+
+  async function killedAndBack(): Promise<void> {
+    await recoveries.temporal.killServer();
+    await recoveries.temporal.startServerAgain();
+  }
+
+  it('just after a vote was accepted: the vote is kept, and each act is done once', async () => {
+    const { cluster } = recoveries.host(brokenCluster('after-the-vote'));
+    const recovery = await recoveries.start(cluster);
+    await approve(recovery);
+    await killedAndBack();
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.deepEqual(cluster.effects, kubeletRecoveryEffects);
+  });
+
+  it('just before the first act: the run goes on, and each act is done once', async () => {
+    const simulator = recoveries.host(brokenCluster('before-the-act'));
+    simulator.intercept('backUpKubelet', async (perform, call) => {
+      if (call === 1) await killedAndBack();
+      return await perform();
+    });
+    const recovery = await recoveries.start(simulator.cluster);
+    await approve(recovery);
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.deepEqual(simulator.cluster.effects, kubeletRecoveryEffects);
+  });
+
+  it('between two signed votes: the first is kept, and the second approves the plan', async () => {
+    const { cluster } = hostSigned(recoveries, 'between-votes', approvers);
+    const recovery = await recoveries.start(cluster);
+    const state = await untilGate(recovery);
+    await castVote(recovery, signedVote(state, { keys: approvers.keys, by: 'anna' }));
+    await killedAndBack();
+    const same = await untilGate(recovery);
+    assert.equal(same.gate?.nonce, state.gate?.nonce, 'a server that comes back is no reset');
+    assert.equal(same.gate?.votes.length, 1);
+    await castVote(recovery, signedVote(same, { keys: approvers.keys, by: 'ben' }));
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assert.deepEqual(cluster.effects, kubeletRecoveryEffects);
+  });
+});

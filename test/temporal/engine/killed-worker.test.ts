@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { overridesOf } from '../../../simulator/etcd/operator.ts';
+import { addressChanges, healthyEtcd, type TestEtcd } from '../../simulator/etcd/state.ts';
+import { brokenCluster, nodeIn, type TestCluster } from '../../simulator/state.ts';
+import { startedAgain } from '../../support/certificates.ts';
+import { clusterWithWorkers } from '../../support/stalls.ts';
+import { approve } from '../support/approvals/commands.ts';
+import { kubeletRecoveryEffects } from '../support/effects.ts';
+import { ended, type Runbook, startRecovery } from '../support/recoveries.ts';
+import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
+import { spawnWorker } from '../support/worker-process.ts';
+
+/** A fault, and what heals it: every change by the recovery, in order. */
+interface Incident {
+  runbook: Runbook;
+  break: (name: string) => TestCluster;
+  acts: string[];
+}
+
+const kubelet: Incident = {
+  runbook: 'KubeletAuthRecovery',
+  break: brokenCluster,
+  acts: kubeletRecoveryEffects,
+};
+
+const etcd: Incident = {
+  runbook: 'EtcdRecovery',
+  break: (name) => addressChanges(healthyEtcd(name)),
+  acts: [
+    'snapshot through master-0',
+    'copy off node',
+    'pause masters',
+    'remove 8e9e05c52164694f',
+    'set etcd-unsafe-override',
+    'put back etcd-unsafe-override',
+    'resume masters',
+  ],
+};
+
+const hungKubelet: Incident = {
+  runbook: 'KubeletRestart',
+  break: (name) => {
+    const cluster = clusterWithWorkers(name);
+    nodeIn(cluster, 'master-1').hangs = 'kubelet';
+    return cluster;
+  },
+  acts: ['keep traces master-1', 'restart master-1'],
+};
+
+const certificates: Incident = {
+  runbook: 'NodeCertificates',
+  break: (name) => startedAgain(name, []),
+  acts: ['master-0', 'master-1', 'master-2'].flatMap((node) => [
+    `approve client ${node}`,
+    `approve serving ${node}`,
+  ]),
+};
+
+/** Where the worker stops, says so, and is killed: no test relies on a delay. */
+const places = [
+  // Just after the last vote, before the first act.
+  [kubelet, 'before', 'backUpKubelet'],
+  [kubelet, 'after', 'backUpKubelet'],
+  [kubelet, 'before', 'restartKubelet'],
+  [kubelet, 'after', 'approveKubeletCsr'],
+  [kubelet, 'after', 'installDurableBootstrap'],
+  [hungKubelet, 'after', 'restartStalledKubelet'],
+  [etcd, 'before', 'copySnapshot'],
+  [etcd, 'after', 'removeMember'],
+  [etcd, 'after', 'setLease'],
+  [certificates, 'after', 'approveNodes'],
+] as const;
+
+const entry = new URL('../support/simulated-worker.ts', import.meta.url).pathname;
+
+describe('A worker killed with SIGKILL', { concurrency: true, timeout: 540_000 }, () => {
+  let temporal: TestTemporal;
+  let directory: string;
+  before(async () => {
+    temporal = await startTestTemporal();
+    directory = await mkdtemp(join(tmpdir(), 'cpr-killed-'));
+  });
+  after(async () => {
+    await temporal.close();
+    await rm(directory, { recursive: true, force: true });
+  });
+
+  // All at once: the workers share the queue `runbooks`, so each kill also takes runs away that others must pick up.
+  for (const [{ runbook, break: breakCluster, acts }, when, activity] of places) {
+    it(`${when} the effect of ${activity} is replaced, and ${runbook} goes on there: each act is done once`, async (t) => {
+      const name = `${activity}-${when}`.toLowerCase();
+      const file = join(directory, `${name}.json`);
+      await writeFile(file, JSON.stringify(breakCluster(name)));
+      const env = { TEMPORAL_ADDRESS: temporal.server.address };
+      const spawn = async (...held: string[]) => {
+        const worker = await spawnWorker({ entry, args: [file, ...held], env });
+        t.after(() => worker.kill());
+        return worker;
+      };
+
+      const first = await spawn(activity, when);
+      const recovery = await startRecovery(temporal, { cluster: name }, runbook);
+      await approve(recovery);
+      await first.untilLogged(({ held }) => held === activity);
+      await first.kill();
+      await spawn();
+      const { outcome } = await ended(recovery);
+      assert.equal(outcome.status, 'healed', outcome.sentence);
+      const left = JSON.parse(await readFile(file, 'utf8')) as TestEtcd;
+      if (runbook === 'EtcdRecovery') {
+        left.effects = left.effects.filter((effect) => !effect.startsWith('operator'));
+        assert.equal(overridesOf(left), undefined, 'no override is left');
+      }
+      assert.deepEqual(left.effects, acts);
+    });
+  }
+});

@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { brokenCluster } from '../../simulator/state.ts';
+import { approve, castVote, retry, supersede, voteAt, votesNeeded } from '../support/approvals/commands.ts';
+import { firstTask, lastTask, reset } from '../support/approvals/resets.ts';
+import { refusedAs } from '../support/approvals/signed-votes.ts';
+import { ended, refusalOf, untilBlocked, untilGate, untilState } from '../support/recoveries.ts';
+import { serveClusters } from '../support/served-clusters.ts';
+
+describe('A reset', { concurrency: 4, timeout: 540_000 }, () => {
+  const recoveries = serveClusters(['to-the-gate', 'to-the-start', 'to-the-acts', 'rejected']);
+
+  it('to the gate voids every earlier vote, even one that the server delivers again', async () => {
+    const { cluster } = recoveries.host(brokenCluster('to-the-gate', { votes: votesNeeded(2) }));
+    const first = await recoveries.start(cluster);
+    const { gate } = await untilGate(first);
+    await castVote(first, voteAt(gate!, 'anna'));
+
+    const again = await reset(recoveries, first, lastTask);
+    const state = await untilState(again, ({ timeline }) =>
+      timeline.some(({ text }) => text.includes('reset')),
+    );
+    assert.equal(state.gate?.id, 'plan-1', 'the gate is the same');
+    assert.notEqual(state.gate?.nonce, gate!.nonce);
+    assert.deepEqual(state.gate?.votes, []);
+    await refusedAs(again, voteAt(gate!, 'ben'), 'WrongNonce');
+    assert.deepEqual(cluster.effects, []);
+
+    for (const by of ['anna', 'ben']) await castVote(again, voteAt(state.gate, by));
+    assert.equal((await ended(again)).outcome.status, 'healed');
+  });
+
+  it('to the start makes the run ask for approval again', async () => {
+    const { cluster } = recoveries.host(brokenCluster('to-the-start', { votes: votesNeeded(2) }));
+    const first = await recoveries.start(cluster);
+    const { gate } = await untilGate(first);
+    await castVote(first, voteAt(gate!, 'anna'));
+    const again = await reset(recoveries, first, firstTask);
+    const state = await untilGate(again);
+    assert.notEqual(state.gate?.nonce, gate!.nonce);
+    assert.deepEqual(state.gate?.votes, []);
+    await again.terminate();
+  });
+
+  it('after the first acts does not hide them: the run cannot be superseded, and a rejection says that they may stand', async () => {
+    const simulator = recoveries.host(brokenCluster('rejected'));
+    simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
+    const first = await recoveries.start(simulator.cluster);
+    await approve(first);
+    await untilBlocked(first);
+    const again = await reset(recoveries, first, lastTask);
+    const { blocked } = await untilBlocked(again);
+    await retry(again, blocked.stepId);
+    const { gate } = await untilGate(again, 'plan-2');
+    assert.deepEqual(simulator.cluster.effects, ['back up master-1']);
+
+    const refused = await refusalOf(supersede(again));
+    assert.equal(refused.type, 'NothingToSupersede');
+    await castVote(again, voteAt(gate!, 'grace', 'reject', 'wrong night'));
+    const { outcome } = await ended(again);
+    assert.equal(outcome.status, 'rejected');
+    assert.doesNotMatch(`${outcome.sentence} ${outcome.handOver}`, /Nothing was done\.|changed nothing/);
+    assert.match(outcome.sentence, /What it may have done before that stands/);
+  });
+
+  it('after the first acts makes the run look at the cluster and ask for a new approval', async () => {
+    const simulator = recoveries.host(brokenCluster('to-the-acts'));
+    const { cluster } = simulator;
+    simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
+    const first = await recoveries.start(cluster);
+    await approve(first);
+    await untilBlocked(first);
+
+    const again = await reset(recoveries, first, lastTask);
+    // Before anybody decides anything: a decision that was signed for the old nonce would be refused.
+    await untilState(again, ({ timeline }) => timeline.some(({ text }) => text.includes('reset')));
+    const { blocked } = await untilBlocked(again);
+    await retry(again, blocked.stepId);
+    await untilGate(again, 'plan-2');
+    assert.deepEqual(cluster.effects, ['back up master-1'], 'what was done before is all');
+    await approve(again, 'plan-2');
+    assert.equal((await ended(again)).outcome.status, 'healed');
+    assert.equal(cluster.effects.filter((effect) => effect.startsWith('restart')).length, 1);
+  });
+});

@@ -1,0 +1,48 @@
+import { ApplicationFailure, condition, defineSignal, setHandler, sleep } from '@temporalio/workflow';
+import type { OverrideRef } from '../../../../activities/overrides/contract.ts';
+import type { Stop } from '../../../../workflows/engine/run.ts';
+import { overrideActivities } from '../../../../workflows/overrides/override-activities.ts';
+import {
+  type OverrideOptions,
+  type OverrideResult,
+  withOverride,
+} from '../../../../workflows/overrides/override.ts';
+
+export { OverrideLease } from '../../../../workflows/override-lease.ts';
+
+/** What the work under the lease does: ends when it is told to, fails, or never ends. */
+export type ProbeWork = 'until-told' | 'fail' | 'for-ever';
+
+export const workDone = defineSignal('workDone');
+export const stop = defineSignal('stop');
+
+export interface LeaseProbeInput {
+  cluster: string;
+  terms: OverrideOptions;
+  work: ProbeWork;
+}
+
+/** A run that is nothing but one lease, as a runbook takes it. */
+export async function LeaseProbe({ cluster, terms, work }: LeaseProbeInput): Promise<OverrideResult<string>> {
+  let told = false;
+  const run: { request: { cluster: string; requester: string; origin: 'cli' }; stop?: Stop } = {
+    request: { cluster, requester: 'ada', origin: 'cli' },
+  };
+  setHandler(workDone, () => {
+    told = true;
+  });
+  setHandler(stop, () => {
+    run.stop = { how: 'abort', by: 'ada', reason: 'enough' };
+  });
+  return await withOverride(run, terms, async () => {
+    if (work === 'fail') throw ApplicationFailure.nonRetryable('the work failed', 'NotYetHealthy');
+    if (work === 'for-ever') await sleep('1 day');
+    await condition(() => told);
+    return 'worked';
+  });
+}
+
+/** One more attempt to set a lease, long after it was over. */
+export async function LateAttempt(input: OverrideRef): Promise<void> {
+  await overrideActivities(input.cluster).brief.setLease(input);
+}

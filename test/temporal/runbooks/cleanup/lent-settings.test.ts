@@ -1,0 +1,163 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { watchdogId } from '../../../../domain/overrides/override.ts';
+import { planOf } from '../../../../domain/run/plan.ts';
+import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
+import type { CleanupPlan } from '../../../../domain/runbooks/cleanup/parameters.ts';
+import { setAbandonedOverride } from '../../../../simulator/overrides.ts';
+import { nodeIn } from '../../../../simulator/state.ts';
+import type { Simulator } from '../../../simulator/simulator.ts';
+import { healthyCluster } from '../../../simulator/state.ts';
+import { approve, retry, skip } from '../../support/approvals/commands.ts';
+import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
+import { ended, untilBlocked, untilGate, untilState } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
+
+const stepId = 'lease-etcd-unsafe-override';
+
+describe('A lent setting that was never put back', { concurrency: 4, timeout: 540_000 }, () => {
+  const recoveries = serveClusters(['left', 'changed', 'skipped', 'stuck', 'both']);
+
+  /** A run that holds a lease, and its watchdog, on queues that nobody serves: neither does anything until it is terminated. */
+  async function lent(
+    cluster: string,
+  ): Promise<{ simulator: Simulator; found: string; terminate: () => Promise<void> }> {
+    const simulator = recoveries.host(healthyCluster(cluster));
+    const found = contentOf(simulator);
+    const { workflow } = recoveries.temporal.client;
+    const begin = (type: string, workflowId: string) =>
+      workflow.start(type, { workflowId, taskQueue: 'nobody', args: [] });
+    const owner = await begin('EtcdRecovery', recoveryWorkflowId(cluster));
+    const watchdog = await begin('OverrideLease', watchdogId(cluster));
+    setAbandonedOverride(simulator.cluster, {
+      target: 'etcd-unsafe-override',
+      id: watchdog.firstExecutionRunId,
+      owner: { workflow: owner.workflowId, run: owner.firstExecutionRunId },
+      deadline: new Date().toISOString(),
+    });
+    const terminate = async () => {
+      await owner.terminate('somebody was in a hurry');
+      await watchdog.terminate('and this one too');
+    };
+    return { simulator, found, terminate };
+  }
+
+  const check = (cluster: string) => checkHealth(recoveries, cluster);
+  const runOf = (cluster: string) => latestRun(recoveries, cluster);
+
+  /** A setting was lent and left, and a health check has found it: returns the run that waits for approval to put it back. */
+  async function proposed(cluster: string) {
+    const { simulator, found, terminate } = await lent(cluster);
+    await terminate();
+    const { recovery, notProposed } = await check(cluster);
+    assert.equal(recovery?.started, true, notProposed);
+    return { simulator, found, run: runOf(cluster) };
+  }
+
+  it('is found once its run and its watchdog are gone, and after a vote is put back exactly as it was', async () => {
+    const { simulator, found, terminate } = await lent('left');
+    const { cluster } = simulator;
+    assert.deepEqual(codesOf(await check('left')), [], 'its watchdog is open');
+    await terminate();
+    const first = await check('left');
+    assert.deepEqual(codesOf(first), ['OverrideLeaseLeft']);
+    assert.equal(
+      first.recovery?.sentence,
+      'Cleanup of left was started; it changes nothing before its plan is approved.',
+      first.notProposed,
+    );
+
+    const { plan, runbook, node, gate } = await untilGate(runOf('left'));
+    assert.deepEqual([runbook, node, gate?.risk, plan?.target], ['Cleanup', undefined, 'reversible', 'left']);
+    const [pinned] = planOf<CleanupPlan>('Cleanup', plan!).pins.leases;
+    assert.equal(pinned?.lease.owner.workflow, 'recovery/left');
+    assert.deepEqual(cluster.effects, [], 'nothing is done before the vote');
+
+    await approve(runOf('left'));
+    const { outcome, report } = await ended(runOf('left'));
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.deepEqual(cluster.effects, ['put back etcd-unsafe-override']);
+    assert.equal(contentOf(simulator), found);
+    assert.match(report, /etcd-unsafe-override is not set, and no lease is noted/);
+    assert.deepEqual((await check('left')).findings, []);
+  });
+
+  it('is not overwritten when somebody changes it after the vote: the step blocks until they undo that', async () => {
+    const { simulator, found, run } = await proposed('changed');
+    simulator.before('restoreLease', 1, changedByHand);
+    await approve(run);
+    const { blocked } = await untilBlocked(run);
+    assert.deepEqual([blocked.stepId, blocked.errorType], [stepId, 'LeaseForeign']);
+    assert.match(blocked.error, /NonHANonProductionUnstableEtcd is false/);
+    assert.match(blocked.advice ?? '', /ask who.*cpr explain lease/);
+    assert.match(contentOf(simulator), /"useUnsupportedUnsafeNonHANonProductionUnstableEtcd":false/);
+
+    simulator.cluster.etcdObject = JSON.parse(found);
+    await retry(run, stepId);
+    assert.equal((await ended(run)).outcome.status, 'healed');
+    assert.deepEqual(simulator.cluster.effects, []);
+  });
+
+  it('stays as it is when its step is skipped, and the next check reminds of it', async () => {
+    const { simulator, run } = await proposed('skipped');
+    simulator.before('restoreLease', 1, changedByHand);
+    await approve(run);
+    const { blocked } = await untilBlocked(run);
+    assert.deepEqual(blocked.choices, ['retry', 'skip', 'abort']);
+    const theirs = contentOf(simulator);
+    await skip(run, stepId);
+    const { outcome } = await ended(run);
+    assert.equal(outcome.status, 'healed');
+    assert.match(outcome.sentence, /except for what was skipped: lease-/);
+    assert.equal(contentOf(simulator), theirs);
+    const [finding] = (await check('skipped')).findings;
+    assert.deepEqual(finding?.remedy, { page: 'docs/findings.md#overrideleaseleft' });
+  });
+
+  it('is not reported as put back while it still stands', async () => {
+    const { simulator, run } = await proposed('stuck');
+    simulator.intercept('restoreLease', async (perform) => {
+      const asLent = simulator.cluster.etcdObject;
+      const end = await perform();
+      simulator.cluster.etcdObject = asLent;
+      return end;
+    });
+    await approve(run);
+    const { blocked } = await untilBlocked(run);
+    assert.deepEqual([blocked.stepId, blocked.errorType], ['verify', 'NotYetHealthy']);
+    assert.match(blocked.error, /lent to recovery\/stuck/);
+    await run.terminate('the test is over');
+  });
+
+  it('is put back in the same run as what is left on a node, and before that', async () => {
+    const { simulator, terminate } = await lent('both');
+    const { cluster } = simulator;
+    nodeIn(cluster, 'master-1').backups['0b1c2d3e4f50'] = { sha256: 'de'.repeat(32), kind: 'rejected' };
+    await terminate();
+    assert.deepEqual(codesOf(await check('both')), ['OverrideLeaseLeft', 'UnfinishedRecoveryOnNode']);
+    await approve(runOf('both'));
+    const { steps, node } = await untilState(runOf('both'), ({ phase }) => phase === 'closed');
+    assert.equal(node, 'master-1');
+    assert.deepEqual(
+      steps.map(({ id, state }) => [id, state]),
+      [
+        [stepId, 'done'],
+        ['conclude-0b1c2d3e4f50', 'done'],
+        ['verify', 'done'],
+      ],
+    );
+    assert.deepEqual((await check('both')).findings, []);
+  });
+});
+
+function changedByHand(cluster: Simulator['cluster']): void {
+  const text = JSON.stringify(cluster.etcdObject);
+  cluster.etcdObject = JSON.parse(text.replace('UnstableEtcd":true', 'UnstableEtcd":false'));
+}
+
+/** Without an empty map of annotations, which is what a removed note leaves. */
+function contentOf({ cluster }: Simulator): string {
+  return JSON.stringify(cluster.etcdObject, (key, value: unknown) =>
+    key === 'annotations' && JSON.stringify(value) === '{}' ? undefined : value,
+  );
+}

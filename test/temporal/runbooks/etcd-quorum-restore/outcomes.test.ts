@@ -1,0 +1,145 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { Plan } from '../../../../domain/run/plan.ts';
+import { guardWorkflowId } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { overridesOf, tick } from '../../../../simulator/etcd/operator.ts';
+import { etcdMasterIn, type TestEtcd } from '../../../simulator/etcd/state.ts';
+import type { Simulator } from '../../../simulator/simulator.ts';
+import { afterOutage } from '../../../support/etcd/quorum.ts';
+import { abort, approve, retry } from '../../support/approvals/commands.ts';
+import { checkHealth, latestRun } from '../../support/approvals/health-checks.ts';
+import { recordHistory } from '../../support/record-history.ts';
+import { ended, untilBlocked, untilGate } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
+
+const fenced = ['prepare master-0', 'fence master-1', 'fence master-2', 'fence master-0'];
+const restored = [...fenced, 'start master-0', 'release master-1', 'release master-2'];
+const ours = ({ effects }: TestEtcd) => effects.filter((effect) => !effect.startsWith('operator:'));
+
+describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
+  const recoveries = serveClusters([
+    'lost',
+    'stopped',
+    'back',
+    'silent',
+    'returns',
+    'manifest',
+    'stuck',
+    'unproved',
+  ]);
+  const guardOf = (plan?: Plan) =>
+    recoveries.temporal.client.workflow.getHandle(guardWorkflowId(plan!.cluster, plan!.pins.runId));
+
+  async function approvedRun(
+    cluster: TestEtcd,
+    arrange: (simulator: Simulator) => void = () => {},
+    request = {},
+  ) {
+    arrange(recoveries.host(cluster));
+    const recovery = await recoveries.start(cluster, request, 'EtcdQuorumRestore');
+    for (const by of ['ada', 'grace']) await approve(recovery, 'plan-1', by);
+    return recovery;
+  }
+
+  it('is proposed by the health check, and restores after the second vote', async () => {
+    const cluster = afterOutage('lost', 'runs', 'lost', 'lost');
+    recoveries.host(cluster);
+    const found = await checkHealth(recoveries, 'lost');
+    assert.equal(found.recovery?.started, true, found.notProposed);
+    const recovery = latestRun(recoveries, 'lost');
+    await approve(recovery);
+    assert.deepEqual([(await untilGate(recovery)).runbook, cluster.effects], ['EtcdQuorumRestore', []]);
+    await approve(recovery, 'plan-1', 'ada');
+    const { outcome, report } = await ended(recovery);
+    assert.deepEqual([outcome.status, ours(cluster)], ['healed', restored]);
+    assert.match(report, /## What was lost\s+- Kept: everything up to revision 80044/);
+  });
+
+  it('starts stopped members only once a person has vouched for them, and owes the third', async () => {
+    const cluster = afterOutage('stopped', 'runs', 'stopped', 'lost');
+    recoveries.host(cluster);
+    assert.match(
+      (await checkHealth(recoveries, 'stopped')).notProposed ?? '',
+      /unless it was set back on master-1/,
+    );
+    const recovery = await approvedRun(cluster, undefined, { restore: { intact: ['master-1'] } });
+    const { outcome } = await ended(recovery);
+    assert.deepEqual([outcome.status, ours(cluster)], ['owed', ['start master-0, master-1']]);
+    await recordHistory(recovery, 'quorum-owed');
+  });
+
+  it('ends by itself when the quorum is back before the vote', async () => {
+    const cluster = afterOutage('back', 'runs', 'lost', 'off');
+    recoveries.host(cluster);
+    const recovery = await recoveries.start(cluster, {}, 'EtcdQuorumRestore');
+    await untilGate(recovery);
+    switchOn(cluster);
+    assert.deepEqual([(await ended(recovery)).outcome.status, cluster.effects], ['resolved', []]);
+  });
+
+  it('leaves a guard that fences the silent master when it comes back, and lets it join', async () => {
+    const cluster = afterOutage('silent', 'runs', 'lost', 'off');
+    const { outcome, state } = await ended(await approvedRun(cluster));
+    assert.match(outcome.owed?.keptBy ?? '', /^workflow guard\/silent\//);
+    cluster.effects = [];
+    switchOn(cluster);
+    assert.deepEqual(await guardOf(state.plan).result(), ['master-2 is fenced.', 'master-2 is a voter.']);
+    assert.deepEqual(ours(cluster), ['fence master-2', 'release master-2']);
+    await recordHistory(guardOf(state.plan), 'quorum-guard');
+  });
+
+  it('restores nothing if the silent master is back after the fence; an abort puts all back and ends the guard', async () => {
+    const cluster = afterOutage('returns', 'runs', 'lost', 'off');
+    const recovery = await approvedRun(cluster, (simulator) =>
+      simulator.before('startQuorum', 1, () => switchOn(cluster)),
+    );
+    const { blocked, plan } = await untilBlocked(recovery);
+    assert.match(blocked.error, /master-2 answers again/);
+    await abort(recovery);
+    const { report } = await recovery.result();
+    await guardOf(plan).result();
+    assert.deepEqual(ours(cluster).slice(3), ['unfence master-1', 'unfence master-0']);
+    assert.doesNotMatch(report, /What was lost/);
+    await recordHistory(recovery, 'quorum-aborted');
+  });
+
+  it('borrows the override for one revision where a master is not added without', async () => {
+    const cluster = afterOutage('manifest', 'runs', 'lost', 'lost');
+    const recovery = await approvedRun(cluster, (simulator) => {
+      simulator.before('admitNext', 1, () => (etcdMasterIn(cluster, 'master-2').manifest = 'differs'));
+      simulator.before('readEtcdGate', 2, () => [1, 2, 3].map(() => tick(cluster)));
+    });
+    const { outcome, report } = await ended(recovery);
+    assert.deepEqual([outcome.status, overridesOf(cluster)], ['healed', undefined]);
+    assert.match(report, /came while the quorum guard was off/);
+    await recordHistory(recovery, 'quorum-restored');
+  });
+
+  it('puts no old data back when it is aborted after the restore', async () => {
+    const cluster = afterOutage('stuck', 'runs', 'lost', 'lost');
+    const recovery = await approvedRun(cluster, (simulator) =>
+      simulator.fail('bringApiBack', 'NotYetHealthy'),
+    );
+    await untilBlocked(recovery);
+    await abort(recovery);
+    assert.match(
+      (await recovery.result()).outcome.handOver ?? '',
+      /Still to do: .*add master-1 and master-2/,
+    );
+    assert.deepEqual(ours(cluster), [...fenced, 'start master-0']);
+  });
+
+  it('is not healed while the proof fails, and nobody can skip that', async () => {
+    const cluster = afterOutage('unproved', 'runs', 'lost', 'lost');
+    const recovery = await approvedRun(cluster, (simulator) =>
+      simulator.fail('proveQuorumServes', 'NotYetHealthy'),
+    );
+    assert.deepEqual((await untilBlocked(recovery)).blocked.choices, ['retry', 'abort']);
+    await retry(recovery, 'verify-serving');
+    assert.deepEqual([(await ended(recovery)).outcome.status, ours(cluster)], ['healed', restored]);
+  });
+});
+
+function switchOn(cluster: TestEtcd): void {
+  Object.assign(etcdMasterIn(cluster, 'master-2'), { ssh: true, stopped: false });
+}

@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { ApplicationFailure } from '@temporalio/common';
+import { overridesOf } from '../../../../simulator/etcd/operator.ts';
+import { addressChanges, dataGoes, etcdMasterIn, healthyEtcd } from '../../../simulator/etcd/state.ts';
+import { abort, resolveStep } from '../../support/approvals/commands.ts';
+import { until } from '../../support/processes.ts';
+import { recordHistory } from '../../support/record-history.ts';
+import { ended, untilBlocked } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
+import { approvedRun } from './approved-run.ts';
+
+const stop = { by: 'grace', reason: 'not tonight' };
+
+describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
+  const recoveries = serveClusters([
+    'etcd-aborted-before',
+    'etcd-aborted-after',
+    'etcd-aborted-unsure',
+    'etcd-aborted-waiting',
+  ]);
+
+  it('before the removal, all is put back, even what failed half-way; only the snapshot and the mark of the abort stay', async () => {
+    const cluster = dataGoes(healthyEtcd('etcd-aborted-before'), 'corrupt');
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
+      simulator.intercept('quarantineEtcd', async (perform) => {
+        await perform();
+        throw ApplicationFailure.nonRetryable('the manifest could not be put back', 'NodeScriptFailed');
+      }),
+    );
+    await untilBlocked(recovery);
+    assert.equal(etcdMasterIn(cluster, 'master-2').data, 'aside');
+    await resolveStep(recovery, { ...stop, stepId: 'quarantine', action: 'abort' });
+    const { outcome, state } = await ended(recovery);
+    assert.equal(outcome.status, 'aborted');
+    assert.equal(etcdMasterIn(cluster, 'master-2').data, 'corrupt');
+    assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')));
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+    assert.deepEqual(
+      state.kept?.map((one) => one.includes('quarantine')),
+      [false, false, false],
+    );
+    assert.match(
+      state.kept?.[2] ?? '',
+      /^\/var\/lib\/etcd-recovery\/\S+ on master-2: the mark that holds back/,
+    );
+    await recordHistory(recovery, 'etcd-aborted-before-removal');
+  });
+
+  it('when the removal may have happened, the data is not brought back', async () => {
+    const cluster = dataGoes(healthyEtcd('etcd-aborted-unsure'), 'corrupt');
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
+      simulator.fail('removeMember', 'ApiForbidden'),
+    );
+    await untilBlocked(recovery);
+    await resolveStep(recovery, { ...stop, stepId: 'remove-member', action: 'abort' });
+    const { outcome, state } = await ended(recovery);
+    assert.equal(outcome.status, 'aborted');
+    assert.equal(etcdMasterIn(cluster, 'master-2').data, 'aside');
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+    assert.ok(state.kept?.some((one) => one.includes('quarantine')));
+  });
+
+  it('after the removal, override and remediators are restored, the quarantined data stays, and the run says what is left to do', async () => {
+    const cluster = dataGoes(healthyEtcd('etcd-aborted-after'), 'corrupt');
+    cluster.model.lag.join = 1_000;
+    const { recovery } = await approvedRun(recoveries, cluster);
+    const { blocked } = await untilBlocked(recovery);
+    assert.equal(blocked.stepId, 'await-voter');
+    assert.ok(blocked.choices.includes('abort'));
+    await abort(recovery, { by: 'ada', reason: 'the disk is replaced first' });
+    const { outcome, report } = await recovery.result();
+    assert.equal(outcome.status, 'aborted');
+    assert.match(outcome.handOver ?? '', /Still to do: Wait until the operator has added the new member/);
+    assert.equal(etcdMasterIn(cluster, 'master-2').data, 'aside');
+    assert.ok(!cluster.effects.some((effect) => effect.startsWith('restore')), String(cluster.effects));
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+    assert.equal(overridesOf(cluster), undefined);
+    assert.match(report, /quarantine-.* on master-2/);
+    await recordHistory(recovery, 'etcd-aborted-after-removal');
+  });
+
+  it('during the wait for the new revision, the run ends at once and the override is put back', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-aborted-waiting'));
+    const { promise: never, resolve: release } = Promise.withResolvers<void>();
+    const { simulator, recovery } = await approvedRun(recoveries, cluster, (one) =>
+      one.intercept('awaitEtcd', async (perform, call) => {
+        if (call === 1) await never;
+        return await perform();
+      }),
+    );
+    await until(() => simulator.calls.includes('awaitEtcd'));
+    await abort(recovery);
+    const { outcome } = await ended(recovery);
+    release();
+    assert.equal(outcome.status, 'aborted', outcome.sentence);
+    assert.equal(overridesOf(cluster), undefined);
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+    assert.ok(cluster.effects.includes('put back etcd-unsafe-override'), String(cluster.effects));
+  });
+});

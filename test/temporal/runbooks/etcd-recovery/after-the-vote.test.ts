@@ -1,0 +1,172 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { ApplicationFailure } from '@temporalio/common';
+import { addressChanges, dataGoes, etcdMasterIn, healthyEtcd } from '../../../simulator/etcd/state.ts';
+import { retry } from '../../support/approvals/commands.ts';
+import { until } from '../../support/processes.ts';
+import { recordHistory } from '../../support/record-history.ts';
+import { ended, untilBlocked, untilState } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
+import { approvedRun, finishedRun } from './approved-run.ts';
+
+const names = [
+  'etcd-blocked',
+  'etcd-reply-lost',
+  'etcd-withdrawn',
+  'etcd-gone-meanwhile',
+  'etcd-bad-snapshot',
+  'etcd-delayed-snapshot',
+  'etcd-half-snapshot',
+  'etcd-machine',
+  'etcd-raced',
+  'etcd-cut-off',
+  'etcd-unproved',
+];
+
+describe('EtcdRecovery after the vote', { concurrency: 4, timeout: 600_000 }, () => {
+  const recoveries = serveClusters(names);
+
+  it('goes on at the blocked step once a person has repaired what it named', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-blocked'));
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
+      simulator.fail('takeSnapshot', 'NodeScriptFailed'),
+    );
+    const { blocked } = await untilBlocked(recovery);
+    assert.equal(blocked.stepId, 'snapshot');
+    await retry(recovery, 'snapshot');
+    const { outcome } = await ended(recovery);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    await recordHistory(recovery, 'etcd-blocked-then-retried');
+  });
+
+  it('removes the member once, even when the reply of the removal is lost', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-reply-lost'));
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
+      simulator.intercept('removeMember', async (perform, call) => {
+        const reply = await perform();
+        if (call === 1) throw ApplicationFailure.retryable('the connection was cut', 'OutcomeUnknown');
+        return reply;
+      }),
+    );
+    const { outcome } = await ended(recovery);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.equal(cluster.effects.filter((effect) => effect.startsWith('remove')).length, 1);
+  });
+
+  it('removes nothing and resumes the remediators when a second member fails', async () => {
+    const cluster = dataGoes(healthyEtcd('etcd-withdrawn'));
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
+      simulator.before('pauseRemediators', 1, () => {
+        etcdMasterIn(cluster, 'master-1').stopped = true;
+      }),
+    );
+    const { outcome } = await ended(recovery);
+    assert.equal(outcome.status, 'refused');
+    assert.equal(outcome.reason, 'QuorumLost');
+    assert.match(
+      outcome.sentence,
+      /Done, and not put back: snapshot, copy-off-node\. Put back: pause-remediators/,
+    );
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+    assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')));
+    await recordHistory(recovery, 'etcd-withdrawn');
+  });
+
+  it('ends as resolved when the member comes back', async () => {
+    const cluster = dataGoes(healthyEtcd('etcd-gone-meanwhile'));
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
+      simulator.before('pauseRemediators', 1, () => {
+        etcdMasterIn(cluster, 'master-2').data = 'sound';
+      }),
+    );
+    const { outcome } = await ended(recovery);
+    assert.equal(outcome.status, 'resolved', outcome.sentence);
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+    assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')));
+  });
+
+  it('ends as refused, with nothing changed, when the snapshot does not verify', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-bad-snapshot'));
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
+      simulator.fail('takeSnapshot', 'SnapshotNotVerified'),
+    );
+    const { outcome } = await ended(recovery);
+    assert.equal(outcome.reason, 'SnapshotNotVerified');
+    assert.deepEqual(cluster.effects, []);
+  });
+
+  it('ends as refused in the same way when the brake has first delayed the snapshot several times', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-delayed-snapshot'));
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) => {
+      simulator.fail('takeSnapshot', 'SnapshotNotVerified', 10);
+      simulator.fail('takeSnapshot', 'BrakeOn', 3);
+    });
+    const { outcome } = await ended(recovery);
+    assert.equal(outcome.reason, 'SnapshotNotVerified', outcome.sentence);
+  });
+
+  it('connects again when the connection is cut while it waits, and repeats no act', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-cut-off'));
+    const { outcome } = await finishedRun(recoveries, cluster, (simulator) => {
+      simulator.fail('awaitEtcd', 'ApiUnreachable', 2);
+      simulator.fail('readEtcdGate', 'ApiUnreachable', 1);
+    });
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.equal(cluster.effects.filter((effect) => effect.startsWith('remove')).length, 1);
+  });
+
+  it('blocks, and is not called healed, when the new member is not proved', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-unproved'));
+    const running = finishedRun(recoveries, cluster, (simulator) =>
+      simulator.before('resumeRemediators', 1, () => assert.fail('nothing was proved')),
+    );
+    cluster.model.lag.join = 100_000;
+    await assert.rejects(running, /blocked at await-voter/);
+    assert.ok(!cluster.effects.includes('resume masters'));
+  });
+
+  it('says where an unfinished snapshot may lie as soon as it is being taken', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-half-snapshot'));
+    const { promise: never, resolve: release } = Promise.withResolvers<void>();
+    const { simulator, recovery } = await approvedRun(recoveries, cluster, (one) =>
+      one.intercept('takeSnapshot', () => never),
+    );
+    await until(() => simulator.calls.includes('takeSnapshot'));
+    const { kept } = await untilState(recovery, (state) => state.kept !== undefined);
+    assert.match(
+      kept?.join() ?? '',
+      /\/var\/lib\/etcd-recovery\/\w+ on master-0: a snapshot of etcd that was not finished may lie there, or in \/var\/lib\/etcd\/\.cpr-snapshot-/,
+    );
+    await recovery.terminate('a test');
+    release();
+  });
+
+  it('blocks and says why when the Machine keeps the old address after the removal', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-machine'));
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
+      simulator.before('removeMember', 1, () => {
+        cluster.model.lag.machine = 'never';
+        etcdMasterIn(cluster, 'master-2').machine = '10.78.0.13';
+      }),
+    );
+    const { blocked } = await untilBlocked(recovery);
+    assert.deepEqual([blocked.stepId, blocked.errorType], ['await-voter', 'MachineNotFollowing']);
+    assert.match(blocked.advice, /Make the Machine’s status name the node’s address/);
+    cluster.model.lag.machine = 0;
+    await retry(recovery, 'await-voter');
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+  });
+
+  it('removes nothing when the operator has just removed the member, and goes on', async () => {
+    const cluster = addressChanges(healthyEtcd('etcd-raced'));
+    const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
+      simulator.before('pauseRemediators', 1, () => {
+        cluster.model.members.pop();
+      }),
+    );
+    const { outcome, state } = await ended(recovery);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.equal(state.steps.find(({ id }) => id === 'remove-member')?.state, 'already-so');
+    assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')));
+  });
+});

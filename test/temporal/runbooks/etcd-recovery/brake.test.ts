@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { WorkflowHandle } from '@temporalio/client';
+import { dataGoes, etcdMasterIn, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
+import { pause, resume } from '../../support/approvals/brakes.ts';
+import { approve } from '../../support/approvals/commands.ts';
+import { ended, untilState } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
+
+const names = ['old-look-well', 'old-look-ill'];
+
+describe('EtcdRecovery after a pause just before the removal', { concurrency: 2, timeout: 540_000 }, () => {
+  const recoveries = serveClusters(names);
+
+  /** The brake goes on between the last check of the cluster and the removal; then `meanwhile` happens, and it is released. */
+  async function releasedAfter(cluster: TestEtcd, meanwhile: () => void) {
+    const simulator = recoveries.host(cluster);
+    let brake: WorkflowHandle | undefined;
+    simulator.intercept('observeEtcd', async (perform) => {
+      const seen = await perform();
+      if (!brake && simulator.calls.includes('pauseRemediators'))
+        brake = await pause(recoveries, cluster.name);
+      return seen;
+    });
+    const recovery = await recoveries.startEtcd(cluster);
+    await approve(recovery);
+    await untilState(recovery, ({ paused }) => paused !== undefined);
+    assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')), String(cluster.effects));
+    const looks = simulator.calls.filter((name) => name === 'objectToMemberChange').length;
+    meanwhile();
+    await resume(brake!);
+    const { outcome } = await ended(recovery);
+    const more = simulator.calls.filter((name) => name === 'objectToMemberChange').length - looks;
+    return { outcome, more };
+  }
+
+  it('checks the cluster again, and then removes the member', async () => {
+    const cluster = dataGoes(healthyEtcd('old-look-well'), 'lost');
+    const { outcome, more } = await releasedAfter(cluster, () => undefined);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.ok(more >= 1, 'it was asked once more');
+    assert.equal(cluster.effects.filter((effect) => effect.startsWith('remove')).length, 1);
+  });
+
+  it('removes no member when another one has failed meanwhile', async () => {
+    const cluster = dataGoes(healthyEtcd('old-look-ill'), 'lost');
+    const { outcome } = await releasedAfter(cluster, () => {
+      etcdMasterIn(cluster, 'master-1').stopped = true;
+    });
+    assert.equal(outcome.reason, 'QuorumLost', outcome.sentence);
+    assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')), String(cluster.effects));
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+  });
+});

@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { MockActivityEnvironment } from '@temporalio/testing';
+import { isRecoveryOver } from '../../../../activities/temporal/run-over.ts';
+import { nodeRunId } from '../../../../domain/run/run.ts';
+import { dataGoes, healthyEtcd, type TestEtcd } from '../../../simulator/etcd/state.ts';
+import { approve } from '../../support/approvals/commands.ts';
+import { firstTask, reset } from '../../support/approvals/resets.ts';
+import { ended, untilBlocked } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
+
+const names = ['pauses-terminated', 'pauses-reset'];
+
+describe('Remediators that EtcdRecovery has paused', { concurrency: 2, timeout: 600_000 }, () => {
+  const recoveries = serveClusters(names);
+
+  /** A run that has paused the remediators and is blocked at its next step. */
+  async function paused(cluster: TestEtcd) {
+    const simulator = recoveries.host(cluster);
+    simulator.fail('removeMember', 'ApiForbidden');
+    const recovery = await recoveries.startEtcd(cluster);
+    await approve(recovery);
+    await untilBlocked(recovery);
+    const id = nodeRunId(recovery.firstExecutionRunId);
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters', by: id }]);
+    return { recovery, id };
+  }
+
+  /** As an activity asks it. */
+  function isOver(cluster: string, run: string): Promise<boolean> {
+    const environment = new MockActivityEnvironment({}, { client: recoveries.temporal.client });
+    return environment.run(isRecoveryOver, cluster, run);
+  }
+
+  it('are resumed by the next run if the run that paused them was terminated, and not while it is open', async () => {
+    const cluster = dataGoes(healthyEtcd('pauses-terminated'), 'lost');
+    assert.equal(await isOver(cluster.name, '0123456789ab'), false, 'nothing is known of any run');
+    const { recovery, id } = await paused(cluster);
+    assert.equal(await isOver(cluster.name, id), false);
+    assert.equal(await isOver(cluster.name, '0123456789ab'), false, 'it may go on in another Temporal');
+    await recovery.terminate('a person');
+    assert.equal(await isOver(cluster.name, id), true);
+
+    const next = await recoveries.startEtcd(cluster);
+    await approve(next);
+    const { outcome, report } = await ended(next);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.match(report, new RegExp(`paused by run ${id}, and taken over if that is over`));
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+  });
+
+  it('are resumed after a reset to before the pause', async () => {
+    const cluster = dataGoes(healthyEtcd('pauses-reset'), 'lost');
+    const { recovery } = await paused(cluster);
+    const again = await reset(recoveries, recovery, firstTask);
+    await approve(again);
+    const { outcome } = await ended(again);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+  });
+});

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { newCsr } from '../../../../simulator/actions.ts';
+import { nodeIn } from '../../../../simulator/state.ts';
+import { brokenCluster, healthyCluster, type TestCluster } from '../../../simulator/state.ts';
+import { recordHistory } from '../../support/record-history.ts';
+import { ended, type Recovery } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
+
+type Change = (cluster: TestCluster) => void;
+
+const node = 'master-1';
+
+/** A kubelet that cannot authenticate, and one more fault; each run must end before anything is changed. */
+const refusals: [string, string, Change][] = [
+  ['the node is healthy', 'NodeHealthy', (cluster) => (cluster.nodes = healthyCluster('refusing').nodes)],
+  [
+    'ssh does not reach the node',
+    'NodeUnreachable',
+    (cluster) => (nodeIn(cluster, node).sshReachable = false),
+  ],
+  ['its kubelet is stopped', 'KubeletStopped', (cluster) => (nodeIn(cluster, node).kubeletActive = false)],
+  [
+    "another master's etcd is unhealthy",
+    'OtherMasterUnhealthy',
+    (cluster) => (nodeIn(cluster, 'master-2').etcdHealthy = false),
+  ],
+  [
+    "another master's API server is unhealthy",
+    'OtherMasterUnhealthy',
+    (cluster) => (nodeIn(cluster, 'master-0').apiServerHealthy = false),
+  ],
+  [
+    'ssh does not reach another master',
+    'OtherMasterUnknown',
+    (cluster) => (nodeIn(cluster, 'master-2').sshReachable = false),
+  ],
+  ['the certificate signer is down', 'SignerDown', (cluster) => (cluster.signerAlive = false)],
+  ['the API does not answer', 'ApiUnreachable', (cluster) => (cluster.apiReachable = false)],
+  [
+    'two certificate requests of the node are pending',
+    'TwoMatchingCsrs',
+    (cluster) => {
+      for (let count = 0; count < 2; count++) cluster.csrs.push(newCsr(cluster, node));
+    },
+  ],
+  [
+    'the secret of the bootstrap token is gone, and the worker may not file a request for the node',
+    'BootstrapSecretMissing',
+    (cluster) => Object.assign(cluster, { bootstrapSecret: false, mayFile: false }),
+  ],
+];
+
+describe('KubeletAuthRecovery refuses and changes nothing when', { timeout: 540_000 }, () => {
+  const recoveries = serveClusters(['refusing']);
+
+  for (const [what, reason, change] of refusals) {
+    it(what, async () => {
+      const simulator = recoveries.host(brokenCluster('refusing'));
+      change(simulator.cluster);
+      const recovery = await recoveries.start(simulator.cluster, { node });
+      await assertRefused(reason, simulator.cluster, recovery);
+      assert.deepEqual(new Set(simulator.calls), looks);
+      if (reason === 'NodeHealthy') await recordHistory(recovery, 'refused');
+    });
+  }
+
+  it('the node is not a master', async () => {
+    const { cluster } = recoveries.host(brokenCluster('refusing'));
+    await assertRefused('UnknownNode', cluster, await recoveries.start(cluster, { node: 'worker-7' }));
+  });
+});
+
+const looks = new Set(['readPolicy', 'observeControlPlane', 'decideKubeletAuthRecovery']);
+
+async function assertRefused(reason: string, cluster: TestCluster, recovery: Recovery): Promise<void> {
+  const { outcome, state } = await ended(recovery);
+  assert.equal(outcome.status, 'refused');
+  assert.equal(outcome.reason, reason, outcome.sentence);
+  assert.ok(outcome.handOver, 'says what to do instead');
+  assert.equal(state.gate, undefined);
+  assert.deepEqual(cluster.effects, []);
+}

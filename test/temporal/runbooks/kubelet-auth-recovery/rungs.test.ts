@@ -1,0 +1,202 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { classify } from '../../../../domain/cluster/kubelet/classification/classify.ts';
+import { defaultPolicy } from '../../../../domain/run/policy.ts';
+import { newCsr, startKubelet } from '../../../../simulator/actions.ts';
+import { observationOf } from '../../../../simulator/observe.ts';
+import type { Simulator } from '../../../simulator/simulator.ts';
+import { brokenCluster, nodeIn, type TestCluster } from '../../../simulator/state.ts';
+import { masterOf } from '../../../support/observations.ts';
+import { approve, resolveStep, retry } from '../../support/approvals/commands.ts';
+import { recordHistory } from '../../support/record-history.ts';
+import { ended, untilBlocked, untilGate } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
+
+const node = 'master-1';
+
+interface Climb {
+  rung: string;
+  what: string;
+  change: (cluster: TestCluster) => void;
+  effects: string[];
+  breakGlass?: true;
+}
+
+const twoVotes = { votes: { ...defaultPolicy.votes, breakGlass: 2 } };
+
+function deleteRequests({ csrs }: TestCluster): void {
+  csrs.splice(0);
+}
+
+function goodBootstrap(cluster: TestCluster): void {
+  nodeIn(cluster, node).bootstrap = { sha256: 'b0'.repeat(32), kind: 'durable' };
+}
+
+const climbs: Climb[] = [
+  {
+    rung: 'R0',
+    what: 'the kubelet’s pending request is approved, and nothing is restarted',
+    change: (cluster) => {
+      goodBootstrap(cluster);
+      cluster.csrs.push(newCsr(cluster, node));
+    },
+    effects: ['backup', 'approve uid-csr-1'],
+  },
+  {
+    rung: 'R1',
+    what: 'the certificate that is still on the node is linked again, and a durable bootstrap file follows',
+    change: (cluster) => (nodeIn(cluster, node).kept = true),
+    effects: ['backup', 'relink', 'restart', 'graduate'],
+  },
+  {
+    rung: 'R2a',
+    what: 'the kubelet is restarted with the bootstrap credential that it still has',
+    change: goodBootstrap,
+    effects: ['backup', 'restart', 'approve uid-csr-1'],
+  },
+  {
+    rung: 'R3',
+    what: 'a certificate request is filed for the kubelet, and approved by its key',
+    change: (cluster) => (cluster.bootstrapSecret = false),
+    effects: ['backup', 'make key', 'file', 'approve uid-kar', 'install certificate', 'restart'],
+  },
+  {
+    rung: 'R4a',
+    what: 'the kubelet is lent cluster-admin until it has a certificate, and no longer',
+    change: (cluster) => (cluster.mayApprove = false),
+    effects: ['backup', 'lend admin', 'restart', 'graduate'],
+    breakGlass: true,
+  },
+];
+
+describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, () => {
+  const names = [
+    ...climbs.map(({ rung }) => `rung-${rung.toLowerCase()}`),
+    'rung-r4b',
+    'rung-g',
+    'rung-late',
+    'rung-an-hour',
+    'rung-requests-gone',
+    'c9',
+  ];
+  const recoveries = serveClusters(names);
+
+  for (const { rung, what, change, effects, breakGlass } of climbs) {
+    it(`${rung}: ${what}`, async () => {
+      const simulator = recoveries.host(brokenCluster(`rung-${rung.toLowerCase()}`, twoVotes));
+      change(simulator.cluster);
+      const recovery = await recoveries.start(simulator.cluster, breakGlass ? { breakGlass } : {});
+      await approve(recovery);
+      if (breakGlass) {
+        assert.deepEqual(simulator.cluster.effects, [], 'one vote is not enough for cluster-admin');
+        await approve(recovery, 'plan-1', 'heidi');
+      }
+      const { outcome } = await ended(recovery);
+      assert.equal(outcome.status, 'healed', outcome.sentence);
+      assertEffects(simulator, effects);
+      assert.equal(standing(simulator.cluster), 'healthy');
+    });
+  }
+
+  it('R4b: while the certificate signer is down, two people lend cluster-admin; the run ends as owed, and a later run takes it back', async () => {
+    const simulator = recoveries.host(brokenCluster('rung-r4b', twoVotes));
+    simulator.cluster.signerAlive = false;
+    const recovery = await recoveries.start(simulator.cluster, { breakGlass: true });
+    await approve(recovery);
+    await approve(recovery, 'plan-1', 'heidi');
+    const { outcome } = await ended(recovery);
+    assert.equal(outcome.status, 'owed', outcome.sentence);
+    assert.match(outcome.sentence, /as cluster-admin \(system:masters\), which it was only lent/);
+    await recordHistory(recovery, 'kubelet-owed');
+    assert.equal(outcome.owed?.keptBy, `workflow follow-up/rung-r4b/${node}`);
+    assert.deepEqual(Object.values(nodeIn(simulator.cluster, node).concluded), ['left owing']);
+    assertEffects(simulator, ['backup', 'lend admin', 'restart']);
+    assert.equal(standing(simulator.cluster), 'latent');
+
+    simulator.cluster.signerAlive = true;
+    goodBootstrap(simulator.cluster);
+    // What the controller-manager does by itself with a request that cluster-admin has filed.
+    nodeIn(simulator.cluster, node).certificate = 'present';
+    delete nodeIn(simulator.cluster, node).runsAsAdmin;
+    const graduation = await recoveries.start(simulator.cluster);
+    await approve(graduation);
+    assert.equal((await ended(graduation)).outcome.status, 'healed');
+    assert.ok(simulator.cluster.effects.includes(`withdraw admin ${node}`));
+    assert.equal(standing(simulator.cluster), 'healthy');
+  });
+
+  it('R0 blocks and approves nothing when a second request appears just before the approval', async () => {
+    const simulator = recoveries.host(brokenCluster('rung-late'));
+    goodBootstrap(simulator.cluster);
+    simulator.cluster.csrs.push(newCsr(simulator.cluster, node));
+    simulator.before('noteWaitingRequest', 1, (cluster) => cluster.csrs.push(newCsr(cluster, node)));
+    const recovery = await recoveries.start(simulator.cluster);
+    await approve(recovery);
+    const { blocked } = await untilBlocked(recovery);
+    assert.equal(blocked.errorType, 'TwoMatchingCsrs');
+    assert.ok(blocked.choices.includes('abort'), 'it has taken nothing away, and may stop');
+    assert.deepEqual(simulator.cluster.effects, [`back up ${node}`]);
+    await resolveStep(recovery, {
+      stepId: 'approve-csr',
+      action: 'abort',
+      by: 'grace',
+      reason: 'two of them',
+    });
+    assert.equal((await ended(recovery)).outcome.status, 'aborted');
+  });
+
+  it('R0 approves the newest request when the vote comes an hour late and the kubelet has restarted since', async () => {
+    const simulator = recoveries.host(brokenCluster('rung-an-hour'));
+    const { cluster } = simulator;
+    goodBootstrap(cluster);
+    const hourAgo = Date.now() - 3_600_000;
+    startKubelet(cluster, node, new Date(hourAgo));
+    const recovery = await recoveries.start(cluster);
+    await untilGate(recovery);
+    for (let left = 1; left <= 12; left++) startKubelet(cluster, node, new Date(hourAgo + left * 300_000));
+    await approve(recovery);
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+    assertEffects(simulator, ['backup', 'approve uid-csr-13']);
+    assert.equal(cluster.csrs.filter(({ state }) => state === 'Approved').length, 1);
+  });
+
+  it('R3: when Kubernetes has deleted the request while a step was blocked, a retry files it again', async () => {
+    const simulator = recoveries.host(brokenCluster('rung-requests-gone'));
+    const { cluster } = simulator;
+    cluster.bootstrapSecret = false;
+    simulator.before('approveOwnRequest', 1, deleteRequests);
+    simulator.before('installKubeletCertificate', 1, deleteRequests);
+    const recovery = await recoveries.start(cluster);
+    await approve(recovery);
+    for (const stepId of ['approve-request', 'install-certificate']) {
+      const { blocked } = await untilBlocked(recovery);
+      assert.equal(blocked.stepId, stepId);
+      assert.match(blocked.advice, /it is filed again/);
+      await retry(recovery, stepId);
+    }
+    assert.equal((await ended(recovery)).outcome.status, 'healed');
+  });
+
+  it('of three masters whose kubelets cannot authenticate, each run heals one', async () => {
+    const simulator = recoveries.host(brokenCluster('c9', {}, 'master-0'));
+    for (const other of ['master-1', 'master-2'])
+      simulator.cluster.nodes[other] = brokenCluster('c9', {}, other).nodes[other]!;
+    for (const target of ['master-0', 'master-1', 'master-2']) {
+      const recovery = await recoveries.start(simulator.cluster);
+      await approve(recovery);
+      const { outcome, state } = await ended(recovery);
+      assert.deepEqual([state.plan?.target, outcome.status], [target, 'healed'], outcome.sentence);
+    }
+  });
+});
+
+function assertEffects({ cluster }: Simulator, expected: string[]): void {
+  const begins = expected.map((effect) => effect.replace(/^backup$/, 'back up'));
+  assert.equal(cluster.effects.length, begins.length, cluster.effects.join(', '));
+  for (const [index, begin] of begins.entries()) assert.ok(cluster.effects[index]?.startsWith(begin), begin);
+}
+
+function standing(cluster: TestCluster): string {
+  const observation = observationOf(cluster, new Date());
+  return classify(masterOf(observation, node), observation).standing;
+}

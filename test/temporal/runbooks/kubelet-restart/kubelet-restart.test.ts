@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { nodeIn, type SimulatedNode } from '../../../simulator/state.ts';
+import { clusterWithWorkers } from '../../../support/stalls.ts';
+import { abort, approve, retry } from '../../support/approvals/commands.ts';
+import { checkHealth, codesOf, latestRun } from '../../support/approvals/health-checks.ts';
+import { recordHistory } from '../../support/record-history.ts';
+import { ended, untilBlocked, untilGate } from '../../support/recoveries.ts';
+import { serveClusters } from '../../support/served-clusters.ts';
+
+const names = ['hung', 'worker', 'runtime', 'gone', 'refused', 'again', 'aborted', 'alike', 'by-hand'];
+
+describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
+  const recoveries = serveClusters(names);
+
+  function broken(name: string, node: string, faults: Partial<SimulatedNode>) {
+    const cluster = clusterWithWorkers(name);
+    Object.assign(nodeIn(cluster, node), faults);
+    return recoveries.host(cluster);
+  }
+  const restart = (name: string) => recoveries.start({ name }, {}, 'KubeletRestart');
+
+  it('heals a kubelet that hangs, and the next health check finds nothing', async () => {
+    const { cluster } = broken('hung', 'master-1', { hangs: 'kubelet' });
+    const run = await restart('hung');
+    const { verdict } = await untilGate(run);
+    assert.match(verdict?.evidence.map(({ fact }) => fact).join() ?? '', /journal of the kubelet/);
+    assert.deepEqual(cluster.effects, [], 'nothing is done before the vote');
+    await approve(run);
+    const { outcome, report } = await ended(run);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.match(report, /Node master-1 is Ready/, 'the proofs are in the report');
+    assert.deepEqual(cluster.effects, ['keep traces master-1', 'restart master-1']);
+    assert.deepEqual(codesOf(await checkHealth(recoveries, 'hung')), []);
+    await recordHistory(run, 'restart-healed');
+  });
+
+  it('is proposed by the health check for a worker that is silent', async () => {
+    const { cluster } = broken('worker', 'worker-1', { kubeletActive: false });
+    const found = await checkHealth(recoveries, 'worker');
+    assert.deepEqual(codesOf(found), ['WorkersNotReady']);
+    assert.equal(found.recovery?.started, true, found.notProposed);
+    const run = latestRun(recoveries, 'worker');
+    assert.equal((await untilGate(run)).plan?.target, 'worker-1');
+    await approve(run);
+    const { outcome } = await ended(run);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.deepEqual(cluster.effects, ['keep traces worker-1', 'restart worker-1']);
+  });
+
+  it('restarts a container runtime that hangs, and not the kubelet', async () => {
+    const { cluster } = broken('runtime', 'master-2', { hangs: 'runtime' });
+    const { recovery } = await checkHealth(recoveries, 'runtime');
+    assert.match(recovery?.sentence ?? '', /^KubeletRestart of master-2/);
+    await approve(latestRun(recoveries, 'runtime'));
+    const { outcome } = await ended(latestRun(recoveries, 'runtime'));
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.deepEqual(cluster.effects, ['keep traces master-2', 'restart runtime master-2']);
+  });
+
+  it('ends as resolved if the kubelet answers again before the vote counts', async () => {
+    const { cluster } = broken('gone', 'master-1', { hangs: 'kubelet' });
+    const run = await restart('gone');
+    await untilGate(run);
+    delete nodeIn(cluster, 'master-1').hangs;
+    await approve(run);
+    const { outcome } = await ended(run);
+    assert.equal(outcome.status, 'resolved', outcome.sentence);
+    assert.deepEqual(cluster.effects, []);
+  });
+
+  it('goes on to the proof if a person has restarted the kubelet directly before', async () => {
+    const simulator = broken('by-hand', 'master-1', { hangs: 'kubelet' });
+    const { cluster } = simulator;
+    simulator.before('restartStalledKubelet', 1, () => delete nodeIn(cluster, 'master-1').hangs);
+    const run = await restart('by-hand');
+    await approve(run);
+    const { outcome, state } = await ended(run);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.equal(state.steps.find(({ id }) => id === 'restart')?.state, 'already-so');
+    assert.deepEqual(cluster.effects, ['keep traces master-1']);
+  });
+
+  it('is refused if its certificate is gone, and says how to go on', async () => {
+    broken('refused', 'master-1', { kubeletActive: false, certificate: 'missing' });
+    const run = await restart('refused');
+    const { outcome } = await ended(run);
+    assert.deepEqual([outcome.status, outcome.reason], ['refused', 'CertificateUnusable']);
+    assert.match(outcome.handOver ?? '', /`systemctl start kubelet`.*`cpr recover`/);
+    await recordHistory(run, 'restart-refused');
+  });
+
+  it('restarts once more, with another attempt, if the kubelet hangs again before it is proved well', async () => {
+    const simulator = broken('again', 'master-1', { hangs: 'kubelet' });
+    const { cluster } = simulator;
+    simulator.before('proveKubeletServes', 1, () => (nodeIn(cluster, 'master-1').hangs = 'kubelet'));
+    const attempts: unknown[] = [];
+    const { restartStalledKubelet } = simulator.activities;
+    simulator.activities.restartStalledKubelet = (input) => {
+      attempts.push(input.attempt);
+      return restartStalledKubelet(input);
+    };
+    const run = await restart('again');
+    await approve(run);
+    const { blocked } = await untilBlocked(run);
+    assert.deepEqual([blocked.stepId, blocked.errorType], ['verify', 'NotYetHealthy']);
+    await retry(run, 'verify');
+    const { outcome } = await ended(run);
+    assert.equal(outcome.status, 'healed', outcome.sentence);
+    assert.deepEqual(cluster.effects, ['keep traces master-1', 'restart master-1', 'restart master-1']);
+    assert.equal(new Set(attempts).size, 2, attempts.join());
+  });
+
+  it('leaves nothing on the node that looks unfinished if it is aborted', async () => {
+    const simulator = broken('aborted', 'worker-1', { hangs: 'kubelet' });
+    simulator.fail('restartStalledKubelet', 'PreconditionFailed');
+    const run = await restart('aborted');
+    await approve(run);
+    assert.equal((await untilBlocked(run)).blocked.stepId, 'restart');
+    await abort(run);
+    assert.equal((await ended(run)).outcome.status, 'aborted');
+    const left = Object.values(nodeIn(simulator.cluster, 'worker-1').concluded);
+    assert.deepEqual(left, ['put back']);
+  });
+
+  it('starts nothing where a worker says itself that it is not Ready', async () => {
+    const simulator = recoveries.host(clusterWithWorkers('alike'));
+    simulator.intercept('observeControlPlane', async (perform) => {
+      const seen = structuredClone(await perform()) as { workers: { value: { ready: string }[] } };
+      seen.workers.value[0]!.ready = 'False';
+      return seen;
+    });
+    const { findings, recovery } = await checkHealth(recoveries, 'alike');
+    assert.deepEqual(
+      findings.map(({ code, remedy }) => [code, 'page' in remedy]),
+      [['WorkersNotReady', true]],
+    );
+    assert.equal(recovery, undefined);
+  });
+});

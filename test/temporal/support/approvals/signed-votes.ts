@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { createApproveActivities } from '../../../../activities/approve/index.ts';
+import type { ApprovalResponse } from '../../../../domain/approvals/approval.ts';
+import type { Statement } from '../../../../domain/approvals/signed-fields.ts';
+import { type Intent, statementFor } from '../../../../domain/approvals/statement.ts';
+import type { Policy } from '../../../../domain/run/policy.ts';
+import type { RunState } from '../../../../domain/run/run.ts';
+import { clusterWith } from '../../../activities/support/fakes/node.ts';
+import type { Simulator } from '../../../simulator/simulator.ts';
+import { brokenCluster } from '../../../simulator/state.ts';
+import { keyRing, type KeyRing } from '../../../support/signing-keys.ts';
+import { type Recovery, refusalOf } from '../recoveries.ts';
+import type { Recoveries } from '../served-clusters.ts';
+import { castVote, votesNeeded } from './commands.ts';
+
+/** Real keys: those of anna and ben are allowed, benjamin is a second name for ben's key, eve's is revoked, mallory's is unknown. */
+export interface Approvers {
+  keys: KeyRing;
+  allowedSigners: string;
+  revoked: string;
+}
+
+/** For the tests of the `describe` that calls it; the keys are removed after the last one. */
+export function makeApprovers(): Approvers {
+  const keys = keyRing();
+  after(() => keys.remove());
+  for (const name of ['anna', 'ben', 'eve', 'mallory']) keys.make(name);
+  const allowed = [
+    `anna ${keys.publicKey('anna')}`,
+    `ben ${keys.publicKey('ben')}`,
+    `benjamin ${keys.publicKey('ben')}`,
+    `eve ${keys.publicKey('eve')}`,
+  ];
+  return {
+    keys,
+    allowedSigners: keys.write('allowed_signers', `${allowed.join('\n')}\n`),
+    revoked: keys.write('revoked_keys', `${keys.publicKey('eve')}\n`),
+  };
+}
+
+/** A broken cluster whose votes must be signed; the product's own activity checks them. */
+export function hostSigned(
+  recoveries: Recoveries,
+  name: string,
+  { allowedSigners, revoked }: Pick<Approvers, 'allowedSigners' | 'revoked'>,
+  policy: Partial<Policy> = {},
+): Simulator {
+  const simulator = recoveries.host(
+    brokenCluster(name, { approvals: 'signed', votes: votesNeeded(2), ...policy }),
+  );
+  const known = { ...clusterWith('master-1'), name, approvers: { allowedSigners, revoked } };
+  const real = createApproveActivities({ inventory: () => known });
+  simulator.activities.verifyStatement = (input) => real.verifyStatement(input);
+  return simulator;
+}
+
+export interface Signing {
+  keys: KeyRing;
+  by: string;
+  /** Whose private key, when not that of `by`. */
+  key?: string;
+  /** Changed before signing: a valid signature of a wrong statement. */
+  change?: Statement;
+  /** How far the signer's clock is ahead, in milliseconds. */
+  ahead?: number;
+  namespace?: string;
+}
+
+export function signed(state: RunState, saying: Intent, signing: Signing): Statement {
+  const { keys, by, key = by, change = {}, ahead = 0, namespace } = signing;
+  const at = (ms: number) => new Date(Date.now() + ahead + ms).toISOString();
+  const said = { by, reason: 'read the plan', issued: at(0), expires: at(600_000) };
+  const statement = statementFor(state, saying, said);
+  assert.ok(statement, `${saying.kind} is awaited`);
+  const whole = { ...statement, ...change };
+  return { ...whole, signature: keys.sign(key, whole, namespace) };
+}
+
+export function signedVote(
+  state: RunState,
+  signing: Signing,
+  decision: ApprovalResponse['decision'] = 'approve',
+): ApprovalResponse {
+  return signed(state, { kind: 'vote', decision }, signing) as Statement & ApprovalResponse;
+}
+
+export async function refusedAs(recovery: Recovery, vote: ApprovalResponse, type: string): Promise<string> {
+  const refusal = await refusalOf(castVote(recovery, vote));
+  assert.equal(refusal.type, type, refusal.message);
+  return refusal.message;
+}

@@ -1,0 +1,65 @@
+import { ApplicationFailure } from '@temporalio/activity';
+import type { ActivityExecuteInput, ActivityInterceptorsFactory } from '@temporalio/worker';
+import { removeSecrets } from '../secrets.ts';
+import { guardPause } from './pause-guard.ts';
+
+/** Interceptors for a cluster's queue. The first is outermost, so it also redacts errors thrown by the others. */
+export function guards(cluster: string): ActivityInterceptorsFactory[] {
+  return [guardPayloads(), guardCluster(cluster), guardPause(cluster)];
+}
+
+/** Redacts secrets from every activity result and error before they reach Temporal. */
+export function guardPayloads(): ActivityInterceptorsFactory {
+  return () => ({
+    inbound: {
+      async execute(input, next) {
+        try {
+          return withoutSecrets(await next(input));
+        } catch (error) {
+          throw errorWithoutSecrets(error);
+        }
+      },
+    },
+  });
+}
+
+/** A worker may hold credentials for several clusters. A task on one cluster's queue must not touch another. */
+export function guardCluster(cluster: string): ActivityInterceptorsFactory {
+  return () => ({
+    inbound: {
+      execute(input, next) {
+        const requested = requestedCluster(input);
+        if (requested === cluster) return next(input);
+        const message = `this queue serves ${cluster}, but the activity targets ${requested ?? 'no cluster'}`;
+        throw ApplicationFailure.nonRetryable(message, 'UnknownCluster');
+      },
+    },
+  });
+}
+
+function requestedCluster({ args }: ActivityExecuteInput): string | undefined {
+  const [argument] = args as [{ cluster?: unknown } | undefined];
+  return typeof argument?.cluster === 'string' ? argument.cluster : undefined;
+}
+
+/** Results are JSON by contract, so a JSON round trip is lossless. Copies only if a secret was found. */
+function withoutSecrets(result: unknown): unknown {
+  if (result === undefined) return result;
+  return JSON.stringify(result) === JSON.stringify(result, scrub)
+    ? result
+    : (JSON.parse(JSON.stringify(result, scrub)) as unknown);
+}
+
+function scrub(_key: string, value: unknown): unknown {
+  return typeof value === 'string' ? removeSecrets(value) : value;
+}
+
+/** Also redacts the causes, because Temporal's failure converter reads them. */
+function errorWithoutSecrets(error: unknown): unknown {
+  for (let at = error, depth = 0; at instanceof Error && depth < 10; at = at.cause, depth++) {
+    at.message = removeSecrets(at.message);
+    if (at.stack !== undefined) at.stack = removeSecrets(at.stack);
+    if (at instanceof ApplicationFailure) Object.assign(at, { details: withoutSecrets(at.details) });
+  }
+  return error;
+}

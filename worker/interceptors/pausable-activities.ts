@@ -1,0 +1,40 @@
+import type { Activities } from '../../activities/contract.ts';
+
+/**
+ * Activities that still run while recoveries are paused: reads, and those that resume remediators or revert overrides.
+ * Any activity not listed here is blocked, so an omission fails safe.
+ */
+const allowedWhilePaused: readonly (keyof Activities)[] = [
+  'readPolicy',
+  'observeControlPlane',
+  'observeKubelet',
+  'observeEtcd',
+  'examineKubelets',
+  'readAwaitedCertificates',
+  'measureEtcdSpace',
+  'surveyEtcd',
+  'readEtcdGate',
+  'readLease',
+  'recordCsrs',
+  'noteWaitingRequest',
+  'verifyKubeletRecovery',
+  'verifyPlatform',
+  'awaitEtcd',
+  'proveKubeletServes',
+  'proveNodesServe',
+  'proveObjectsFit',
+  'proveSpace',
+  'proveEtcdWhole',
+  'provePlatformRestored',
+  'awaitOldMembers',
+  'verifyStatement',
+  'notify',
+  'keepReport',
+  'checkAccess',
+  'resumeRemediators',
+  'restoreLease',
+];
+
+export function isBlockedByPause(activityType: string): boolean {
+  return !allowedWhilePaused.some((name) => name === activityType);
+}

@@ -1,0 +1,39 @@
+import { Context } from '@temporalio/activity';
+import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import { failure } from '../../activities/failure.ts';
+import { heartbeating } from '../../activities/heartbeat.ts';
+import { readBrake } from '../../activities/temporal/pause.ts';
+import { pausedBy } from '../../domain/approvals/pause.ts';
+import { brakeWorkflowId } from '../../workflows/messages.ts';
+import { isBlockedByPause } from './pausable-activities.ts';
+
+/**
+ * A run checks for a pause before each step, but the activity may then wait in its queue or for a retry. This
+ * interceptor checks again immediately before each attempt.
+ */
+export function guardPause(cluster: string): ActivityInterceptorsFactory {
+  return () => ({
+    inbound: {
+      async execute(input, next) {
+        if (!isBlockedByPause(Context.current().info.activityType)) return await next(input);
+        // Temporal may take longer to respond than the activity's heartbeat timeout.
+        await heartbeating(() => refuseWhilePaused(cluster));
+        const { cancellationSignal, cancelled } = Context.current();
+        if (cancellationSignal.aborted) await cancelled;
+        return await next(input);
+      },
+    },
+  });
+}
+
+async function refuseWhilePaused(cluster: string): Promise<void> {
+  const reading = await readBrake({ workflowId: brakeWorkflowId(cluster) });
+  if (reading.state === 'off') return;
+  const { by, reason } = pausedBy(reading, new Date().toISOString());
+  // An earlier attempt may have succeeded and lost its response.
+  const unbegun = Context.current().info.attempt === 1;
+  const done = unbegun
+    ? 'nothing was changed'
+    : 'this attempt changed nothing, but an earlier one may have: the step checks for that when it resumes';
+  throw failure('BrakeOn', `recoveries of ${cluster} are paused (${by}: ${reason}); ${done}`, { unbegun });
+}

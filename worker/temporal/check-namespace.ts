@@ -1,0 +1,100 @@
+import type { Connection } from '@temporalio/client';
+import { searchAttributeNames } from '../../domain/search-attributes.ts';
+import type { Inventory } from '../config/inventory.ts';
+import { registerSearchAttributes } from './search-attributes.ts';
+
+type Service = Connection['workflowService'];
+
+/** A client's or worker's connection and namespace. */
+interface NamespaceConnection {
+  connection: { workflowService: Service };
+  namespace: string;
+}
+
+interface NamespaceInfo extends NamespaceConnection {
+  connection: Pick<Connection, 'workflowService' | 'operatorService'>;
+  retentionMs: number;
+}
+
+const grpcInvalidArgument = 3;
+
+/** Returns one warning, with a fix, per namespace problem. Registers missing search attributes if permitted. */
+export async function checkNamespace(target: NamespaceInfo, { clusters }: Inventory): Promise<string[]> {
+  const found = [
+    await missingAttributes(target),
+    await updatesOff(target),
+    shortRetentionWarning(target, clusters),
+  ];
+  return found.filter((sentence) => sentence !== undefined);
+}
+
+/** Temporal Cloud and strict authorizers forbid registration, but a query still shows whether the attributes exist. */
+async function missingAttributes({ connection, namespace }: NamespaceInfo): Promise<string | undefined> {
+  try {
+    await registerSearchAttributes(connection, namespace);
+    return undefined;
+  } catch (error) {
+    const found = await hasSearchAttributes({ connection, namespace });
+    if (found) return undefined;
+    const state = found === false ? 'are missing' : 'could not be checked';
+    return `The search attributes of ${namespace} ${state}, and this worker is not permitted to register them (${(error as Error).message}). Without them, every run stalls. See \`cpr explain temporal\` for the commands.`;
+  }
+}
+
+/** Read-only. Returns undefined if the server's response is inconclusive. */
+export async function hasSearchAttributes({
+  connection,
+  namespace,
+}: NamespaceConnection): Promise<boolean | undefined> {
+  const query = searchAttributeNames.map((name) => `${name} = 'x'`).join(' OR ');
+  const answer = await codeOf(connection.workflowService.countWorkflowExecutions({ namespace, query }));
+  if (answer === undefined) return true;
+  return answer === grpcInvalidArgument ? false : undefined;
+}
+
+async function updatesOff(target: NamespaceInfo): Promise<string | undefined> {
+  if (!(await areUpdatesDisabled(target))) return undefined;
+  return `Updates are disabled in ${target.namespace} (the default before Temporal 1.25). \`cpr approve\`, \`cpr abort\` and similar commands work, but get no response. ${howToEnableUpdates}`;
+}
+
+export const howToEnableUpdates =
+  'Set frontend.enableUpdateWorkflowExecution and frontend.enableUpdateWorkflowExecutionAsyncAccepted to true on the server.';
+
+/** Probes with an update to a nonexistent workflow, which is harmless and fails differently if updates are disabled. */
+export async function areUpdatesDisabled({ connection, namespace }: NamespaceConnection): Promise<boolean> {
+  const request = {
+    namespace,
+    workflowExecution: { workflowId: 'no-such-workflow' },
+    waitPolicy: { lifecycleStage: accepted },
+    request: { meta: { updateId: 'probe' }, input: { name: 'probe' } },
+  };
+  const error: unknown = await connection.workflowService.updateWorkflowExecution(request).then(
+    () => undefined,
+    (thrown: unknown) => thrown,
+  );
+  return /UpdateWorkflowExecution .*disabled/.test(String(error));
+}
+
+type UpdateRequest = Parameters<Service['updateWorkflowExecution']>[0];
+type Stage = NonNullable<NonNullable<UpdateRequest['waitPolicy']>['lifecycleStage']>;
+/** `UPDATE_WORKFLOW_EXECUTION_LIFECYCLE_STAGE_ACCEPTED`. */
+// oxlint-disable-next-line typescript/no-unsafe-enum-assignment -- there is no name to import
+const accepted = 2 as Stage;
+
+/** Damping relies on closed runs to find rejected plans, so retention must cover it. */
+function shortRetentionWarning(
+  { namespace, retentionMs }: NamespaceInfo,
+  clusters: Inventory['clusters'],
+): string | undefined {
+  const [longest] = Object.values(clusters).toSorted((a, b) => b.policy.dampingMs - a.policy.dampingMs);
+  if (!longest || retentionMs === 0 || retentionMs >= longest.policy.dampingMs) return undefined;
+  const [kept, wanted] = [retentionMs, longest.policy.dampingMs].map((ms) => Math.ceil(ms / 3_600_000));
+  return `${namespace} deletes closed runs, including the record of declined plans, after ${kept} hours, but \`damping\` for ${longest.name} needs ${wanted} hours. Extend the retention with \`temporal operator namespace update -n ${namespace} --retention ${wanted}h\`.`;
+}
+
+function codeOf(call: Promise<unknown>): Promise<number | undefined> {
+  return call.then(
+    () => undefined,
+    (error: unknown) => (error as { code?: number }).code ?? -1,
+  );
+}

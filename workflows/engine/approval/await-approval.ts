@@ -1,0 +1,156 @@
+import { condition, uuid4 } from '@temporalio/workflow';
+import {
+  type ApprovalRequest,
+  approvalRequestStateAt,
+  missingApprovals,
+  requiredApprovals,
+  rulesChanged,
+} from '../../../domain/approvals/approval.ts';
+import { driftLines, whatChanged } from '../../../domain/pages/drift.ts';
+import { riskOf } from '../../../domain/run/plan.ts';
+import type { Drift } from '../../../domain/run/run.ts';
+import type { Proceed } from '../../../domain/run/verdict.ts';
+import { throttledInterval } from '../../temporal/history-limits.ts';
+import type { WorkflowDefinition } from '../definition.ts';
+import { end, expired, type Next, stopped } from '../endings.ts';
+import { sendNotification } from '../notify.ts';
+import { evaluateUnpaused } from '../observe/evaluate.ts';
+import { handleReset, wasReset } from '../reset.ts';
+import { enterPhase, logEvent, now, type Run } from '../run.ts';
+import { stopAt } from '../stop.ts';
+import { hasApproval } from './approval.ts';
+import { monitorCluster } from './monitor.ts';
+
+/**
+ * Waits until the plan is approved and a fresh observation yields exactly the same plan. Resumes waiting if an approval
+ * is withdrawn in the meantime.
+ */
+export async function awaitApproval(
+  definition: WorkflowDefinition,
+  run: Run,
+  proposal: Proceed,
+  gate: ApprovalRequest,
+): Promise<Next> {
+  for (;;) {
+    if (run.state.phase !== 'waiting-for-approval') {
+      const isApproved = hasApproval(run);
+      enterPhase(
+        run,
+        'waiting-for-approval',
+        `Approval request ${gate.id} reopened: ${isApproved ? 'the first action was delayed' : 'its approvals are no longer valid'}`,
+      );
+      if (!isApproved) sendNotification(run, 'approval-needed', true);
+    }
+    const answer = await awaitResponse(definition, run, proposal, gate);
+    if (answer.next === 'end') return answer;
+    if (answer.next === 'ask') return invalidateApprovals(run, gate, proposal, answer.proposal);
+    // The plan may be hours old, so confirm that it still applies.
+    enterPhase(run, 'deciding', 'Approved: rechecking the cluster before the first action');
+    const seen = await evaluateUnpaused(definition, run);
+    handleReset(run);
+    if (seen.next === 'end') return seen;
+    const changed = rulesChanged(run.policy, seen.proposal.plan, gate);
+    if (seen.proposal.digest !== proposal.digest || changed !== undefined)
+      return invalidateApprovals(run, gate, proposal, seen.proposal);
+    if (approvalRequestStateAt(gate, now()) === 'approved') return { next: 'act', proposal: seen.proposal };
+  }
+}
+
+/**
+ * Shows the plan and waits for a response. Nothing has been changed yet, so every exit is safe: approval, rejection,
+ * abort, the deadline, or the fault clearing. Only people can approve.
+ */
+async function awaitResponse(
+  definition: WorkflowDefinition,
+  run: Run,
+  proposal: Proceed,
+  gate: ApprovalRequest,
+): Promise<Next> {
+  const deadline = Date.parse(gate.deadline);
+  const summary = `Waiting for approval of ${gate.id}: ${proposal.plan.target}`;
+  const monitor = monitorCluster(definition, run, proposal, gate);
+  let remindAt = Date.now() + throttledInterval(run.policy.remindEveryMs);
+  for (;;) {
+    const wakeIn = Math.min(deadline, remindAt, monitor.dueAt()) - Date.now();
+    const shouldWake = () => isDecided(run, gate) || monitor.hasUpdate() || wasReset(run);
+    await condition(shouldWake, Math.max(1, wakeIn), { summary });
+
+    handleReset(run);
+    if (isDecided(run, gate)) {
+      monitor.stop();
+      return nextAfterDecision(run, gate, proposal);
+    }
+    const answer = monitor.poll();
+    if (answer) return answer;
+    if (Date.now() >= remindAt) {
+      logEvent(
+        run,
+        `Still waiting for approval of ${gate.id}; if not approved, the run ends at ${gate.deadline} without making changes`,
+      );
+      sendNotification(run, 'approval-needed', true);
+      remindAt = Date.now() + throttledInterval(run.policy.remindEveryMs);
+    }
+  }
+}
+
+export function openApprovalRequest(run: Run, { digest, plan }: Proceed, number: number): ApprovalRequest {
+  const { policy } = run;
+  const { cluster, workflow, firstRun } = run.state;
+  // A reset also changes the nonce, so that a redelivered approval does not count.
+  const nonce = uuid4();
+  const gate: ApprovalRequest = {
+    id: `plan-${number}`,
+    nonce,
+    digest,
+    mode: policy.approvals,
+    subject: { kind: 'vote', cluster, workflow, firstRun, plan: digest, nonce },
+    risk: riskOf(plan),
+    votesNeeded: requiredApprovals(plan, policy),
+    requester: run.request.requester,
+    opened: now(),
+    deadline: new Date(Date.now() + policy.gateDeadlineMs).toISOString(),
+    votes: [],
+  };
+  run.state.gate = gate;
+  enterPhase(
+    run,
+    'waiting-for-approval',
+    `Approval request ${gate.id} opened: ${approvals(missingApprovals(gate))} needed by ${gate.deadline}`,
+  );
+  sendNotification(run, 'approval-needed');
+  return gate;
+}
+
+function approvals(count: number): string {
+  return count === 1 ? '1 approval' : `${count} approvals`;
+}
+
+function isDecided(run: Run, gate: ApprovalRequest): boolean {
+  return run.stop !== undefined || approvalRequestStateAt(gate, now()) !== 'open';
+}
+
+/** If several responses arrive together, the safest wins: abort, then rejection, then approval. */
+function nextAfterDecision(run: Run, gate: ApprovalRequest, proposal: Proceed): Next {
+  const stop = stopAt(run, gate);
+  if (stop) return end(stopped(run.state, stop));
+  if (approvalRequestStateAt(gate, now()) === 'approved') return { next: 'act', proposal };
+  return end(expired(run.state, gate));
+}
+
+/** The approvals were given for another plan or under another policy. */
+function invalidateApprovals(run: Run, gate: ApprovalRequest, before: Proceed, after: Proceed): Next {
+  const changed = rulesChanged(run.policy, after.plan, gate);
+  const why = [
+    ...(changed === undefined ? [] : [changed]),
+    ...(before.digest === after.digest ? [] : whatChanged(before.plan, after.plan)),
+  ].join('; ');
+  gate.closed = 'its plan was replaced';
+  if (before.digest !== after.digest) (run.state.drifts ??= []).push(driftOf(gate, before, after, why));
+  logEvent(run, `Approval request ${gate.id} is outdated and its approvals no longer count: ${why}`);
+  return { next: 'ask', proposal: after };
+}
+
+function driftOf({ id }: ApprovalRequest, before: Proceed, after: Proceed, why: string): Drift {
+  const lines = driftLines(before, after);
+  return { gate: id, at: now(), why, before: before.digest, after: after.digest, lines };
+}

@@ -1,0 +1,95 @@
+import { workflowInfo } from '@temporalio/workflow';
+import { type ApprovalRequest, rulesChanged } from '../../../domain/approvals/approval.ts';
+import type { Policy } from '../../../domain/run/policy.ts';
+import type { Proceed, Verdict } from '../../../domain/run/verdict.ts';
+import { type BackgroundTask, startInBackground } from '../../temporal/background-task.ts';
+import { describeFailure } from '../../temporal/failures.ts';
+import type { WorkflowDefinition } from '../definition.ts';
+import { type AskOrEnd, end, resolved } from '../endings.ts';
+import { logEvent, type Run } from '../run.ts';
+
+interface ClusterMonitor {
+  /** When the next check is due, in milliseconds since the epoch. Infinity while one is running. */
+  dueAt: () => number;
+  hasUpdate: () => boolean;
+  /** Processes the latest result, starts the next check if due, and returns a value if the wait should end. */
+  poll: () => AskOrEnd | undefined;
+  stop: () => void;
+}
+
+/**
+ * Rechecks the cluster periodically while waiting for approval. Checks run in the background, so that an unresponsive
+ * cluster delays neither an approval nor the deadline.
+ */
+export function monitorCluster(
+  definition: WorkflowDefinition,
+  run: Run,
+  { digest }: Proceed,
+  gate: ApprovalRequest,
+): ClusterMonitor {
+  let dueAt = nextCheckAt(run.policy);
+  let observation: BackgroundTask<Verdict> | undefined;
+  let lastLogged = '';
+  const isPlanCurrent = (seen: Proceed) =>
+    seen.digest === digest && rulesChanged(run.policy, seen.plan, gate) === undefined;
+  const isRecheckRequested = () => run.recheckNow === true && dueAt !== Infinity;
+  return {
+    dueAt: () => (observation ? Infinity : dueAt),
+    hasUpdate: () => (observation ? observation.result !== undefined : isRecheckRequested()),
+    stop: () => observation?.stop(),
+    poll: () => {
+      if (!observation && (Date.now() >= dueAt || isRecheckRequested())) {
+        delete run.recheckNow;
+        observation = startInBackground(() => definition.observe(run));
+      }
+      if (!observation?.result) return undefined;
+      const { overtaken, text } = interpretResult(
+        observation.result,
+        isPlanCurrent,
+        definition.runbook.healthyRefusal,
+      );
+      // Log only changes, to keep the timeline readable.
+      if (!overtaken && text !== lastLogged)
+        logEvent(run, text === '' ? 'The displayed plan applies again' : text);
+      lastLogged = text;
+      observation = undefined;
+      dueAt = nextCheckAt(run.policy);
+      if (dueAt === Infinity) logEvent(run, historyFullMessage);
+      return overtaken;
+    },
+  };
+}
+
+/**
+ * Each check grows the history, and Temporal terminates a run at 51,200 events or 50 MB. Once Temporal suggests
+ * continue-as-new, checks run ten times less often. Near the limit they stop, to leave room for the approval, the final
+ * recheck and the actions.
+ */
+function nextCheckAt(policy: Policy): number {
+  const { historyLength, historySize, continueAsNewSuggested } = workflowInfo();
+  if (historyLength > 40_000 || historySize > 40e6) return Infinity;
+  return Date.now() + policy.reobserveEveryMs * (continueAsNewSuggested ? 10 : 1);
+}
+
+const historyFullMessage =
+  'The history of this run is nearly full, so the cluster is not rechecked until the plan is approved.';
+
+/** Returns what ends the wait, or text to log. Empty text means that the displayed plan still applies. */
+function interpretResult(
+  result: NonNullable<BackgroundTask<Verdict>['result']>,
+  isPlanCurrent: (seen: Proceed) => boolean,
+  healthy: string,
+): { overtaken?: AskOrEnd; text: string } {
+  if ('failed' in result)
+    return { text: `Could not recheck the cluster: ${describeFailure(result.failed).message}` };
+  const { value: verdict } = result;
+  if (verdict.kind === 'proceed') {
+    if (isPlanCurrent(verdict)) return { text: '' };
+    return { overtaken: { next: 'ask', proposal: verdict }, text: '' };
+  }
+  if (verdict.kind === 'refuse' && verdict.reason === healthy) {
+    return { overtaken: end(resolved(verdict)), text: '' };
+  }
+  // Keep waiting: the node may return before anyone responds, and the cluster is rechecked after approval.
+  return { text: `If the plan were approved now, no action would be taken. ${verdict.because}` };
+}

@@ -1,0 +1,161 @@
+import { patched } from '@temporalio/workflow';
+import type { ActivityResult } from '../../../domain/run/activities.ts';
+import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
+import type { ResolveAction } from '../../../domain/run/run.ts';
+import type { Runbook } from '../../../domain/run/runbook.ts';
+import { findStep } from '../../../domain/run/step.ts';
+import type { Proceed } from '../../../domain/run/verdict.ts';
+import { labelled } from '../../temporal/activities.ts';
+import { describeFailure, type Failure } from '../../temporal/failures.ts';
+import { mayAct, reopenApprovalRequest } from '../approval/approval.ts';
+import type { WorkflowDefinition } from '../definition.ts';
+import { type AskOrEnd, end, healed } from '../endings.ts';
+import { enterPhase, logEvent, type Run } from '../run.ts';
+import { mustStop, requestStop } from '../stop.ts';
+import { awaitDecision, type Decision } from './blocked.ts';
+import { holdWhilePaused } from './hold.ts';
+import { isPostponed, maxPostponements } from './point-of-no-return.ts';
+import { rollBack } from './rollback.ts';
+import { type StepExecutor, stepExecutor } from './step-executor.ts';
+import { mark, markNotStarted, markRunning, stateOf } from './step-states.ts';
+
+/**
+ * Executes an approved plan step by step. A failed step waits for a decision and never ends the run. Returns to waiting
+ * for approval if the approvals no longer permit the next action.
+ */
+export async function executePlan(
+  definition: WorkflowDefinition,
+  run: Run,
+  proposal: Proceed,
+): Promise<AskOrEnd> {
+  const { plan } = proposal;
+  const executor = stepExecutor(definition, run, plan);
+  let next = 0;
+  let postponed = 0;
+  while (next < plan.steps.length) {
+    const isClear = await awaitClearance(run);
+    if (isStopped(run)) return end(await rollBack(run, executor, plan));
+    if (!isClear) return { next: 'ask', proposal };
+    const step = plan.steps[next]!;
+    const failure = await attempt(run, executor, plan, step);
+    if (!failure) {
+      postponed = 0;
+      next += 1;
+      continue;
+    }
+    postponed += 1;
+    if (continuesAutomatically(run, failure, postponed)) continue;
+    postponed = 0;
+    const decision = await decide(run, step, failure, adviceOn(definition.runbook, plan, step, failure.type));
+    if (mustStop(run)) return end(await rollBack(run, executor, plan));
+    if (decision === 'skip') next += 1;
+    else next = retryFrom(definition.runbook, plan, step, failure.type);
+  }
+  const source = `observed on ${plan.target} after the last step`;
+  const evidence = run.proofs.map((fact) => ({ fact, source }));
+  const achieved = definition.runbook.achieved(plan as never, run.state.kept ?? []);
+  return end(healed(run, plan, { ...achieved, ...(run.next && { handOver: run.next }) }, evidence));
+}
+
+const defaultAdvice =
+  'Fix the reported error, then retry. The step checks the current state first and does only the remaining work.';
+
+function adviceOn({ advice, steps }: Runbook, plan: Plan, { id }: PlanStep, errorType: string): string {
+  const { step } = findStep(steps, id)!;
+  return advice?.[errorType] ?? step.advice?.(plan as never, errorType) ?? defaultAdvice;
+}
+
+/** Usually the failed step, or an earlier one if only that step can produce what the failed step is waiting for. */
+function retryFrom({ steps }: Runbook, plan: Plan, { id }: PlanStep, errorType: string): number {
+  const { retryFrom } = findStep(steps, id)!.step;
+  const isEarlier = retryFrom && (retryFrom.after?.includes(errorType) ?? true);
+  const from = isEarlier ? retryFrom.from.find((one) => indexOf(plan, one) >= 0) : undefined;
+  const isKnown = retryFrom?.patch === undefined || patched(retryFrom.patch);
+  return indexOf(plan, isKnown && from !== undefined ? from : id);
+}
+
+/** Whether the run continues without asking for a decision. `postponed` counts consecutive postponements. */
+function continuesAutomatically(run: Run, failure: Failure, postponed: number): boolean {
+  // The step withdrew the plan, so there is nothing to retry.
+  if (run.withdrawn) return true;
+  if (!isPostponed(failure) || postponed > maxPostponements) return false;
+  // An approval can be withdrawn until the first action starts, even during a pause.
+  if (!hasStarted(run)) reopenApprovalRequest(run);
+  return true;
+}
+
+/** Whether the next action may start. After a pause before the first action, the cluster is rechecked first. */
+async function awaitClearance(run: Run): Promise<boolean> {
+  const held = await holdWhilePaused(run);
+  if (mustStop(run)) return false;
+  if (held !== 'released' || hasStarted(run)) return mayAct(run);
+  reopenApprovalRequest(run);
+  return false;
+}
+
+function isStopped(run: Run): boolean {
+  return mustStop(run) || run.withdrawn !== undefined;
+}
+
+function hasStarted({ state }: Run): boolean {
+  return state.steps.some(({ startedAt }) => startedAt !== undefined);
+}
+
+async function attempt(
+  run: Run,
+  executor: StepExecutor,
+  plan: Plan,
+  step: PlanStep,
+): Promise<Failure | undefined> {
+  const { step: own, name, contextFor } = executor(step);
+  const { verifies } = own;
+  const position = `${indexOf(plan, step.id) + 1} of ${plan.steps.length}`;
+  const before = stateOf(run, step.id)?.startedAt;
+  const state = markRunning(run, step.id);
+  enterPhase(run, verifies ? 'verifying' : 'acting', `Step ${position}: ${step.sentence}`);
+  try {
+    const report = await own.run(contextFor(labelled(`${position}: ${step.sentence}`)), name);
+    // A retry may find the work done by an earlier attempt whose response was lost.
+    const isDone = report.changed || verifies || before !== undefined;
+    remember(run, report);
+    mark(state, isDone ? 'done' : 'already-so', report.sentence);
+    logEvent(run, verifies ? verificationSummary(step, report) : report.sentence);
+    return undefined;
+  } catch (error) {
+    const failure = describeFailure(error);
+    if (failure.notStarted && isPostponed(failure)) markNotStarted(state, before, failure.message);
+    else mark(state, isPostponed(failure) ? 'pending' : 'blocked', failure.message);
+    return failure;
+  }
+}
+
+/** Stores results for the outcome. The latest step that reports a value wins. */
+function remember(run: Run, { proofs, next, lost }: ActivityResult): void {
+  if (lost) run.state.lost = lost;
+  if (proofs) run.proofs = proofs;
+  if (next !== undefined) run.next = next;
+}
+
+/** Long verification results appear only in the step's note. */
+function verificationSummary({ sentence }: PlanStep, report: ActivityResult): string {
+  return report.sentence.length <= 160 ? report.sentence : `${sentence}: all checks passed`;
+}
+
+async function decide(run: Run, step: PlanStep, failure: Failure, advice: string): Promise<ResolveAction> {
+  const decision = await awaitDecision(run, step, failure, advice);
+  if (!decision) return 'abort';
+  const { action, by, reason } = decision;
+  if (action === 'abort') requestStop(run, { how: 'abort', by, reason });
+  if (action === 'skip') skip(run, step, decision);
+  return action;
+}
+
+function skip(run: Run, step: PlanStep, { by, reason }: Decision): void {
+  const means = step.skipMeans === undefined ? '' : ` Consequence: ${step.skipMeans}`;
+  mark(stateOf(run, step.id)!, 'skipped', `Skipped by ${by}: ${reason}.${means}`);
+  logEvent(run, `Step ${step.id} was skipped by ${by} (${reason}).${means}`);
+}
+
+function indexOf(plan: Plan, stepId: string): number {
+  return plan.steps.findIndex((each) => each.id === stepId);
+}

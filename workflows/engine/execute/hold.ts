@@ -1,0 +1,92 @@
+import { pausedBy, type PauseReading } from '../../../domain/approvals/pause.ts';
+import { brakeWorkflowId } from '../../messages.ts';
+import { labelled, pauseWatch, readBrakeOf } from '../../temporal/activities.ts';
+import { unless } from '../../temporal/background-task.ts';
+import { describeFailure } from '../../temporal/failures.ts';
+import { throttledInterval } from '../../temporal/history-limits.ts';
+import { hasApproval } from '../approval/approval.ts';
+import { sendNotification } from '../notify.ts';
+import { logEvent, now, type Run } from '../run.ts';
+import { isAborted } from '../stop.ts';
+
+/**
+ * `not`: there was no pause. `released`: there was one, possibly for hours, so earlier observations are stale.
+ * `not-needed`: no action will follow, and recoveries may still be paused.
+ */
+export type Held = 'not' | 'released' | 'not-needed';
+
+/** Waits while recoveries are paused. Called before each action and immediately before a point of no return. */
+export function holdWhilePaused(run: Run): Promise<Held> {
+  // After a rejection or an abort, the run must end and release the cluster's lock without waiting for a resume.
+  return hold(run, () => isAborted(run) || !hasApproval(run));
+}
+
+/** A rollback also changes the cluster, so it always waits until recoveries are resumed. */
+export function holdRollbackWhilePaused(run: Run): Promise<Held> {
+  return hold(run, () => false);
+}
+
+async function hold(run: Run, isNotNeeded: () => boolean): Promise<Held> {
+  let reading = await readBrake(run.state.cluster);
+  if (reading.state === 'off') return 'not';
+  let shown: Shown | undefined;
+  while (reading.state !== 'off' && !isNotNeeded()) {
+    shown = show(run, reading, shown);
+    reading = (await nextReading(run, reading, isNotNeeded)) ?? reading;
+  }
+  delete run.state.paused;
+  if (reading.state === 'off') logEvent(run, 'Recoveries were resumed: continuing');
+  else logEvent(run, isAborted(run) ? 'Aborted while paused' : 'The plan is no longer approved');
+  return reading.state === 'off' ? 'released' : 'not-needed';
+}
+
+interface Shown {
+  text: string;
+  /** When to send the next reminder if nothing changes, in milliseconds since the epoch. */
+  remindAt: number;
+}
+
+function show(run: Run, reading: Exclude<PauseReading, { state: 'off' }>, before?: Shown): Shown {
+  const brake = pausedBy(reading, run.state.paused?.since ?? now());
+  const text = `Paused by ${brake.by}: ${brake.reason}. No action starts until recoveries are resumed`;
+  run.state.paused = brake;
+  if (text !== before?.text) {
+    logEvent(run, text);
+    // The person who paused already knows. Notify others only if the pause is still active at the next reading.
+    return { text, remindAt: Date.now() };
+  }
+  const isReminderDue = Date.now() >= before.remindAt;
+  if (isReminderDue) sendNotification(run, 'paused', true);
+  logEvent(run, `Still ${text.charAt(0).toLowerCase()}${text.slice(1)}`);
+  return isReminderDue
+    ? { text, remindAt: Date.now() + throttledInterval(run.policy.remindEveryMs) }
+    : before;
+}
+
+export async function readBrake(cluster: string): Promise<PauseReading> {
+  const workflowId = brakeWorkflowId(cluster);
+  try {
+    return await readBrakeOf(workflowId);
+  } catch (error) {
+    return { state: 'unknown', because: describeFailure(error).message };
+  }
+}
+
+/** Returns when the pause state changes or a reminder is due. Returns undefined if waiting is no longer needed. */
+async function nextReading(
+  run: Run,
+  unlike: PauseReading,
+  isNotNeeded: () => boolean,
+): Promise<PauseReading | undefined> {
+  const workflowId = brakeWorkflowId(run.state.cluster);
+  const forMs = Math.min(throttledInterval(run.policy.remindEveryMs), 30 * 60_000);
+  const watch = () =>
+    pauseWatch.awaitBrake.executeWithOptions(labelled('Paused: wait for resume'), [
+      { workflowId, unlike, forMs },
+    ]);
+  try {
+    return (await unless(isNotNeeded, watch))?.value;
+  } catch (error) {
+    return { state: 'unknown', because: describeFailure(error).message };
+  }
+}

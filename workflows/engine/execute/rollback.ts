@@ -1,0 +1,61 @@
+import type { ActivityOptions } from '@temporalio/workflow';
+import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
+import type { StepState } from '../../../domain/run/run.ts';
+import type { RollbackResult } from '../../../domain/run/step.ts';
+import { labelled } from '../../temporal/activities.ts';
+import { describeFailure } from '../../temporal/failures.ts';
+import { stopped, withdrew } from '../endings.ts';
+import { type Ending, enterPhase, logEvent, type Run } from '../run.ts';
+import { awaitRollbackDecision, type Decision } from './blocked.ts';
+import { holdRollbackWhilePaused } from './hold.ts';
+import { isPostponed, maxPostponements } from './point-of-no-return.ts';
+import type { StepExecutor } from './step-executor.ts';
+import { mark, markRunning, stateOf } from './step-states.ts';
+
+/**
+ * Rolls back started steps in reverse order; past the point of no return, only those whose rollback is still valid.
+ * Partially completed steps are included, because each rollback checks the current state first.
+ */
+export async function rollBack(run: Run, executor: StepExecutor, plan: Plan): Promise<Ending> {
+  const { stop, withdrawn, state } = run;
+  const started = plan.steps.filter((step) => stateOf(run, step.id)?.startedAt !== undefined);
+  for (const step of started.toReversed()) {
+    const { step: own, contextFor } = executor(step);
+    const { rollback, alwaysRollBack } = own;
+    if (rollback && (alwaysRollBack || !state.pastPointOfNoReturn))
+      await rollBackStep(run, step, (label) => rollback(contextFor(label)));
+  }
+  return withdrawn ? withdrew(state, withdrawn) : stopped(state, stop!);
+}
+
+async function rollBackStep(
+  run: Run,
+  step: PlanStep,
+  undo: (label: ActivityOptions) => Promise<RollbackResult>,
+): Promise<void> {
+  for (let postponed = 0; ;) {
+    await holdRollbackWhilePaused(run);
+    enterPhase(run, 'acting', `Rolling back: ${step.undo ?? step.sentence}`);
+    const state = markRunning(run, step.id);
+    try {
+      const report = await undo(labelled(`Roll back: ${step.sentence}`));
+      mark(state, report.kept ? 'done' : 'undone', report.sentence);
+      logEvent(run, report.sentence);
+      return;
+    } catch (error) {
+      const failure = describeFailure(error);
+      mark(state, 'blocked', failure.message);
+      if (isPostponed(failure) && ++postponed <= maxPostponements) continue;
+      postponed = 0;
+      const decision = await awaitRollbackDecision(run, step, failure);
+      if (decision?.action === 'skip') return skipRollback(run, step, state, decision);
+    }
+  }
+}
+
+/** The report must state which changes remain and who decided that. */
+function skipRollback(run: Run, step: PlanStep, state: StepState, { by, reason }: Decision): void {
+  const note = `Rollback skipped by ${by} (${reason}) after it failed with: ${state.note ?? 'no reason given'}`;
+  mark(state, 'skipped', note);
+  logEvent(run, `${step.id}: ${note}`);
+}

@@ -1,0 +1,43 @@
+import { patched } from '@temporalio/workflow';
+import { known } from '../../domain/cluster/reading.ts';
+import { type Finding, headlineOf } from '../../domain/diagnosis/finding.ts';
+import { chooseRunbook } from '../../domain/runbooks/choose-runbook.ts';
+import { observeMembers } from '../health-check/observe-members.ts';
+import { clusterActivities, decisions, labelled } from '../temporal/activities.ts';
+import { describeFailure } from '../temporal/failures.ts';
+import type { Ending, Run } from './run.ts';
+
+/** A runbook verifies only its own repair. If the cluster has another fault, the ending names the runbook for it. */
+export async function withNextRunbook(run: Run, ending: Ending): Promise<Ending> {
+  if (!['healed', 'owed'].includes(ending.status) || !patched('name-next-runbook')) return ending;
+  const { cluster, runbook, plan } = run.state;
+  const advise = (advice: string) => ({ ...ending, handOver: `${advice} ${ending.handOver ?? ''}`.trim() });
+  try {
+    // The ending already covers anything that this run left unfinished.
+    const findings = (await diagnose(run)).filter(
+      ({ remedy }) => 'page' in remedy || remedy.runbook !== runbook || remedy.target !== plan?.target,
+    );
+    const next = chooseRunbook(findings);
+    if (next?.runbook.command !== 'recover') return ending;
+    const { name } = next.runbook;
+    const advice = `Another fault remains: ${headlineOf(next.finding)}. "cpr recover ${cluster}" starts ${name}.`;
+    return { ...advise(advice), nextRunbook: name };
+  } catch (error) {
+    return advise(
+      `The check for other faults failed (${describeFailure(error).message}). Run "cpr diagnose ${cluster}".`,
+    );
+  }
+}
+
+async function diagnose({ request: { cluster }, runId }: Run): Promise<Finding[]> {
+  const options = { ...labelled('Check for other faults'), scheduleToCloseTimeout: '60s' as const };
+  const observation = await clusterActivities(cluster).observe.observeControlPlane.executeWithOptions(
+    options,
+    [{ cluster, briefIfWell: true }],
+  );
+  const etcd = await observeMembers(observation);
+  const open = known({ runs: [runId], leaseWatched: true }, 'this run');
+  return await decisions.diagnoseObservation.executeWithOptions(labelled('Diagnose'), [
+    { observation, open, ...(etcd && { etcd }) },
+  ]);
+}

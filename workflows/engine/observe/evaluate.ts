@@ -1,0 +1,118 @@
+import { condition } from '@temporalio/workflow';
+import type { Proceed, Refuse, Verdict } from '../../../domain/run/verdict.ts';
+import { unlessAborted } from '../../temporal/background-task.ts';
+import { describeFailure } from '../../temporal/failures.ts';
+import { throttledInterval } from '../../temporal/history-limits.ts';
+import type { Pace, WorkflowDefinition } from '../definition.ts';
+import {
+  type AskOrEnd,
+  end,
+  observationFailed,
+  refused,
+  resolved,
+  stopped,
+  waitTimedOut,
+} from '../endings.ts';
+import { holdWhilePaused } from '../execute/hold.ts';
+import { type Ending, logEvent, type Run } from '../run.ts';
+import { isAborted } from '../stop.ts';
+
+/** A `wait` condition clears within minutes or not at all, and each observation grows the history. */
+const defaultPace: Pace = { everyMs: 10_000, atMostMs: 10 * 60_000 };
+
+interface Waiting {
+  since: number;
+  /** The last reason logged, so that it is not repeated at every observation. */
+  lastLogged: string;
+  /** A `wait` verdict has identified the fault. */
+  hasSeenFault: boolean;
+  /** The number of consecutive refusals treated as transient. */
+  transientRefusals: number;
+  pace: Pace;
+}
+
+/** Observes and decides until there is a proposal or a reason to end. */
+export async function evaluate(definition: WorkflowDefinition, run: Run): Promise<AskOrEnd> {
+  const waiting: Waiting = {
+    since: Date.now(),
+    lastLogged: '',
+    hasSeenFault: false,
+    transientRefusals: 0,
+    pace: defaultPace,
+  };
+  for (;;) {
+    const seen = await observeOnce(definition, run);
+    if ('ending' in seen) return end(seen.ending);
+    const { verdict } = seen;
+    run.state.verdict = verdict;
+    if (verdict.kind === 'proceed') return { next: 'ask', proposal: verdict };
+    if (verdict.kind === 'refuse' && !mayBeTransient(definition, run, verdict, waiting))
+      return end(endingFor(definition, run, verdict, waiting.hasSeenFault));
+    if (verdict.kind === 'refuse') waiting.transientRefusals += 1;
+    // An intermittent refusal must not shorten an hour-long wait to minutes.
+    else Object.assign(waiting, { hasSeenFault: true, blips: 0, pace: definition.pace?.() ?? defaultPace });
+    if (Date.now() > waiting.since + waiting.pace.atMostMs) return end(waitTimedOut(verdict));
+    logOnce(run, waiting, verdict);
+    await waitBeforeRecheck(run, waiting.pace.everyMs);
+  }
+}
+
+function logOnce(run: Run, waiting: Waiting, verdict: Exclude<Verdict, Proceed>): void {
+  const reason = `${verdict.kind} ${verdict.reason}`;
+  if (reason !== waiting.lastLogged) logEvent(run, `Rechecking: ${verdict.because}`);
+  waiting.lastLogged = reason;
+}
+
+async function observeOnce(
+  definition: WorkflowDefinition,
+  run: Run,
+): Promise<{ verdict: Verdict } | { ending: Ending }> {
+  try {
+    const seen = await unlessAborted(run, () => definition.observe(run));
+    return isAborted(run) || !seen ? { ending: stopped(run.state, run.stop!) } : { verdict: seen.value };
+  } catch (error) {
+    return { ending: observationFailed(run.request.cluster, describeFailure(error).message) };
+  }
+}
+
+/** Observes again after a pause, because the last observation may be hours old. */
+export async function evaluateUnpaused(definition: WorkflowDefinition, run: Run): Promise<AskOrEnd> {
+  for (;;) {
+    const judged = await evaluate(definition, run);
+    if (judged.next === 'end') return judged;
+    const held = await holdWhilePaused(run);
+    if (held === 'not' || (held === 'not-needed' && !isAborted(run))) return judged;
+  }
+}
+
+/**
+ * Once a plan has been shown or the run has waited, a transient fault (a lost packet, a Lease changing holders, an API
+ * server restart) must not end the run. It observes up to three times, also if the first observation was incomplete.
+ */
+function mayBeTransient(
+  { runbook }: WorkflowDefinition,
+  run: Run,
+  { reason }: Refuse,
+  { hasSeenFault, transientRefusals }: Waiting,
+): boolean {
+  const { lookAgain } = runbook.refusals[reason] ?? {};
+  if (transientRefusals >= 2 || lookAgain === undefined) return false;
+  if (run.state.gate !== undefined || lookAgain === 'always') return true;
+  return lookAgain === 'was-seen' && hasSeenFault;
+}
+
+/** If the run observed the fault earlier, a "healthy" refusal means that the fault has cleared. */
+function endingFor(
+  { runbook }: WorkflowDefinition,
+  run: Run,
+  verdict: Refuse,
+  hasSeenFault: boolean,
+): Ending {
+  const isGone = verdict.reason === runbook.healthyRefusal && (run.state.gate !== undefined || hasSeenFault);
+  return isGone ? resolved(verdict) : refused(verdict);
+}
+
+async function waitBeforeRecheck(run: Run, everyMs: number): Promise<void> {
+  const pause = throttledInterval(Math.min(run.policy.reobserveEveryMs, everyMs));
+  await condition(() => isAborted(run), pause, { summary: 'Waiting to recheck' });
+}

@@ -1,0 +1,57 @@
+import { ApplicationFailure } from '@temporalio/workflow';
+import { fieldsOf, textOf } from '../../domain/approvals/input.ts';
+import { type RestoreChoices, validateRestoreChoices } from '../../domain/run/restore-choices.ts';
+import type { RecoveryRequest } from '../../domain/run/run.ts';
+import { invisible } from '../../domain/text.ts';
+import { recoveryWorkflowId } from '../messages.ts';
+
+const example = '{"cluster":"prod-eu-1","requester":"you","origin":"web-ui"}';
+
+/**
+ * Validates the input first, because a run can be started from anywhere, including the Web UI. The workflow ID is the
+ * cluster's lock: with any other ID, two runs could change one control plane.
+ */
+export function readRequest(input: unknown, workflowId: string): RecoveryRequest {
+  const fields = fieldsOf(input) ?? {};
+  const cluster = nameIn(fields, 'cluster');
+  const requester = nameIn(fields, 'requester');
+  if (workflowId !== recoveryWorkflowId(cluster)) {
+    throw badRequest(
+      `expected the workflow ID ${recoveryWorkflowId(cluster)}, got ${workflowId}: the ID is the cluster's lock`,
+    );
+  }
+  const { origin } = fields;
+  const request: RecoveryRequest = {
+    cluster,
+    requester,
+    origin: origin === 'cli' || origin === 'health-check' || origin === 'trigger' ? origin : 'web-ui',
+  };
+  if (fields['node'] !== undefined) request.node = nameIn(fields, 'node');
+  // Sanitize rather than reject: a bad reason must not block a recovery.
+  const reason = textOf(fields['reason']).replaceAll(invisible, ' ').slice(0, 500);
+  if (reason !== '') request.reason = reason;
+  for (const flag of ['dryRun', 'breakGlass'] as const) {
+    const value = fields[flag];
+    if (value !== undefined && typeof value !== 'boolean')
+      throw badRequest(`"${flag}" must be true or false`);
+    if (value !== undefined) request[flag] = value;
+  }
+  return { ...request, ...choicesIn(fields) };
+}
+
+function choicesIn({ restore }: Record<string, unknown>): Pick<RecoveryRequest, 'restore'> {
+  if (restore === undefined) return {};
+  const fault = validateRestoreChoices(restore, (field) => `"restore.${field}"`);
+  if (fault !== undefined) throw badRequest(fault);
+  return { restore: restore as RestoreChoices };
+}
+
+function nameIn(fields: Record<string, unknown>, field: string): string {
+  const value = fields[field];
+  if (typeof value === 'string' && value.trim() !== '' && value.length <= 253) return value;
+  throw badRequest(`"${field}" must be a name`);
+}
+
+function badRequest(what: string): ApplicationFailure {
+  return ApplicationFailure.nonRetryable(`${what}. Example input: ${example}`, 'BadRequest');
+}

@@ -1,0 +1,107 @@
+import { allHandlersFinished, CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
+import type { ApprovalRequest } from '../../domain/approvals/approval.ts';
+import { renderReport } from '../../domain/pages/report.ts';
+import type { Runbook } from '../../domain/run/runbook.ts';
+import { findStep } from '../../domain/run/step.ts';
+import type { Proceed } from '../../domain/run/verdict.ts';
+import { receiveCancel, registerHandlers } from '../handlers/handlers.ts';
+import type { RecoveryInput, RecoveryResult } from '../messages.ts';
+import { truncateToFit } from '../temporal/payload-limits.ts';
+import { awaitApproval, openApprovalRequest } from './approval/await-approval.ts';
+import { listenForResolvedAlerts } from './approval/resolved-alerts.ts';
+import { copyReport } from './copy-report.ts';
+import type { WorkflowDefinition } from './definition.ts';
+import { approvalsNotConfigured, type AskOrEnd, dryRun, unsettled, unsupportedPlan } from './endings.ts';
+import { executePlan } from './execute/execute-plan.ts';
+import { withNextRunbook } from './next-runbook.ts';
+import { notifyEnd } from './notify.ts';
+import { evaluate } from './observe/evaluate.ts';
+import { readRequest } from './request.ts';
+import { type Ending, enterPhase, now, openRun, renderSafely, type Run, showPlan } from './run.ts';
+
+/** The run gives up after this many consecutive plans become outdated before execution. */
+const maxApprovalRequests = 10;
+
+/**
+ * Runs any runbook: observe, decide, plan, request approval, recheck, execute step by step, verify, report.
+ *
+ * The run is not cancelable. A cancel request is treated as an abort, which takes effect between steps while that is
+ * still possible, so that no node is left in an intermediate state.
+ */
+export async function runRunbook(
+  definition: WorkflowDefinition,
+  input: RecoveryInput,
+): Promise<RecoveryResult> {
+  const request = readRequest(input, workflowInfo().workflowId);
+  const run = openRun(definition.runbook.name, request);
+  registerHandlers(run);
+  listenForResolvedAlerts(run);
+  CancellationScope.current().cancelRequested.catch(() => receiveCancel(run));
+  return await CancellationScope.nonCancellable(async () => {
+    const reached = await recover(definition, run);
+    // Close first, so that an abort whose signature is still being verified is not acknowledged.
+    run.state.phase = 'closed';
+    const ending = await withNextRunbook(run, reached);
+    await copyReport(run);
+    await condition(allHandlersFinished);
+    const result = close(run, ending);
+    await notifyEnd(run);
+    return result;
+  });
+}
+
+async function recover(definition: WorkflowDefinition, run: Run): Promise<Ending> {
+  const { request } = run;
+  enterPhase(
+    run,
+    'observing',
+    `${request.requester} requested recovery of ${request.node ?? request.cluster}${request.reason === undefined ? '' : `: ${request.reason}`}`,
+  );
+
+  let judged = await evaluate(definition, run);
+  for (let count = 1; count <= maxApprovalRequests; count++) {
+    if (judged.next === 'end') return judged.ending;
+    const { proposal } = judged;
+    showPlan(run, proposal);
+    const early = endBeforeApproval(definition.runbook, run, proposal);
+    if (early) return early;
+    judged = await approveAndAct(definition, run, proposal, openApprovalRequest(run, proposal, count));
+  }
+  return unsettled(maxApprovalRequests);
+}
+
+function endBeforeApproval({ name, steps }: Runbook, run: Run, proposal: Proceed): Ending | undefined {
+  const unknownStep = proposal.plan.steps.find(({ id }) => findStep(steps, id) === undefined);
+  if (unknownStep) return unsupportedPlan(`the step ${unknownStep.id}`);
+  if (proposal.plan.runbook !== name) return unsupportedPlan(`the runbook ${proposal.plan.runbook}`);
+  if (run.request.dryRun) return dryRun(proposal);
+  if (run.policy.approvals === 'none') return approvalsNotConfigured(run.state, proposal);
+  return undefined;
+}
+
+/** Returns when the plan has been executed, or when a new plan needs its own approval. */
+async function approveAndAct(
+  definition: WorkflowDefinition,
+  run: Run,
+  proposal: Proceed,
+  gate: ApprovalRequest,
+): Promise<AskOrEnd> {
+  for (;;) {
+    const approved = await awaitApproval(definition, run, proposal, gate);
+    if (approved.next !== 'act') return approved;
+    const acted = await executePlan(definition, run, approved.proposal);
+    if (acted.next === 'end') return acted;
+    // The approval request stays open after a withdrawal or a pause before the first action. After that action, only a
+    // reset leads here, and the run's record of its actions is then unreliable.
+    if (gate.closed === undefined) continue;
+    delete run.state.pastPointOfNoReturn;
+    return await evaluate(definition, run);
+  }
+}
+
+function close(run: Run, ending: Ending): RecoveryResult {
+  const outcome = { ...ending, votes: run.votes, endedAt: now() };
+  run.state.outcome = outcome;
+  enterPhase(run, 'closed', ending.sentence);
+  return truncateToFit({ outcome, state: run.state, report: renderSafely(() => renderReport(run.state)) });
+}

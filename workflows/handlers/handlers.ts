@@ -1,0 +1,143 @@
+import { setHandler } from '@temporalio/workflow';
+import type { VerifiedSigner } from '../../domain/approvals/signed-fields.ts';
+import {
+  mustSign,
+  validateAbort,
+  validateResolve,
+  validateSupersede,
+} from '../../domain/approvals/validate-command.ts';
+import { validateApprover, validateResponse } from '../../domain/approvals/validate-response.ts';
+import { renderReport } from '../../domain/pages/report.ts';
+import type { AbortRequest, ResolveAction } from '../../domain/run/run.ts';
+import { handleReset, watchForResets } from '../engine/reset.ts';
+import { logEvent, now, publish, renderSafely, type Run } from '../engine/run.ts';
+import { requestStop } from '../engine/stop.ts';
+import {
+  abortSignal,
+  abortUpdate,
+  reportQuery,
+  resolveStepSignal,
+  resolveStepUpdate,
+  stateQuery,
+  supersedeSignal,
+  supersedeUpdate,
+  voteSignal,
+  voteUpdate,
+} from '../messages.ts';
+import { type Receiver, refuse, registerMessage } from './receive-message.ts';
+import { formatSender, recordResponse } from './record-response.ts';
+
+/**
+ * Registers all of a run's handlers. Called before the first await, so that no message is lost. The Web UI lists each
+ * handler with its description.
+ *
+ * There is deliberately no default handler: with one, a signal named `__temporal_…` fails the workflow task and is
+ * redelivered indefinitely. Without one, a misspelled signal is dropped and a misspelled update is rejected.
+ */
+export function registerHandlers(run: Run): void {
+  setHandler(stateQuery, () => run.state, { description: 'The full state of this run, as JSON.' });
+  setHandler(reportQuery, () => renderSafely(() => renderReport(run.state)), {
+    description: 'The incident report so far, in Markdown.',
+  });
+  void watchForResets(run);
+  const receiver = receiverOf(run);
+  listenForApprovals(run, receiver);
+  listenForResolutions(run, receiver);
+  listenForStops(run, receiver);
+}
+
+function listenForApprovals(run: Run, receiver: Receiver): void {
+  registerMessage(
+    receiver,
+    {
+      what: 'vote',
+      validate: (input) => validateResponse(input, run.state.gate, now()),
+      mustSign: () => run.state.gate?.mode === 'signed',
+      checkSigner: (vote, proof) => run.state.gate && validateApprover(vote, proof, run.state.gate),
+      accept: (vote, proof) => recordResponse(run, vote, proof),
+    },
+    [voteUpdate, voteSignal],
+    'Approve or reject the pending plan, or withdraw an approval. Current Details shows the exact JSON to paste: {"gate":"plan-1","nonce":"…","decision":"approve","by":"you","reason":"…"}',
+  );
+}
+
+function receiverOf(run: Run): Receiver {
+  const { state, verifications } = run;
+  return { state, verifications, publish: () => publish(run), handleReset: () => handleReset(run) };
+}
+
+const resolveResponses: Record<ResolveAction, string> = {
+  retry: 'Retrying the step.',
+  skip: 'Skipping the step and continuing.',
+  abort: 'Stopping the run and rolling back where possible. The outcome lists any changes that remain.',
+};
+
+function listenForResolutions(run: Run, receiver: Receiver): void {
+  registerMessage(
+    receiver,
+    {
+      what: 'resolveStep',
+      validate: (input) => validateResolve(input, run.state, now()),
+      mustSign: ({ action }) => mustSign(run.state, { kind: 'resolveStep', action }),
+      accept: ({ action, by, reason }, proof) => {
+        run.resolution = { action, by, reason };
+        logEvent(run, `${formatSender(by, proof)} chose to ${action} the blocked step (${reason})`);
+        // Clear the block now, so that a concurrent second decision is refused instead of overriding this one.
+        delete run.state.blocked;
+        return resolveResponses[action];
+      },
+    },
+    [resolveStepUpdate, resolveStepSignal],
+    'Resolve a blocked step: {"stepId":"…","action":"retry","by":"you","reason":"…"}. Current Details lists the available actions.',
+  );
+}
+
+function listenForStops(run: Run, receiver: Receiver): void {
+  registerMessage(
+    receiver,
+    {
+      what: 'abort',
+      validate: (input) => validateAbort(input, run.state, now()),
+      mustSign: () => mustSign(run.state, { kind: 'abort' }),
+      accept: (request, proof) => acceptAbort(run, request, proof),
+    },
+    [abortUpdate, abortSignal],
+    'Stop at the next step boundary and roll back: {"by":"you","reason":"…"}. Past the point of no return the rollback is partial or the abort is refused; see Current Details.',
+  );
+  registerMessage(
+    receiver,
+    {
+      what: 'supersede',
+      validate: (input) => validateSupersede(input, run.state, now()),
+      mustSign: () => mustSign(run.state, { kind: 'supersede' }),
+      accept: (request, proof) => {
+        requestStop(run, { how: 'supersede', ...request });
+        logEvent(
+          run,
+          `${formatSender(request.by, proof)} superseded this run to start another recovery: ${request.reason}`,
+        );
+        return 'The run is ending without making changes, and another can start.';
+      },
+    },
+    [supersedeUpdate, supersedeSignal],
+    'End a run that is waiting for approval, so that another can start: {"by":"you","reason":"…"}.',
+  );
+}
+
+/** Treats a cancel request as an abort under the same rules, except that it is unsigned and gets no response. */
+export function receiveCancel(run: Run): void {
+  const request = { by: 'cancel request', reason: 'workflow cancellation was requested' };
+  const judged = validateAbort(request, run.state, now());
+  if ('counts' in judged) return void acceptAbort(run, judged.counts);
+  refuse(receiverOf(run), 'cancel', request, judged);
+  logEvent(run, `The cancel request was refused: ${judged.sentence} ${judged.expected}`);
+}
+
+function acceptAbort(run: Run, request: AbortRequest, proof?: VerifiedSigner): string {
+  requestStop(run, { how: 'abort', ...request });
+  logEvent(
+    run,
+    `${formatSender(request.by, proof)} requested an abort (${request.reason}): the run will stop at the next step boundary`,
+  );
+  return 'The run will stop at the next step boundary and roll back where possible. The outcome lists any changes that remain. An abort has no effect after the last step.';
+}

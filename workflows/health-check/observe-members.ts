@@ -1,0 +1,63 @@
+import { isCancellation, patched, workflowInfo } from '@temporalio/workflow';
+import type { UnreachableEndpoints } from '../../activities/etcd/contract.ts';
+import { fieldsOf } from '../../domain/approvals/input.ts';
+import { sightingOf } from '../../domain/cluster/etcd/assessment/assess.ts';
+import type { EtcdObservation } from '../../domain/cluster/etcd/observation.ts';
+import type { Sighting } from '../../domain/cluster/etcd/sighting.ts';
+import { isReached } from '../../domain/cluster/kubelet/classification/classify.ts';
+import type { Observation } from '../../domain/cluster/observation.ts';
+import { areMembersHealthy, observedMembers } from '../../domain/diagnosis/findings/members.ts';
+import type { HealthCheckResult } from '../messages.ts';
+import { clusterActivities, labelled } from '../temporal/activities.ts';
+
+/**
+ * Inspects the etcd members, their files and the operator. This takes several seconds, so it runs only if the first
+ * observation found a member problem. Returns undefined if it was skipped or failed.
+ */
+export async function observeMembers(observation: Observation): Promise<EtcdObservation | undefined> {
+  if (areMembersHealthy(observedMembers(observation))) return undefined;
+  const { cluster, api, masters } = observation;
+  if (!api.known && !masters.some(isReached) && patched('second-look-if-reached')) return undefined;
+  const before = previousSighting(cluster);
+  const input = {
+    cluster,
+    ...(before === undefined ? {} : { before }),
+    silent: unreachableIn(observation),
+  };
+  const options = { ...labelled(`Observe etcd on ${cluster}`), scheduleToCloseTimeout: '60s' as const };
+  try {
+    return await clusterActivities(cluster).etcd.observeEtcd.executeWithOptions(options, [input]);
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    // The first observation is still useful on its own.
+    return undefined;
+  }
+}
+
+/** Lists what just failed to respond, to avoid waiting for the same timeouts again. */
+function unreachableIn({ api, masters }: Observation): UnreachableEndpoints {
+  const unreached = masters.flatMap((master) =>
+    master.kubelet.known || isReached(master) ? [] : [[master.name, master.kubelet] as const],
+  );
+  return { ...(api.known ? {} : { api }), masters: Object.fromEntries(unreached) };
+}
+
+/**
+ * Stored in the result for the next scheduled check, because a fault must be observed twice, minutes apart. Empty
+ * without the etcd operator, since no runbook can then repair a member.
+ */
+export function sightingToStore(etcd: EtcdObservation | undefined): Pick<HealthCheckResult, 'etcd'> {
+  if (!etcd?.operator.known) return {};
+  const sighting = sightingOf(etcd);
+  return { etcd: sighting === undefined ? {} : { sighting } };
+}
+
+/** Returns the previous check's sighting. Validates it, because it may come from an older version. */
+function previousSighting(cluster: string): Sighting | undefined {
+  const last = fieldsOf(workflowInfo().lastResult);
+  const sighting = last?.cluster === cluster ? fieldsOf(fieldsOf(last.etcd)?.sighting) : undefined;
+  const { fault, since, rollOut, rollOutSince, last: newest } = sighting ?? {};
+  const all = [fault, since, rollOut, rollOutSince, newest];
+  if (!all.every((one) => typeof one === 'string')) return undefined;
+  return { fault, since, rollOut, rollOutSince, last: newest } as Sighting;
+}

@@ -1,0 +1,61 @@
+import { type ActivityOptions, ApplicationFailure, sleep } from '@temporalio/workflow';
+import type { ActivityResult } from '../../../domain/run/activities.ts';
+import { type Plan, planOf } from '../../../domain/run/plan.ts';
+import type { QuorumContext } from '../../../domain/runbooks/etcd-quorum-restore/context.ts';
+import {
+  guardWorkflowId,
+  joiningLater,
+  type QuorumPlan,
+} from '../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
+import { listOf } from '../../../domain/text.ts';
+import { postpone } from '../../engine/execute/point-of-no-return.ts';
+import { logEvent, type Run } from '../../engine/run.ts';
+import { withOverride } from '../../overrides/override.ts';
+import { clusterActivities, labelled } from '../../temporal/activities.ts';
+import { startDetached } from '../../temporal/start-detached.ts';
+
+/** Maximum duration of the temporary override. */
+const holdMs = 5 * 60_000;
+
+/** The EtcdQuorumRestore-specific part of the step context. */
+export function quorumContext(
+  run: Run,
+  basePlan: Plan,
+): (label: ActivityOptions) => Pick<QuorumContext, 'startOldMemberGuard' | 'bringRevision'> {
+  const plan = planOf<QuorumPlan>('EtcdQuorumRestore', basePlan);
+  return ({ summary = '' }) => ({
+    startOldMemberGuard: () => startOldMemberGuard(plan),
+    bringRevision: () => ensureNewRevision(run, plan, summary),
+  });
+}
+
+async function startOldMemberGuard({ cluster, pins }: QuorumPlan): Promise<ActivityResult> {
+  const id = guardWorkflowId(cluster, pins.runId);
+  const pendingMasters = listOf(joiningLater(pins));
+  const started = await startDetached('OldMemberGuard', id, { cluster, pins }, [
+    `OldMemberGuard ${cluster}: ${pendingMasters}`,
+    'When a master that was unreachable during the restore returns, this workflow quarantines its old data and lets it rejoin.',
+  ]);
+  return { changed: started !== undefined, sentence: `Workflow ${id} is waiting for ${pendingMasters}.` };
+}
+
+/** With fewer than three members, the quorum guard is or will soon be on. Its status may date from the snapshot. */
+async function ensureNewRevision(run: Run, { cluster, pins }: QuorumPlan, line: string): Promise<void> {
+  const { etcd, change } = clusterActivities(cluster);
+  const read = () =>
+    etcd.readEtcdGate.executeWithOptions(labelled(`${line}: read the latest revision`), [{ cluster }]);
+  const { latestAvailableRevision: before, because } = await read();
+  if (before === 0)
+    throw ApplicationFailure.nonRetryable(`could not read etcds/cluster: ${because}`, 'PreconditionFailed');
+  const leased = await withOverride(run, { target: 'etcd-unsafe-override', holdMs }, async () => {
+    await change.forceRedeployment.executeWithOptions(labelled(`${line}: request a new revision`), [
+      { cluster, pins },
+    ]);
+    while ((await read()).latestAvailableRevision <= before) await sleep('3s');
+  });
+  if (!leased.done) throw postpone('stopped while waiting for a revision');
+  logEvent(
+    run,
+    `A revision newer than ${before} was created while the quorum guard was disabled. ${leased.end.sentence}.`,
+  );
+}

@@ -1,0 +1,94 @@
+import type { ActivityOptions } from '@temporalio/workflow';
+import type { VerifyInput } from '../../../activities/contract.ts';
+import type { ActivityResult } from '../../../domain/run/activities.ts';
+import type { RunbookContext } from '../../../domain/run/context.ts';
+import { type Plan, planOf } from '../../../domain/run/plan.ts';
+import { type KubeletContext, newMemory } from '../../../domain/runbooks/kubelet-auth-recovery/context.ts';
+import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
+import { postpone } from '../../engine/execute/point-of-no-return.ts';
+import type { Run } from '../../engine/run.ts';
+import { isAborted } from '../../engine/stop.ts';
+import { clusterActivities, labelled } from '../../temporal/activities.ts';
+import { openFollowUp } from './open-follow-up.ts';
+import { verifyOthersHealthy } from './verify-others-healthy.ts';
+
+/**
+ * Time for the identity, Lease, Ready condition and mirror pods to appear, before the soak time starts. The kubelet
+ * retries its Node within 60 s, recreates a lost mirror pod within 90 s, and posts its status after 10 s.
+ */
+const recoveryTimeMs = 240_000;
+
+/** A delayed revision takes three to six minutes per node, sequentially, on up to five masters. */
+const operatorRolloutMs = 40 * 60_000;
+
+/** Added to verification timeouts to tolerate a worker outage. */
+const workerOutageMs = 30 * 60_000;
+
+/** The KubeletAuthRecovery-specific part of the step context. */
+export function kubeletContext(
+  run: Run,
+  basePlan: Plan,
+): (label: ActivityOptions) => RunbookContext<KubeletContext> {
+  const plan = planOf<KubeletPlan>('KubeletAuthRecovery', basePlan);
+  const { cluster, target: node, pins } = plan;
+  const { change, observe } = clusterActivities(cluster);
+  const memory = newMemory();
+  return (label) => ({
+    memory,
+    verifyOtherMasters: async (lending) => {
+      await verifyOthersHealthy(run, plan, label.summary ?? '', lending);
+      if (lending && isAborted(run)) throw postpone('stopped immediately before the action', 'notStarted');
+    },
+    verify: async (stage) => {
+      // The soak time has already passed, and the running kubelet does not reread the changed bootstrap kubeconfig.
+      const soakMs = stage === 'graduated' ? 0 : run.policy.soakMs;
+      const timeoutMs = recoveryTimeMs + soakMs;
+      const { runId, server, bootstrapOwed, etcdWasUnhealthy } = pins;
+      const since = memory.since ?? run.state.startedAt;
+      const owed = bootstrapOwed && stage === 'graduated' ? { bootstrapOwed } : {};
+      const input: VerifyInput = {
+        cluster,
+        node,
+        runId,
+        server,
+        ...owed,
+        etcdWasUnhealthy,
+        stage,
+        since,
+        soakMs,
+        timeoutMs,
+      };
+      const timeouts = {
+        startToCloseTimeout: timeoutMs + 30_000,
+        scheduleToCloseTimeout: timeoutMs + workerOutageMs,
+      };
+      const { proofs } = await observe.verifyKubeletRecovery.executeWithOptions({ ...label, ...timeouts }, [
+        input,
+      ]);
+      run.proofs = proofs;
+      return verifiedResult(proofs);
+    },
+    verifyPlatform: async () => {
+      const { soakMs } = run.policy;
+      const { unwellBefore } = pins;
+      const timeoutMs = operatorRolloutMs + soakMs;
+      const timeouts = {
+        startToCloseTimeout: timeoutMs + 60_000,
+        scheduleToCloseTimeout: timeoutMs + workerOutageMs,
+      };
+      const { proofs } = await observe.verifyPlatform.executeWithOptions({ ...label, ...timeouts }, [
+        { cluster, node, soakMs, timeoutMs, ...(unwellBefore ? { unwellBefore } : {}) },
+      ]);
+      return verifiedResult(proofs);
+    },
+    conclude: (how) =>
+      change.concludeRun.executeWithOptions(labelled(`${label.summary}: record the result on the node`), [
+        { cluster, node, runId: pins.runId, scripts: pins.scripts, how },
+      ]),
+    openFollowUp: () => openFollowUp(run, plan),
+  });
+}
+
+function verifiedResult(proofs: string[]): ActivityResult {
+  return { changed: false, sentence: `Verified: ${proofs.join('; ')}` };
+}
