@@ -5,7 +5,7 @@ import type { PauseDescription } from '../../../domain/approvals/pause.ts';
 
 const brake = { by: 'olga', reason: 'the switch', since: '2026-11-22T03:01:00.000Z' };
 
-/** Runs of one brake, oldest first: `unverified` ones never counted, `foreign` ones are no brake. The list may not know all of them yet. */
+/** Runs of the pause workflow, oldest first. `unverified`: never accepted. `foreign`: another workflow type. */
 function temporal(statuses: readonly string[], listed = statuses.length): PauseSource {
   const runs = statuses.map((name, index): PauseDescription => {
     const [status = '', wrong] = name.split(' ');
@@ -30,33 +30,33 @@ function temporal(statuses: readonly string[], listed = statuses.length): PauseS
 const stateOf = async (...given: Parameters<typeof temporal>) =>
   (await findPause(temporal(...given), 'brake/lab')).state;
 
-describe('the brake that is read from Temporal', () => {
-  it('is the newest one', async () => {
+describe('the pause state read from Temporal', () => {
+  it('is that of the newest run', async () => {
     assert.equal(await stateOf([]), 'off');
     assert.equal(await stateOf(['COMPLETED', 'RUNNING']), 'on');
     assert.equal(await stateOf(['RUNNING', 'COMPLETED']), 'off');
     assert.equal(await stateOf(['TERMINATED']), 'on');
   });
 
-  it('is the one before a pause that failed: what never counted releases nothing', async () => {
+  it('ignores failed runs, so a rejected pause does not resume recoveries', async () => {
     assert.equal(await stateOf(['FAILED']), 'off');
     assert.equal(await stateOf(['TERMINATED', 'FAILED', 'FAILED']), 'on');
     assert.equal(await stateOf(['TERMINATED', 'COMPLETED', 'FAILED']), 'off');
   });
 
-  it('is the one before a run that ended without having counted, or that is no brake', async () => {
+  it('ignores runs that were never verified or have another workflow type', async () => {
     assert.equal(await stateOf(['TERMINATED unverified']), 'off');
     assert.equal(await stateOf(['TERMINATED', 'TERMINATED unverified']), 'on');
     assert.equal(await stateOf(['TERMINATED', 'COMPLETED foreign']), 'on');
     assert.equal(await stateOf(['TERMINATED', 'COMPLETED', 'TIMED_OUT unverified']), 'off');
   });
 
-  it('is unknown while the list is out of date, or too long', async () => {
+  it('is unknown while the run list is stale or too long', async () => {
     assert.equal(await stateOf(['TERMINATED', 'FAILED'], 0), 'unknown');
     assert.equal(await stateOf(Array.from({ length: 100 }, () => 'FAILED')), 'unknown');
   });
 
-  it('passes on what Temporal refuses', async () => {
+  it('propagates errors from Temporal', async () => {
     const refusing: PauseSource = {
       ...temporal([]),
       getHandle: () => ({ describe: () => Promise.reject(new Error('permission denied')) }),

@@ -15,7 +15,7 @@ import { decide } from '../../support/decisions.ts';
 import { cast, gate, now, vote, withdrawn } from '../../support/gates.ts';
 import { incidentOn } from '../../support/observations.ts';
 
-test('two approvals by the requester alone are not enough, should the second ever be accepted', () => {
+test('two approvals from the requester alone are not enough, even if the second was accepted', () => {
   const two = gate({
     votesNeeded: 2,
     votes: [
@@ -30,16 +30,16 @@ test('two approvals by the requester alone are not enough, should the second eve
   assert.equal(
     approvalRequestStateAt(gate({ votes: [{ ...cast, by: 'Ada' }] }), now),
     'approved',
-    'one vote may be theirs',
+    'the requester may give one approval',
   );
 });
 
-test('a withdrawn vote does not count', () => {
+test('a withdrawn approval does not count', () => {
   assert.equal(missingApprovals(gate({ votes: withdrawn })), 1);
   assert.equal(approvalRequestStateAt(gate({ votes: withdrawn }), now), 'open');
 });
 
-test('votes that were given under other rules allow nothing', () => {
+test('approvals given under different rules are not valid', () => {
   const verdict = decide(incidentOn('master-1'));
   assert.ok(verdict.kind === 'proceed');
   const open = { ...defaultPolicy, approvals: 'open' as const };
@@ -52,7 +52,7 @@ test('votes that were given under other rules allow nothing', () => {
   assert.match(rulesChanged(more, verdict.plan, gate()) ?? '', /now 2, they were 1/);
 });
 
-test('a gate waits until it has its votes, a rejection, or its deadline; it is never approved by time', () => {
+test('a request stays open until it is approved, rejected or expired; a timeout never approves it', () => {
   const two = gate({ votesNeeded: 2 });
   assert.deepEqual([missingApprovals(two), approvalRequestStateAt(two, now)], [2, 'open']);
   assert.equal(approvalRequestStateAt({ ...two, votes: [cast] }, now), 'open');
@@ -65,16 +65,16 @@ test('a gate waits until it has its votes, a rejection, or its deadline; it is n
   assert.equal(
     approvalRequestStateAt(gate({ deadline: 'never' }), now),
     'expired',
-    'a deadline that is no time is past',
+    'an invalid deadline counts as expired',
   );
 });
 
-test('a policy that asks for no votes still needs one', () => {
+test('a policy that requires no approvals still needs one', () => {
   assert.equal(missingApprovals(gate({ votesNeeded: 0 })), 1);
   assert.equal(approvalRequestStateAt(gate({ votesNeeded: 0 }), now), 'open');
 });
 
-test('the riskiest step says how many votes a plan needs', () => {
+test('the riskiest step determines how many approvals a plan needs', () => {
   const verdict = decide(incidentOn('master-1'));
   assert.ok(verdict.kind === 'proceed');
   const policy = { ...defaultPolicy, votes: { reversible: 1, irreversible: 3, breakGlass: 5 } };
@@ -86,7 +86,7 @@ test('the riskiest step says how many votes a plan needs', () => {
   assert.equal(requiredApprovals(severe, policy), 5);
 });
 
-/** Who votes again and again, each time withdrawing before. */
+/** Approvals that were each withdrawn again. */
 function fickle(count: number): RecordedResponse[] {
   return Array.from({ length: count }, (_, index) => ({
     ...cast,
@@ -100,7 +100,7 @@ function refusal(decision: string, votes: RecordedResponse[], by = 'Ben'): strin
   return 'refused' in judged ? judged.refused : 'counts';
 }
 
-test('a gate with too many votes accepts no more approvals, but still a withdrawal and a rejection', () => {
+test('a request with too many responses refuses approvals but accepts a withdrawal or a rejection', () => {
   const full = [...fickle(maxResponses - 1), cast];
   assert.equal(refusal('approve', full.slice(1)), 'counts');
   assert.equal(refusal('approve', full), 'TooManyVotes');
@@ -108,7 +108,7 @@ test('a gate with too many votes accepts no more approvals, but still a withdraw
   assert.equal(refusal('withdraw', full, cast.by), 'counts');
 });
 
-test('the report keeps a limited number of votes, and drops withdrawn ones first', () => {
+test('the report keeps a limited number of responses and drops withdrawn approvals first', () => {
   const votes: RecordedResponse[] = [];
   remember(votes, cast);
   for (const each of fickle(1_000)) remember(votes, each);

@@ -26,11 +26,11 @@ test('a pause does not expire while it waits for a worker', () => {
   assert.equal(signedPauseRefusal(pause, subject, '2026-12-18T02:00:01Z'), undefined);
 });
 
-test('a signed pause that is sent again later does not count', () => {
+test('a signed pause that is replayed later is refused', () => {
   assert.equal(signedPauseRefusal(pause, subject, '2026-12-18T02:08:00Z')?.[0], 'CommandExpired');
 });
 
-test('nor does one that could be sent again for longer than ten minutes', () => {
+test('a signed pause that is valid for more than ten minutes is refused', () => {
   const long = { ...pause, expires: '2026-12-18T02:11:00Z' };
   assert.equal(signedPauseRefusal(long, subject, '2026-12-18T02:00:01Z')?.[0], 'ValidTooLong');
 });

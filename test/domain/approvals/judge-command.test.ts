@@ -37,12 +37,12 @@ const restarted = runState({
 });
 const ended = runState({ phase: 'closed' });
 
-/** The same run where what is said must be signed. */
+/** The same run with signed approvals. */
 function signed<State extends RunState>(state: State): State {
   return { ...state, approvals: 'signed' };
 }
 
-/** Exactly what there is to say, with a signature that nobody has checked yet. */
+/** A complete payload whose signature has not been verified yet. */
 function said(state: RunState, saying: Intent, change: Record<string, string> = {}): Record<string, string> {
   const times = { issued: '2026-11-22T12:29:00Z', expires: '2026-11-22T12:39:00Z' };
   const statement = statementFor(state, saying, { by: 'Anna', reason: 'seen it', ...times });
@@ -57,7 +57,7 @@ function without(payload: Record<string, string>, ...names: string[]): unknown {
 const skip: Intent = { kind: 'resolveStep', action: 'skip' };
 const stop = { kind: 'abort' } as const;
 
-test('a retry, a skip where it is a choice, and an abort of the blocked step count', () => {
+test('a blocked step accepts a retry, an abort and, where offered, a skip', () => {
   assert.deepEqual(validateResolve(retry, stuck, now), { counts: retry });
   for (const action of ['skip', 'abort'] as const)
     assert.deepEqual(validateResolve({ ...retry, action }, skippable, now), {
@@ -65,7 +65,7 @@ test('a retry, a skip where it is a choice, and an abort of the blocked step cou
     });
 });
 
-test('every command counts in both modes', () => {
+test('every command is accepted in both approval modes', () => {
   for (const state of [skippable, signed(skippable)]) {
     assert.ok('counts' in validateResolve(said(state, skip), state, now));
     assert.ok('counts' in validateAbort(said(state, stop), state, now));
@@ -74,15 +74,15 @@ test('every command counts in both modes', () => {
     assert.ok('counts' in validateSupersede(said(state, { kind: 'supersede' }), state, now));
 });
 
-test('where signatures are needed a retry needs none', () => {
+test('a retry needs no signature, even with signed approvals', () => {
   assert.deepEqual(validateResolve(retry, signed(stuck), now), { counts: retry });
 });
 
-test('before the inventory has been read an abort needs no signature, because nothing has been done yet', () => {
+test('an abort needs no signature before the inventory is read, because nothing has been changed yet', () => {
   assert.ok('counts' in validateAbort(abort, runState({ phase: 'observing', approvals: 'none' }), now));
 });
 
-test('an abort is about the run, even if its plan has changed since', () => {
+test('an abort applies to the run even if its plan has changed', () => {
   const state = signed(waiting);
   assert.ok('counts' in validateAbort(said(state, stop, { plan: 'e'.repeat(64) }), state, now));
 });
@@ -94,27 +94,27 @@ const resolves: [string, CommandRefusal, unknown, RunState][] = [
   ['nothing is blocked', 'NothingBlocked', retry, running],
   ['nothing was sent', 'MalformedCommand', undefined, stuck],
   ['text was sent', 'MalformedCommand', 'retry', stuck],
-  ['a field is misspelt', 'MalformedCommand', { ...retry, resaon: 'x' }, stuck],
+  ['a field is misspelled', 'MalformedCommand', { ...retry, resaon: 'x' }, stuck],
   ['no step is named', 'MalformedCommand', { action: 'retry', by: 'Anna', reason: 'x' }, stuck],
-  ['another step is named', 'WrongStep', { ...retry, stepId: 'backup' }, stuck],
-  ['it was about an earlier block', 'WrongStep', { ...retry, since: '2026-11-22T11:00:00.000Z' }, stuck],
-  ['another cluster is named', 'ForeignCluster', { ...retry, cluster: 'lab-2' }, stuck],
+  ['a different step is named', 'WrongStep', { ...retry, stepId: 'backup' }, stuck],
+  ['it refers to an earlier failure', 'WrongStep', { ...retry, since: '2026-11-22T11:00:00.000Z' }, stuck],
+  ['a different cluster is named', 'ForeignCluster', { ...retry, cluster: 'lab-2' }, stuck],
   ['the action is unknown', 'UnknownAction', { ...retry, action: 'force' }, stuck],
   ['the step cannot be skipped', 'NotSkippable', { ...retry, action: 'skip' }, stuck],
   [
-    'abort is asked for when only forward is left',
+    'an abort is requested after the point of no return',
     'PastPointOfNoReturn',
     { ...retry, stepId: 'approve-csr', action: 'abort' },
     { ...stuck, blocked: forward },
   ],
-  ['nobody is named', 'NoName', { ...retry, by: '<your name>' }, stuck],
+  ['no name is given', 'NoName', { ...retry, by: '<your name>' }, stuck],
   ['no reason is given', 'NoReason', { stepId: 'bootstrap', action: 'retry', by: 'Anna' }, stuck],
-  ['a skip must be signed', 'NoSignature', { ...retry, action: 'skip' }, proper],
-  ['a signed one leaves the run open', 'MalformedCommand', without(skipping, 'firstRun'), proper],
-  ['a signed one leaves the cluster open', 'ForeignCluster', { ...skipping, cluster: '' }, proper],
-  ['a signed vote is sent instead', 'WrongKind', { ...skipping, kind: 'vote' }, proper],
-  ['a signed one is about another plan', 'StalePlan', { ...skipping, plan: 'e'.repeat(64) }, proper],
-  ['a signed one is about an earlier failure', 'WrongNonce', { ...skipping, nonce: 'of-before' }, proper],
+  ['a skip is not signed', 'NoSignature', { ...retry, action: 'skip' }, proper],
+  ['a signed decision omits the run', 'MalformedCommand', without(skipping, 'firstRun'), proper],
+  ['a signed decision omits the cluster', 'ForeignCluster', { ...skipping, cluster: '' }, proper],
+  ['a signed approval is sent instead', 'WrongKind', { ...skipping, kind: 'vote' }, proper],
+  ['a signed decision is for a different plan', 'StalePlan', { ...skipping, plan: 'e'.repeat(64) }, proper],
+  ['a signed decision is for an earlier failure', 'WrongNonce', { ...skipping, nonce: 'of-before' }, proper],
 ];
 
 for (const [name, refusal, input, state] of resolves) {
@@ -129,14 +129,14 @@ const signedRun = signed(running);
 const aborting = said(signedRun, stop);
 
 const aborts: [string, CommandRefusal, unknown, RunState][] = [
-  ['the run has ended', 'NothingToAbort', abort, ended],
+  ['the run has finished', 'NothingToAbort', abort, ended],
   ['the kubelet has been restarted', 'PastPointOfNoReturn', abort, restarted],
-  ['the kubelet has been restarted, and nonsense was sent', 'PastPointOfNoReturn', 7, restarted],
+  ['the kubelet has been restarted and the input is malformed', 'PastPointOfNoReturn', 7, restarted],
   ['nothing was sent', 'MalformedCommand', undefined, running],
   ['a field is unknown', 'MalformedCommand', { ...abort, force: 'yes' }, running],
-  ['nobody is named', 'NoName', { reason: 'x' }, running],
+  ['no name is given', 'NoName', { reason: 'x' }, running],
   ['no reason is given', 'NoReason', { by: 'Anna' }, running],
-  ['it must be signed', 'NoSignature', abort, signedRun],
+  ['a required signature is missing', 'NoSignature', abort, signedRun],
   ['it is for another cluster', 'ForeignCluster', { ...aborting, cluster: 'lab-2' }, signedRun],
   ['it is for another workflow', 'ForeignRun', { ...aborting, workflow: 'recovery/lab-2' }, signedRun],
   ['it is for an earlier run', 'ForeignRun', { ...aborting, firstRun: 'of-before' }, signedRun],
@@ -167,16 +167,16 @@ const acted = waitingRun();
 acted.steps[0]!.startedAt = '2026-11-22T12:10:00.000Z';
 
 const supersedes: [string, CommandRefusal, unknown, RunState][] = [
-  ['the run looks at the cluster', 'NothingToSupersede', abort, runState()],
-  ['the run acts', 'NothingToSupersede', abort, running],
-  ['the run has acted, and waits again', 'NothingToSupersede', abort, acted],
+  ['the run is observing the cluster', 'NothingToSupersede', abort, runState()],
+  ['the run is making changes', 'NothingToSupersede', abort, running],
+  ['the run has made changes and is waiting again', 'NothingToSupersede', abort, acted],
   [
-    'the run was reset, and may have acted before',
+    'the run was reset and may have made changes before that',
     'NothingToSupersede',
     abort,
     waitingRun({ actedBefore: true }),
   ],
-  ['it must be signed', 'NoSignature', abort, signed(waiting)],
+  ['a required signature is missing', 'NoSignature', abort, signed(waiting)],
   ['a signed abort is sent instead', 'WrongKind', said(signed(waiting), stop), signed(waiting)],
 ];
 
@@ -187,19 +187,19 @@ for (const [name, refusal, input, state] of supersedes) {
   });
 }
 
-test('an abort before the restart counts', () => {
+test('an abort before the restart is accepted', () => {
   assert.deepEqual(validateAbort(abort, running, now), { counts: abort });
 });
 
-test('an abort after the restart is told what to do instead, ready to paste when a step is blocked', () => {
+test('an abort after the restart is refused with advice and, if a step is blocked, a payload to paste', () => {
   const state = { ...restarted, node: 'master-1', blocked: forward };
   const judged = validateAbort(abort, state, now);
   assert.ok('refused' in judged);
-  assert.match(judged.sentence, /kubelet of master-1 has been restarted.*retry/s);
+  assert.match(judged.sentence, /kubelet on master-1 has already been restarted.*retry/s);
   assert.equal(judged.expected, resolvePayload(forward));
 });
 
-test('every refusal is reached by a case above', () => {
+test('every refusal is covered by a case above', () => {
   const reached = new Set([...resolves, ...aborts, ...supersedes].map(([, refusal]) => refusal));
   assert.deepEqual(
     commandRefusals.filter((refusal) => !reached.has(refusal)),
@@ -207,7 +207,7 @@ test('every refusal is reached by a case above', () => {
   );
 });
 
-test('the example in a refusal counts once its blanks are filled', () => {
+test('the example in a refusal is accepted once its placeholders are filled in', () => {
   const filled = { by: 'Anna', reason: 'seen it' };
   const parsed = (json: string) => ({ ...(JSON.parse(json) as object), ...filled });
   assert.ok('counts' in validateResolve(parsed(resolvePayload(blocked)), stuck, now));

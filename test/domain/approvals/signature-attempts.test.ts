@@ -9,16 +9,16 @@ function fresh(): Attempts {
   return { budgets: {} };
 }
 
-test('a limited number of signatures is checked at once, then one in each interval; the others are told when to try again', () => {
+test('signature checks are limited to a burst, then one per interval, and a refusal says when to retry', () => {
   const attempts = fresh();
   for (let count = 0; count < atOnce; count++) assert.equal(spendAttempt(attempts, 'vote', at), undefined);
-  assert.match(spendAttempt(attempts, 'vote', at) ?? '', /from 2026-11-22T12:01:00/);
+  assert.match(spendAttempt(attempts, 'vote', at) ?? '', /at 2026-11-22T12:01:00/);
   assert.ok(spendAttempt(attempts, 'vote', at + oneMoreEveryMs - 1));
   assert.equal(spendAttempt(attempts, 'vote', at + oneMoreEveryMs), undefined);
   assert.ok(spendAttempt(attempts, 'vote', at + oneMoreEveryMs));
 });
 
-test('unused checks are not saved up', () => {
+test('unused checks do not accumulate', () => {
   const attempts = fresh();
   const later = at + 1_000 * oneMoreEveryMs;
   spendAttempt(attempts, 'vote', at);
@@ -26,13 +26,13 @@ test('unused checks are not saved up', () => {
   assert.ok(spendAttempt(attempts, 'vote', later));
 });
 
-test('a flood of votes keeps nobody from aborting', () => {
+test('a flood of approvals does not block an abort', () => {
   const attempts = fresh();
   for (let count = 0; count < 2 * atOnce; count++) spendAttempt(attempts, 'vote', at);
   assert.equal(spendAttempt(attempts, 'abort', at), undefined);
 });
 
-/** How many are checked when one is sent every minute, for ever. */
+/** Counts the checks performed when one message is sent every minute. */
 function flood(attempts: Attempts, kind: 'vote' | 'abort'): number {
   let checked = 0;
   for (let minute = 0; minute < 2 * votes; minute++)
@@ -40,15 +40,15 @@ function flood(attempts: Attempts, kind: 'vote' | 'abort'): number {
   return checked;
 }
 
-test('a run checks no more than its history can hold, and says what to do then', () => {
+test('a run stops checking signatures before its history overflows, and says what to do', () => {
   const attempts = fresh();
   assert.equal(flood(attempts, 'vote'), votes);
-  assert.match(spendAttempt(attempts, 'vote', at) ?? '', /no more.*cpr abort/);
+  assert.match(spendAttempt(attempts, 'vote', at) ?? '', /reached its limit.*cpr abort/);
   assert.equal(flood(attempts, 'abort'), ofAnotherKind);
-  assert.match(spendAttempt(attempts, 'abort', at) ?? '', /no more.*cpr reject/);
+  assert.match(spendAttempt(attempts, 'abort', at) ?? '', /reached its limit.*cpr reject/);
 });
 
-test('when no more votes are checked, the run can still be aborted', () => {
+test('the run can still be aborted after the limit for approvals is reached', () => {
   const attempts = fresh();
   flood(attempts, 'vote');
   for (const kind of ['abort', 'resolveStep', 'supersede'] as const)

@@ -8,7 +8,7 @@ import {
 } from '../../../domain/approvals/validate-response.ts';
 import { cast, gate, now, vote } from '../../support/gates.ts';
 
-/** The same gate where only signatures count, and a vote that lacks nothing but the check of its own. */
+/** A request in signed mode, and a complete response whose signature has not been verified yet. */
 const signedGate = gate({ mode: 'signed', votesNeeded: 2 });
 const signedVote = {
   ...vote,
@@ -20,24 +20,28 @@ const signedVote = {
 
 const refusedUnchecked: [string, ApprovalRefusal, unknown][] = [
   ['no signature', 'NoSignature', vote],
-  ['the placeholder for a signature', 'NoSignature', { ...signedVote, signature: '<what ssh-keygen wrote>' }],
-  ['a kind left open', 'WrongKind', { ...signedVote, kind: '' }],
-  ['a cluster left open', 'ForeignCluster', { ...signedVote, cluster: ' ' }],
-  ['a run left open', 'ForeignRun', { ...signedVote, firstRun: '' }],
-  ['a plan left open', 'StalePlan', { ...signedVote, plan: '' }],
+  [
+    'the placeholder as the signature',
+    'NoSignature',
+    { ...signedVote, signature: '<what ssh-keygen wrote>' },
+  ],
+  ['an empty kind', 'WrongKind', { ...signedVote, kind: '' }],
+  ['an empty cluster', 'ForeignCluster', { ...signedVote, cluster: ' ' }],
+  ['an empty run', 'ForeignRun', { ...signedVote, firstRun: '' }],
+  ['an empty plan', 'StalePlan', { ...signedVote, plan: '' }],
   ['no expiry', 'MalformedVote', { ...signedVote, expires: undefined }],
-  ['a signature of a book', 'MalformedVote', { ...signedVote, signature: 'x'.repeat(16_001) }],
+  ['an overlong signature', 'MalformedVote', { ...signedVote, signature: 'x'.repeat(16_001) }],
 ];
 
 for (const [name, refusal, input] of refusedUnchecked) {
-  test(`where votes are signed one is refused as ${refusal}, unchecked: ${name}`, () => {
+  test(`in signed mode a response is refused as ${refusal} before the signature check: ${name}`, () => {
     const judged = validateResponse(JSON.parse(JSON.stringify(input)), signedGate, now);
     assert.equal('counts' in judged ? 'counts' : judged.refused, refusal);
     assert.match('refused' in judged ? judged.expected : '', /cpr approve lab/);
   });
 }
 
-test('where votes are signed, a complete one goes on to the signature check, and the page shows every field to sign', () => {
+test('in signed mode a complete response reaches the signature check, and the page shows every field to sign', () => {
   assert.ok('counts' in validateResponse(signedVote, signedGate, now));
   const shown = JSON.parse(approvalPayload(signedGate)) as Record<string, string>;
   const filled = { ...shown, by: 'Anna', reason: 'seen', issued: now, expires: now, signature: 'x' };
@@ -45,7 +49,7 @@ test('where votes are signed, a complete one goes on to the signature check, and
   assert.ok(Object.values(shown).every((value) => typeof value === 'string'));
 });
 
-test('two names with one key are one person, who may still reject and withdraw', () => {
+test('two names with one key count as one person, who can still reject and withdraw', () => {
   const proof = { principal: 'ben', key: 'SHA256:same' };
   const at = gate({
     mode: 'signed',

@@ -17,7 +17,7 @@ function causesOf(code: string): readonly string[] {
   return findings[code as FindingCode].causedBy ?? [];
 }
 
-test('every cause that a finding names is one, and none is its own cause in the end', () => {
+test('every listed cause is a finding, and there are no cycles', () => {
   for (const code of findingCodes) {
     const before = new Set<string>();
     for (const queue = [...causesOf(code)]; queue.length > 0;) {
@@ -34,7 +34,7 @@ function one(code: FindingCode, severity: Finding['severity'], node?: string): F
   return { code, severity, sentence: '', evidence: [], remedy: { page: '' }, ...(node ? { node } : {}) };
 }
 
-test('what is wrong with one node explains nothing on another', () => {
+test('a fault on one node is never the cause of a fault on another', () => {
   const found = [
     one('NodeNotReady', 'critical', 'master-0'),
     one('EtcdMemberUnhealthy', 'critical', 'master-1'),
@@ -42,7 +42,7 @@ test('what is wrong with one node explains nothing on another', () => {
   assert.ok(causesFirst(found).every(({ cause }) => cause === undefined));
 });
 
-test('a credential that only lies on a node is no reason for what is down there', () => {
+test('an admin credential that is only stored on a node is not the cause of failures there', () => {
   for (const [severity, cause] of [
     ['warning', undefined],
     ['critical', 'AdminCredentialOnNode'],
@@ -55,7 +55,7 @@ test('a credential that only lies on a node is no reason for what is down there'
   }
 });
 
-test('a cause that is only a warning stands before what is critical because of it, and before other warnings', () => {
+test('a warning that causes a critical finding is listed before that finding and before other warnings', () => {
   const found = [
     one('SignerDown', 'warning'),
     one('EtcdDiskSlow', 'warning'),
@@ -73,7 +73,7 @@ test('a cause that is only a warning stands before what is critical because of i
   );
 });
 
-test('a revision that waits for a kubelet that is gone is no roll-out, and explains nothing', () => {
+test('a revision that waits for a lost kubelet is not reported as a rollout or as a cause', () => {
   const observation = incidentOn('master-1');
   installs(observation);
   masterOf(observation, 'master-1').apiServer = known({ healthy: false, detail: '500' }, 'ssh');
@@ -87,7 +87,7 @@ test('a revision that waits for a kubelet that is gone is no roll-out, and expla
   );
 });
 
-test('a roll-out that lasts for an hour explains nothing: its operator may have died', () => {
+test('a rollout that has lasted an hour is not a cause, because its operator may have died', () => {
   const observation = healthyObservation();
   installs(observation, 'etcd');
   masterOf(observation, 'master-1').etcd = known({ healthy: false, detail: 'connection refused' }, 'ssh');
@@ -107,7 +107,7 @@ test('a roll-out that lasts for an hour explains nothing: its operator may have 
   assert.deepEqual([severityAfter(600), severityAfter(3600)], ['info', 'critical']);
 });
 
-test('what follows from a note is no more than a note', () => {
+test('a consequence of an informational finding is also informational', () => {
   const found = [
     one('RevisionRollOut', 'info', 'master-1'),
     one('ApiServerUnhealthy', 'critical', 'master-1'),

@@ -33,14 +33,14 @@ import {
 } from '../../../support/etcd/observations.ts';
 import { secondsAfter } from '../../../support/observations.ts';
 
-test('ids of 64 bits keep all their digits', () => {
+test('64-bit IDs keep all their digits', () => {
   assert.equal(memberId('10276657743932975437', 'decimal'), '8e9e05c52164694d');
   assert.equal(memberId('10276657743932975438', 'decimal'), '8e9e05c52164694e');
   assert.equal(memberId('8E9E05C52164694D', 'hex'), '8e9e05c52164694d');
   assert.equal(memberId('00ab', 'hex'), 'ab');
 });
 
-test('text that is not a member id gives none', () => {
+test('invalid text is not parsed as a member ID', () => {
   for (const text of ['', '-1', '1.5', '1e9', '99999999999999999999', 'master-2']) {
     assert.equal(memberId(text, 'decimal'), undefined, text);
   }
@@ -48,7 +48,7 @@ test('text that is not a member id gives none', () => {
   assert.ok(!isMemberId('0') && !isMemberId('') && !isMemberId('ABC') && isMemberId('8e9e05c52164694d'));
 });
 
-test('one address has many spellings, and counts once', () => {
+test('different spellings of an address are equal', () => {
   assert.equal(canonicalHost('[FD00:0:0::1]'), 'fd00::1');
   assert.equal(hostOf('https://[fd00:0::1]:2380'), 'fd00::1');
   assert.ok(includesHost(['fd00::1'], '[fd00:0:0:0::1]'));
@@ -63,7 +63,7 @@ test('the new address is of the same family as the old one', () => {
   assert.equal(replacementAddress('10.0.0.1', []), undefined);
 });
 
-test('names are built from the whole node name, dots and all', () => {
+test('names are built from the full node name, including dots', () => {
   assert.equal(ipVariable('ip-10-0-1-7.internal'), 'NODE_ip_10_0_1_7_internal_IP');
   assert.deepEqual(certificateSecrets('master-1'), [
     'etcd-peer-master-1',
@@ -72,7 +72,7 @@ test('names are built from the whole node name, dots and all', () => {
   ]);
 });
 
-test('two nodes whose names give the same variable are never confused', () => {
+test('two nodes whose names map to the same variable are never confused', () => {
   const observation = addressChanged('a-b', '10.78.0.99', healthyCluster(['a.b', 'a-b', 'c']));
   const verdict = decideEtcd(observation);
   if (verdict.kind === 'proceed')
@@ -80,7 +80,7 @@ test('two nodes whose names give the same variable are never confused', () => {
   else assert.equal(verdict.kind, 'refuse');
 });
 
-test('a cluster with IPv6 alone is judged in the same way', () => {
+test('an IPv6-only cluster is assessed the same way', () => {
   const observation = healthyCluster();
   const text = JSON.stringify(observation).replaceAll(/10\.78\.0\.1([123])/g, 'fd00::$1');
   const six = JSON.parse(text.replaceAll(/https:\/\/(fd00::\d):/g, 'https://[$1]:')) as typeof observation;
@@ -89,7 +89,7 @@ test('a cluster with IPv6 alone is judged in the same way', () => {
   assert.match(planFor(changed).because, /from fd00::3 to fd00::23/);
 });
 
-test('an address that another master has taken over leads to no plan for either', () => {
+test('no plan is made if another master has taken over the address', () => {
   const observation = addressChanged();
   knownValue(etcdMaster(observation, 'master-1').node).internalIps = ['10.78.0.13'];
   assert.notEqual(answerOf(decideEtcd(observation)), 'proceed');
@@ -101,7 +101,7 @@ test('a pod of another master that is one revision behind does not make that mas
   assert.equal(answerOf(decideEtcd(observation)), 'proceed');
 });
 
-test('quorum and tolerance are those of etcd', () => {
+test('quorum and fault tolerance match those of etcd', () => {
   assert.deepEqual([1, 2, 3, 4, 5].map(quorumOf), [1, 2, 2, 3, 3]);
   assert.deepEqual(
     [toleranceOf(3, 3), toleranceOf(3, 2), toleranceOf(2, 2), toleranceOf(5, 4), toleranceOf(3, 1)],
@@ -109,39 +109,39 @@ test('quorum and tolerance are those of etcd', () => {
   );
 });
 
-test('the arithmetic is written so that a person can check it', () => {
+test('the quorum calculation is spelled out so that a person can check it', () => {
   assert.deepEqual(describeQuorumImpact({ voters: 3, healthy: 2 }, 'remove'), [
     'Now: 3 voters, 2 needed for quorum, 2 healthy: no further failure is tolerated.',
-    'After the removal: 2 voters, 2 needed for quorum, 2 healthy: no further failure is tolerated.',
-    'Until the new member is promoted, one more failure is an outage.',
+    'After removal: 2 voters, 2 needed for quorum, 2 healthy: no further failure is tolerated.',
+    'Until the new member is promoted, one more failure causes an outage.',
   ]);
   assert.deepEqual(describeQuorumImpact({ voters: 5, healthy: 4 }, 'remove'), [
-    'Now: 5 voters, 3 needed for quorum, 4 healthy: 1 more may fail.',
-    'After the removal: 4 voters, 3 needed for quorum, 4 healthy: 1 more may fail.',
+    'Now: 5 voters, 3 needed for quorum, 4 healthy: 1 more can fail.',
+    'After removal: 4 voters, 3 needed for quorum, 4 healthy: 1 more can fail.',
   ]);
 });
 
 const counts: [number, number, number, 'listed' | 'removed', boolean, string][] = [
-  [3, 2, 3, 'listed', true, 'one of three is bad'],
-  [2, 2, 3, 'removed', true, 'it was removed already'],
-  [5, 4, 5, 'listed', true, 'one of five is bad'],
+  [3, 2, 3, 'listed', true, 'one of three is unhealthy'],
+  [2, 2, 3, 'removed', true, 'it was already removed'],
+  [5, 4, 5, 'listed', true, 'one of five is unhealthy'],
   [4, 4, 5, 'removed', true, 'it was removed from five'],
   [3, 3, 3, 'listed', false, 'all are healthy: etcd itself would allow it'],
   [2, 2, 3, 'listed', false, 'two are left: etcd itself would allow it'],
   [4, 3, 3, 'listed', false, 'a fourth was added'],
   [4, 4, 4, 'listed', false, 'four masters'],
   [3, 1, 3, 'listed', false, 'no quorum'],
-  [5, 3, 5, 'listed', false, 'two of five are bad'],
+  [5, 3, 5, 'listed', false, 'two of five are unhealthy'],
   [1, 1, 1, 'listed', false, 'one master'],
 ];
 
 for (const [voters, healthy, masters, target, allowed, why] of counts) {
-  test(`${voters} voters of ${masters} masters, ${healthy} healthy, target ${target}: ${allowed ? 'may' : 'may not'} (${why})`, () => {
+  test(`${voters} voters of ${masters} masters, ${healthy} healthy, target ${target}: ${allowed ? 'allowed' : 'refused'} (${why})`, () => {
     assert.equal(checkVoterCount({ voters, healthy }, masters, target) === undefined, allowed);
   });
 }
 
-test('a release is of the kind that was measured or read, and a new one of the newest kind', () => {
+test('a known release maps to its operator kind, and a newer release to the newest kind', () => {
   const operator = knownValue(healthyCluster().operator);
   const kindOf = (version: string) => {
     const found = operatorKind(version, operator);
@@ -155,7 +155,7 @@ test('a release is of the kind that was measured or read, and a new one of the n
     assert.equal(kindOf(version), 'unsupported', version);
 });
 
-/** As the operators of these releases write it, with the start of the list of members that follows. */
+/** The conditions as these operator releases write them, including the start of the member list. */
 const shutGates: [releases: string[], type: string, message: string][] = [
   [
     ['4.14.9', '4.15.30', '4.16.21', '4.17.4'],
@@ -180,7 +180,7 @@ const shutGates: [releases: string[], type: string, message: string][] = [
 ];
 
 for (const [releases, type, message] of shutGates) {
-  test(`the gate of ${releases.join(', ')} is seen to be shut when it says '${message.slice(0, 110)}'`, () => {
+  test(`the quorum guard of ${releases.join(', ')} is detected as active from '${message.slice(0, 110)}'`, () => {
     const operator = knownValue(healthyCluster().operator);
     assert.equal(quorumGuardOf(operator).gate, 'open');
     replaceCondition(operator, condition(type, 'True', 'SyncError', message));
@@ -189,7 +189,7 @@ for (const [releases, type, message] of shutGates) {
   });
 }
 
-test('a condition that is True for another reason does not shut the gate', () => {
+test('a condition that is True for another reason does not mean that the quorum guard is active', () => {
   const operator = knownValue(healthyCluster().operator);
   const conflict = 'Operation cannot be fulfilled on etcds.operator.openshift.io "cluster"';
   for (const type of ['RevisionControllerDegraded', 'EtcdEndpointsDegraded'])
@@ -197,7 +197,7 @@ test('a condition that is True for another reason does not shut the gate', () =>
   assert.equal(quorumGuardOf(operator).gate, 'open');
 });
 
-test('the nodes tell how far a roll-out is, and a node without an entry is behind', () => {
+test('rollout progress comes from the node statuses, and a node without a status is behind', () => {
   const operator = knownValue(healthyCluster().operator);
   const names = ['master-0', 'master-1', 'master-2'];
   assert.equal(rolloutOf(operator, names).state, 'settled');
@@ -207,18 +207,18 @@ test('the nodes tell how far a roll-out is, and a node without an entry is behin
   assert.ok(isBlockedBy(rollOut, 'master-2') && !isBlockedBy(rollOut, 'master-1'));
 });
 
-test('a roll-out on two nodes, or on another one, is not held up by this one', () => {
+test('a rollout on two nodes, or on another node, is not blocked by this node', () => {
   const operator = knownValue(healthyCluster().operator);
   operator.latestAvailableRevision = 3;
   const names = ['master-0', 'master-1', 'master-2'];
-  assert.ok(!isBlockedBy(rolloutOf(operator, names), 'master-2'), 'nobody is being worked on yet');
+  assert.ok(!isBlockedBy(rolloutOf(operator, names), 'master-2'), 'no node is being updated yet');
   operator.nodeStatuses[0]!.targetRevision = 3;
   assert.ok(!isBlockedBy(rolloutOf(operator, names), 'master-2'));
   operator.nodeStatuses[2]!.targetRevision = 3;
   assert.ok(!isBlockedBy(rolloutOf(operator, names), 'master-2'));
 });
 
-test('a sighting lasts while the fault is the same, and its roll-out while that stands still', () => {
+test('a sighting lasts while the fault is unchanged, and its rollout time while the rollout is stalled', () => {
   const first = nextSighting(undefined, { fault: 'a', rollOut: 'r1', at: at(0) });
   const second = nextSighting(first, { fault: 'a', rollOut: 'r2', at: at(60) });
   assert.deepEqual([second.since, second.rollOutSince], [at(0), at(60)]);
@@ -237,25 +237,25 @@ const snapshot = {
   totalKeys: 9_000,
 };
 
-test('a whole snapshot that is not older than the cluster was is relied on', () => {
+test('an intact snapshot that is not older than the observed revision is accepted', () => {
   assert.equal(snapshotFault(snapshot, 80_050), undefined);
 });
 
 for (const [name, change] of [
   ['its trailer is wrong', { trailerMatches: false }],
-  ['a page is damaged', { pagesIntact: false }],
+  ['a page is corrupt', { pagesIntact: false }],
   ['it is a copy of the database file, without a trailer', { sizeBytes: 110_002_176 }],
-  ['it comes from a member that lagged', { revision: 80_049 }],
-  ['its revision is no number', { revision: Number.NaN }],
+  ['it comes from a lagging member', { revision: 80_049 }],
+  ['its revision is not a number', { revision: Number.NaN }],
   ['it is empty', { totalKeys: 0 }],
-  ['its hash was not taken', { sha256: '' }],
+  ['it has no hash', { sha256: '' }],
 ] as const) {
-  test(`a snapshot is not relied on when ${name}`, () => {
+  test(`a snapshot is rejected when ${name}`, () => {
     assert.ok(snapshotFault({ ...snapshot, ...change }, 80_050));
   });
 }
 
-test('a member that all reach at its old address is healthy, and the contradiction is told', () => {
+test('a member that all others reach at its old address is healthy, and the mismatch is reported', () => {
   const observation = addressChanged();
   for (const { view } of observation.masters) {
     if (view.reach.known) for (const one of view.reach.value) one.healthy = true;
@@ -266,7 +266,7 @@ test('a member that all reach at its old address is healthy, and the contradicti
   assert.ok(verdict.evidence.some(({ fact }) => fact.includes('NODE_master_2_IP=10.78.0.13')));
 });
 
-test('a member that others reach and that fails its own read is neither healthy nor dead', () => {
+test('a member that others reach but that fails its own read is neither healthy nor dead', () => {
   const observation = healthyCluster();
   etcdMaster(observation, 'master-2').view.read = known({ healthy: false, detail: 'timed out' }, '');
   assert.equal(answerOf(decideEtcd(observation)), 'refuse SurvivorsDisagree');

@@ -28,11 +28,11 @@ const expired = { notBefore: secondsAfter(observedAt, -900), notAfter: secondsAf
 const itself = { commonName: 'system:node:master-1', organizations: ['system:nodes'] };
 const admin = { commonName: 'system:admin', organizations: ['system:masters'] };
 
-/** Each is the incident, changed in one thing. */
+/** Each case is the incident with one change. */
 const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
-  ['the incident itself', 'C5', 'lost', () => {}],
+  ['nothing else is changed', 'C5', 'lost', () => {}],
   [
-    'the link points at nothing',
+    'the symlink is dangling',
     'C5',
     'lost',
     (kubelet) => (kubelet.clientCertificate = { state: 'dangling', target: 'x.pem' }),
@@ -44,26 +44,26 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
     (kubelet) => (kubelet.clientCertificate = { ...own, ...itself, ...expired }),
   ],
   [
-    'no bootstrap file',
+    'the bootstrap kubeconfig is missing',
     'C5',
     'lost',
     (kubelet) => (kubelet.bootstrap = { file: { state: 'missing' }, accepted: 'unknown', detail: '' }),
   ],
   [
-    'the bootstrap file cannot be parsed',
+    'the bootstrap kubeconfig cannot be parsed',
     'C5',
     'lost',
     (kubelet) => (kubelet.bootstrap.file = { state: 'unreadable', detail: 'yaml' }),
   ],
-  ['the bootstrap credential is good', 'C4', 'lost', (kubelet) => (kubelet.bootstrap.accepted = 'yes')],
+  ['the bootstrap credential is valid', 'C4', 'lost', (kubelet) => (kubelet.bootstrap.accepted = 'yes')],
   [
-    'nobody knows whether the bootstrap credential is good',
+    'the validity of the bootstrap credential is unknown',
     undefined,
     'unknown',
     (kubelet) => (kubelet.bootstrap.accepted = 'unknown'),
   ],
   [
-    'nobody knows, for the kubelet does not reach the API',
+    'the credential cannot be checked because the API is unreachable from the node',
     'C8',
     'ailing',
     (kubelet) => {
@@ -72,32 +72,32 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
     },
   ],
   [
-    'its request waits',
+    'its CSR is pending',
     'C1',
     'lost',
     (_, observation) => (observation.csrs = known([kubeletCsr('master-1')], '')),
   ],
   [
-    'a request waits, but an earlier start of the kubelet filed it',
+    'a CSR from an earlier kubelet process is pending',
     'C5',
     'lost',
     (_, observation) =>
       (observation.csrs = known([kubeletCsr('master-1', { createdAt: secondsAfter(observedAt, -130) })], '')),
   ],
   [
-    'the request of another node waits',
+    'the CSR of another node is pending',
     'C5',
     'lost',
     (_, observation) => (observation.csrs = known([kubeletCsr('master-2')], '')),
   ],
   [
-    'its request is approved and not issued',
+    'its CSR is approved but not issued',
     'C2',
     'lost',
     (_, observation) => (observation.csrs = known([kubeletCsr('master-1', { state: 'Approved' })], '')),
   ],
   [
-    'its request was denied',
+    'its CSR was denied',
     'C2',
     'lost',
     (_, observation) => (observation.csrs = known([kubeletCsr('master-1', { state: 'Denied' })], '')),
@@ -109,19 +109,19 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
     (kubelet) => (kubelet.clientCertificate = { state: 'corrupt', detail: 'no PEM' }),
   ],
   [
-    'the file is no link',
+    'the file is not a symlink',
     'C6',
     'lost',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...itself, ...valid, isSymlink: false }),
   ],
   [
-    'the certificate is that of an admin',
+    'the certificate is an admin certificate',
     'C7',
     'lost',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...admin, ...valid }),
   ],
   [
-    'the certificate is the node’s, with system:masters besides',
+    'the certificate is the node’s but includes system:masters',
     'C7',
     'lost',
     (kubelet) =>
@@ -133,13 +133,13 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
       }),
   ],
   [
-    'the certificate is good, and the kubelet is silent all the same',
+    'the certificate is valid',
     'C0',
     'ailing',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...itself, ...valid }),
   ],
   [
-    'the certificate is good, and the API server’s is not trusted',
+    'the certificate is valid but the API server’s certificate is not trusted',
     'C8',
     'ailing',
     (kubelet) => {
@@ -153,22 +153,27 @@ const broken: [string, KubeletClass | undefined, KubeletStatus, Change][] = [
     'ailing',
     (kubelet) => (kubelet.nodeTime = secondsAfter(observedAt, 600)),
   ],
-  ['the clock says nonsense', 'C8', 'ailing', (kubelet) => (kubelet.nodeTime = 'yesterday')],
-  ['the disk cannot be written', 'C8', 'ailing', (kubelet) => (kubelet.disk.writable = false)],
+  ['the node’s time is invalid', 'C8', 'ailing', (kubelet) => (kubelet.nodeTime = 'yesterday')],
+  ['the disk is read-only', 'C8', 'ailing', (kubelet) => (kubelet.disk.writable = false)],
   ['the kubelet is stopped', 'C0', 'stopped', (kubelet) => (kubelet.unit.activeState = 'inactive')],
   ['the kubelet has failed', 'C0', 'stopped', (kubelet) => (kubelet.unit.activeState = 'failed')],
   [
-    'systemd is about to start it again',
+    'systemd is about to restart it',
     'C5',
     'lost',
     (kubelet) => (kubelet.unit = { ...kubelet.unit, activeState: 'activating', subState: 'auto-restart' }),
   ],
-  ['the API is gone', undefined, 'unknown', (_, observation) => apiUnreachable(observation)],
-  ['ssh is closed', undefined, 'unknown', (_, observation) => unreachableBySsh(observation, 'master-1')],
+  ['the API is unreachable', undefined, 'unknown', (_, observation) => apiUnreachable(observation)],
+  [
+    'the node is unreachable over SSH',
+    undefined,
+    'unknown',
+    (_, observation) => unreachableBySsh(observation, 'master-1'),
+  ],
 ];
 
 for (const [name, expected, standing, change] of broken) {
-  test(`a silent kubelet is ${expected ?? 'unknown'} (${standing}) when ${name}`, () => {
+  test(`an unresponsive kubelet is ${expected ?? 'unknown'} (${standing}) when ${name}`, () => {
     const observation = incidentOn('master-1');
     change(kubeletOf(observation, 'master-1'), observation);
     const seen = classify(masterOf(observation, 'master-1'), observation);
@@ -176,23 +181,23 @@ for (const [name, expected, standing, change] of broken) {
   });
 }
 
-/** Each is a healthy master, changed in one thing. */
+/** Each case is a healthy master with one change. */
 const working: [string, KubeletClass, KubeletStatus, Change][] = [
   ['nothing is wrong', 'C0', 'healthy', () => {}],
   [
-    'the file is gone from the disk',
+    'the file is missing from the disk',
     'C3',
     'latent',
     (kubelet) => (kubelet.clientCertificate = { state: 'missing' }),
   ],
   [
-    'the file is no link',
+    'the file is not a symlink',
     'C6',
     'latent',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...itself, ...valid, isSymlink: false }),
   ],
   [
-    'it speaks as an admin',
+    'it authenticates as an admin',
     'C7',
     'latent',
     (kubelet) => (kubelet.clientCertificate = { ...own, ...admin, ...valid }),
@@ -209,7 +214,7 @@ const working: [string, KubeletClass, KubeletStatus, Change][] = [
     'ailing',
     (_, observation) => (masterOf(observation, 'master-1').mirrorPods = unknown('403', '')),
   ],
-  ['no manifest was seen', 'C0', 'ailing', (kubelet) => (kubelet.manifests = [])],
+  ['no manifest was found', 'C0', 'ailing', (kubelet) => (kubelet.manifests = [])],
   [
     'its Node is not Ready',
     'C0',
@@ -225,7 +230,7 @@ const working: [string, KubeletClass, KubeletStatus, Change][] = [
 ];
 
 for (const [name, expected, standing, change] of working) {
-  test(`a kubelet that renews its lease is ${expected} (${standing}) when ${name}`, () => {
+  test(`a kubelet that renews its Lease is ${expected} (${standing}) when ${name}`, () => {
     const observation = healthyObservation();
     change(kubeletOf(observation, 'master-1'), observation);
     const seen = classify(masterOf(observation, 'master-1'), observation);
@@ -233,7 +238,7 @@ for (const [name, expected, standing, change] of working) {
   });
 }
 
-test('a lease renewed by the kubelet before this one does not make this one authenticated', () => {
+test('a Lease renewed by the previous kubelet process does not show that this process is authenticated', () => {
   const observation = healthyObservation();
   const kubelet = kubeletOf(observation, 'master-1');
   kubelet.clientCertificate = { state: 'missing' };
@@ -243,17 +248,17 @@ test('a lease renewed by the kubelet before this one does not make this one auth
   assert.equal(classify(masterOf(observation, 'master-1'), observation).class, 'C5');
 });
 
-test('a kubelet with another node’s certificate is lost as soon as it has started with it, not when the lease runs out', () => {
+test('a kubelet that starts with another node’s certificate is lost immediately, before its Lease expires', () => {
   const observation = healthyObservation();
   const kubelet = kubeletOf(observation, 'master-1');
   kubelet.clientCertificate = { ...own, ...itself, ...valid, commonName: 'system:node:master-0' };
   const standing = () => classify(masterOf(observation, 'master-1'), observation).standing;
-  assert.equal(standing(), 'latent', 'the file has changed under a kubelet that works');
+  assert.equal(standing(), 'latent', 'the file changed while the kubelet was running');
   kubelet.unit.startedAt = secondsAfter(observedAt, -2);
   assert.equal(standing(), 'lost');
 });
 
-test('the running kubelet’s request is found however wrong its node’s clock is', () => {
+test('the running kubelet’s CSR is found despite clock skew on its node', () => {
   for (const aheadS of [-240, 0, 240]) {
     const observation = incidentOn('master-1');
     const kubelet = kubeletOf(observation, 'master-1');
@@ -271,7 +276,7 @@ test('the running kubelet’s request is found however wrong its node’s clock 
   }
 });
 
-test('the running kubelet’s request is found by the API server’s clock, also if the worker’s own is wrong', () => {
+test('the running kubelet’s CSR is found by the API server’s clock, even if the worker’s clock is wrong', () => {
   const observation = incidentOn('master-1');
   const kubelet = kubeletOf(observation, 'master-1');
   kubelet.bootstrap.accepted = 'yes';

@@ -16,7 +16,7 @@ function pod(name: string, on: string, terminating: boolean) {
   return { name, node: on, phase: 'Running', terminating };
 }
 
-/** A pod that nobody takes up, and a metal3 that is stuck on the master; another one elsewhere is not its doing. */
+/** Adds an installer pod that never starts, a metal3 pod stuck on this master, and an unrelated one elsewhere. */
 function seen(observation: Observation): Observation {
   masterOf(observation, node).operatorPods = known({ guards: [], unacknowledged: [installer] }, 'GET pods');
   const pods = [pod('metal3-old', node, true), pod('metal3-x', 'master-2', true)];
@@ -26,18 +26,18 @@ function seen(observation: Observation): Observation {
 
 function followsIn(observation: Observation): string[] {
   const facts = classify(masterOf(observation, node), observation).evidence.map(({ fact }) => fact);
-  return facts.filter((fact) => fact.startsWith('follows from it'));
+  return facts.filter((fact) => fact.startsWith('consequence: '));
 }
 
-describe('what follows from a lost identity', () => {
-  it('is told behind its cause: the pod that nobody takes up, then metal3 that does not end', () => {
+describe('the consequences of a lost identity', () => {
+  it('are reported after their cause: the pod that never starts, then the stuck metal3 pod', () => {
     const follows = followsIn(seen(incidentOn(node)));
     assert.equal(follows.length, 2);
     assert.match(follows[0] ?? '', /installer-7-master-1 .*no startTime/);
-    assert.match(follows[1] ?? '', /metal3-old does not end on master-1.*0 of 1 available/);
+    assert.match(follows[1] ?? '', /metal3-old is stuck terminating on master-1.*0 of 1 available/);
   });
 
-  it('is not told of a kubelet that is well: there it has another cause', () => {
+  it('are not reported for a healthy kubelet, where the cause is different', () => {
     assert.deepEqual(followsIn(seen(healthyObservation())), []);
   });
 });

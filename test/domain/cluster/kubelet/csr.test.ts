@@ -13,56 +13,60 @@ function answer(csrs: ClientCsr[]): string {
 }
 
 const tables: [string, string, ClientCsr[]][] = [
-  ['nothing there', 'none', []],
-  ['the kubelet’s new request', 'new', [request('new')]],
-  ['only the one that was there before the restart', 'none', [request('uid-old')]],
-  ['the old one and the new one', 'new', [request('uid-old'), request('new')]],
-  ['two new ones', 'several', [request('new'), request('rival')]],
-  ['ours approved already, its reply lost', 'new', [request('new', { state: 'Approved' })]],
-  ['ours approved and issued already', 'new', [request('new', { state: 'Approved', issued: true })]],
+  ['no CSRs', 'none', []],
+  ['the kubelet’s new CSR', 'new', [request('new')]],
+  ['only the CSR from before the restart', 'none', [request('uid-old')]],
+  ['the old CSR and the new CSR', 'new', [request('uid-old'), request('new')]],
+  ['two new CSRs', 'several', [request('new'), request('rival')]],
+  [
+    'the new CSR, already approved by a call whose response was lost',
+    'new',
+    [request('new', { state: 'Approved' })],
+  ],
+  ['the new CSR, already approved and issued', 'new', [request('new', { state: 'Approved', issued: true })]],
   ['one approved and one pending', 'several', [request('new', { state: 'Approved' }), request('rival')]],
-  ['a new one that somebody denied', 'none', [request('new', { state: 'Denied' })]],
+  ['a new CSR that was denied', 'none', [request('new', { state: 'Denied' })]],
   ['one denied and one pending', 'new', [request('denied', { state: 'Denied' }), request('new')]],
-  ['the new one of another node', 'none', [request('new', { commonName: 'system:node:master-2' })]],
+  ['a new CSR for another node', 'none', [request('new', { commonName: 'system:node:master-2' })]],
 ];
 
 for (const [name, expected, csrs] of tables) {
   test(`${name}: ${expected}`, () => {
     assert.equal(answer(csrs), expected);
-    assert.equal(answer(csrs.toReversed()), expected, 'whatever the order');
+    assert.equal(answer(csrs.toReversed()), expected, 'in any order');
   });
 }
 
-test('a denied request is handed back, so that the wait for it can be explained', () => {
+test('a denied CSR is returned so that the wait can be explained', () => {
   const found = matchCsr([request('new', { state: 'Denied' })], question);
   assert.deepEqual(found.match === 'none' && found.closed.map(({ uid }) => uid), ['new']);
 });
 
 const forgeries: [string, Partial<ClientCsr>][] = [
-  ['of another signer', { signerName: 'kubernetes.io/kube-apiserver-client' }],
+  ['for another signer', { signerName: 'kubernetes.io/kube-apiserver-client' }],
   ['by an admin', { requester: 'system:admin' }],
-  ['by a requester whose name only begins like it', { requester: `${question.requester}x` }],
-  ['for a name that only begins like the node’s', { commonName: 'system:node:master-10' }],
-  ['for the node’s name in capitals', { commonName: 'system:node:MASTER-1' }],
-  ['without organization', { organizations: [] }],
-  ['with system:masters besides', { organizations: ['system:nodes', 'system:masters'] }],
-  ['with system:masters instead', { organizations: ['system:masters'] }],
+  ['by a requester whose name only has the same prefix', { requester: `${question.requester}x` }],
+  ['for a name that only has the same prefix', { commonName: 'system:node:master-10' }],
+  ['for the node’s name in uppercase', { commonName: 'system:node:MASTER-1' }],
+  ['without an organization', { organizations: [] }],
+  ['that also has system:masters', { organizations: ['system:nodes', 'system:masters'] }],
+  ['that only has system:masters', { organizations: ['system:masters'] }],
   ['with its organization twice', { organizations: ['system:nodes', 'system:nodes'] }],
   ['with alternative names', { hasSubjectAlternativeNames: true }],
-  ['to serve as well', { usages: ['digital signature', 'client auth', 'server auth'] }],
+  ['that also has server auth', { usages: ['digital signature', 'client auth', 'server auth'] }],
   ['without client auth', { usages: ['digital signature'] }],
   ['without any usage', { usages: [] }],
 ];
 
 for (const [name, forgery] of forgeries) {
-  test(`a request ${name} is not the kubelet’s, and does not make two of one`, () => {
+  test(`a CSR ${name} is not the kubelet’s and does not make the match ambiguous`, () => {
     assert.equal(answer([request('new', forgery)]), 'none');
     assert.equal(answer([request('new'), request('forged', forgery)]), 'new');
     assert.equal(mismatchesOf(request('new', forgery), question).length, 1);
   });
 }
 
-test('key encipherment may be asked for and need not be', () => {
+test('key encipherment is optional', () => {
   assert.equal(
     answer([request('new', { usages: ['key encipherment', 'client auth', 'digital signature'] })]),
     'new',

@@ -5,7 +5,7 @@ import type { KubeletEvidence } from '../../../../domain/cluster/observation.ts'
 import { known } from '../../../../domain/cluster/reading.ts';
 import { healthyObservation, kubeletOf, masterOf, unresponsiveNode } from '../../../support/observations.ts';
 
-/** A kubelet with a good certificate that renews no lease. */
+/** A kubelet that has a valid certificate but does not renew its Lease. */
 function silent(change: (kubelet: KubeletEvidence) => void) {
   const observation = healthyObservation();
   const master = masterOf(observation, 'master-1');
@@ -18,7 +18,7 @@ function cannotAsk(kubelet: KubeletEvidence): void {
   kubelet.identity = { accepted: 'unknown', detail: 'Unable to connect to the server' };
 }
 
-test('of several reasons the one that explains the others is named', () => {
+test('of several connection errors, the root cause is reported', () => {
   const { fault, sentence } = silent((kubelet) => {
     cannotAsk(kubelet);
     Object.assign(kubelet.apiFaults!, { dns: 1, timedOut: 40, deadConnection: 3 });
@@ -27,23 +27,23 @@ test('of several reasons the one that explains the others is named', () => {
   assert.match(sentence, /DNS/);
 });
 
-test('where the node itself reaches the API, only the connection of the kubelet can be dead', () => {
+test('if the node itself can reach the API, the kubelet’s connection must be dead', () => {
   const { sentence } = silent((kubelet) => (kubelet.apiFaults!.timedOut = 9));
-  assert.match(sentence, /connection that is dead/);
+  assert.match(sentence, /stuck on a dead connection/);
   const { fault } = silent((kubelet) => (kubelet.apiFaults!.refused = 9));
-  assert.equal(fault, undefined, 'it was refused a while ago, and is not now');
+  assert.equal(fault, undefined, 'the refused connections are in the past');
 });
 
-test('a log that complains about others than the API server is no reason', () => {
+test('logged errors about servers other than the API server are ignored', () => {
   const { fault, sentence } = silent((kubelet) => {
     cannotAsk(kubelet);
     Object.assign(kubelet.journal, { apiUnreachable: 9, serverCertificateUntrusted: 9 });
   });
   assert.equal(fault, undefined);
-  assert.match(sentence, /does not renew its lease/);
+  assert.match(sentence, /is not renewing its Lease/);
 });
 
-test('an older look, which did not tell them apart, is believed', () => {
+test('an observation from an older release, without error details, is still used', () => {
   const { fault } = silent((kubelet) => {
     delete kubelet.apiFaults;
     kubelet.journal.apiUnreachable = 9;
@@ -51,7 +51,7 @@ test('an older look, which did not tell them apart, is believed', () => {
   assert.equal(fault, 'cut-off');
 });
 
-test('a kubelet that hangs and has no certificate either has lost its certificate: a restart alone would not help', () => {
+test('a hung kubelet without a certificate counts as lost, because a restart alone would not help', () => {
   const { standing, fault } = silent((kubelet) => {
     kubelet.healthz = 'silent';
     kubelet.clientCertificate = { state: 'missing' };
