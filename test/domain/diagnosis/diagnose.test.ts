@@ -36,7 +36,7 @@ test('a healthy control plane has no findings, now and later', () => {
 });
 
 for (const node of masters) {
-  test(`the incident on ${node} is one finding that names node, certificate, credential and runbook`, () => {
+  test(`the incident on ${node} is one finding that names the node, certificate, credential and runbook`, () => {
     const findings = diagnose(incidentOn(node));
     assert.equal(findings.length, 1);
     const [finding] = findings;
@@ -54,12 +54,12 @@ for (const node of masters) {
       /mirror pod openshift-etcd\/etcd-.* is missing/,
       /system:anonymous.*412 times/,
     ]) {
-      assert.match(facts, consequence, 'a consequence is evidence');
+      assert.match(facts, consequence, 'consequences are listed as evidence');
     }
   });
 }
 
-test('the incident is named before the node controller has noticed: the Node still says Ready', () => {
+test('the incident is detected while the Node is still Ready', () => {
   const observation = incidentOn('master-1');
   Object.assign(nodeOf(observation, 'master-1'), {
     ready: 'True',
@@ -68,7 +68,7 @@ test('the incident is named before the node controller has noticed: the Node sti
   assert.deepEqual(codesOf(observation), ['KubeletClientCredentialLost on master-1']);
 });
 
-test('a master that ssh does not reach is down once its lease is old, though its Node still says Ready', () => {
+test('a master that is unreachable over SSH is critical once its Lease is stale, even if its Node is still Ready', () => {
   const observation = unreachableBySsh(healthyObservation(), 'master-1');
   assert.equal(diagnose(observation)[0]?.severity, 'warning');
   nodeOf(observation, 'master-1').leaseRenewedAt = secondsAfter(observedAt, -50);
@@ -91,10 +91,10 @@ for (const [name, expected, change] of faults) {
   });
 }
 
-/** Their cases are in etcd.test.ts. */
+/** Covered in etcd.test.ts. */
 const ofSecondLook = /^(EtcdMember(?!Unhealthy)|EtcdDataUnreadable|MastersMoved|MachineAddressStale)/;
 
-test('every finding is reached by a case above', () => {
+test('every finding is covered by a case above', () => {
   const reached = new Set(faults.flatMap(([, codes]) => codes.map((code) => code.split(' ')[0])));
   assert.deepEqual(
     findingCodes.filter((code) => !reached.has(code) && !ofSecondLook.test(code)),
@@ -102,7 +102,7 @@ test('every finding is reached by a case above', () => {
   );
 });
 
-test('an endpoint that is down leaves everything readable: what else is wrong is found beside it', () => {
+test('other faults are still found when the API endpoint is down', () => {
   const observation = throughMaster(incidentOn('master-1'));
   const [finding, ...others] = diagnose(observation);
   assert.deepEqual(
@@ -114,7 +114,7 @@ test('an endpoint that is down leaves everything readable: what else is wrong is
   assert.match(evidence, /API server on master-2: healthy/);
 });
 
-test('the cause stands first: a dead etcd before the API that it takes along, a warning last', () => {
+test('causes come first: a failed etcd before the API outage that it causes, and warnings last', () => {
   const observation = apiUnreachable(healthyObservation());
   masterOf(observation, 'master-1').etcd = known({ healthy: false, detail: '503' }, '');
   kubeletOf(observation, 'master-0').adminCredentials.push('/var/lib/kubelet/pki/x');
@@ -133,7 +133,7 @@ test('two faults on two masters are two findings', () => {
   ]);
 });
 
-test('the work of an open run is no leftover, and while nobody knows which runs are open, leftovers are only notes', () => {
+test('the files of an open run are not leftovers, and leftovers are informational while the open runs are unknown', () => {
   const observation = healthyObservation();
   const kubelet = kubeletOf(observation, 'master-1');
   kubelet.bootstrap.tokenExpiresAt = secondsAfter(observedAt, 1_800);
@@ -153,14 +153,14 @@ test('the work of an open run is no leftover, and while nobody knows which runs 
   );
 });
 
-test('a setting that is lent is not left while its watchdog is open', () => {
+test('a temporary override is not a leftover while its watchdog is running', () => {
   const observation = healthyObservation();
   lend(observation);
   const watched = known({ runs: [], leaseWatched: true }, 'Temporal');
   assert.deepEqual(diagnoseWith(observation, watched), []);
 });
 
-test('a setting that is lent is put back by the runbook, and one that somebody has changed since by a person', () => {
+test('a leftover override is reverted by Cleanup, or manually if it was modified afterwards', () => {
   const observation = healthyObservation();
   lend(observation);
   assert.deepEqual(
@@ -174,10 +174,10 @@ test('a setting that is lent is put back by the runbook, and one that somebody h
     ['OverrideLeaseLeft', { page: 'docs/findings.md#overrideleaseleft' }],
   );
   leaseReads(observation, { state: 'foreign', evidence: ['it is true'] });
-  assert.deepEqual(diagnose(observation), [], 'what no lease has set is a person’s');
+  assert.deepEqual(diagnose(observation), [], 'a manually set value is not a leftover');
 });
 
-test('a kubelet that waits with the credential of a killed run is mended by the runbook', () => {
+test('a kubelet that waits with the credential of a terminated run is recovered by the runbook', () => {
   const observation = incidentOn('master-1');
   const { bootstrap } = kubeletOf(observation, 'master-1');
   Object.assign(bootstrap, { accepted: 'yes', tokenExpiresAt: secondsAfter(observedAt, 1_800) });
@@ -191,7 +191,7 @@ test('an inventory without masters has no findings', () => {
   assert.deepEqual(diagnose(observation), []);
 });
 
-/** `ApiUnreachable < EtcdQuorumLost`: it follows from that. */
+/** `ApiUnreachable < EtcdQuorumLost` means that the first is caused by the second. */
 function codesOf(observation: Observation): string[] {
   return diagnose(observation).map((finding) => {
     const { cause } = finding;
@@ -203,13 +203,16 @@ function nameOf({ code, node }: { code: string; node?: string }): string {
   return node === undefined ? code : `${code} on ${node}`;
 }
 
-test('a kubelet that runs as cluster-admin is told with its class, its files and the runbook that takes them away', () => {
+test('a kubelet that runs as cluster-admin is reported with its fault class, its files and the runbook that removes them', () => {
   const observation = healthyObservation();
   const kubelet = kubeletOf(observation, 'master-1');
   kubelet.adminCredentials.push('/var/lib/kubelet/kubeconfig');
   if (kubelet.kubeconfig.state === 'present') kubelet.kubeconfig.embeddedOrganizations = ['system:masters'];
   const [finding] = diagnose(observation);
-  assert.match(finding?.sentence ?? '', /; a certificate of system:masters lies on master-1/);
+  assert.match(
+    finding?.sentence ?? '',
+    /; a system:masters certificate is stored with the kubelet's credentials on master-1/,
+  );
   assert.ok(finding?.evidence.some(({ fact }) => fact === '/var/lib/kubelet/kubeconfig'));
   assert.deepEqual(finding?.remedy, { runbook: 'KubeletAuthRecovery', target: 'master-1' });
 });

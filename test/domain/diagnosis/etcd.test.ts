@@ -18,7 +18,7 @@ import { apiUnreachable, healthyObservation, masterOf, masters } from '../../sup
 
 const nobody = known({ runs: [], leaseWatched: false }, 'Temporal');
 
-/** The first look saw an unhealthy member on master-2. */
+/** The first observation found an unhealthy member on master-2. */
 function findings(etcd?: EtcdObservation) {
   const observation = healthyObservation();
   masterOf(observation, 'master-2').etcd = known({ healthy: false, detail: '503' }, '');
@@ -33,16 +33,16 @@ function manifestDiffers(): EtcdObservation {
 }
 
 const faults: [string, string, () => EtcdObservation][] = [
-  ['its node has another address', 'EtcdMemberAddressChanged', () => addressChanged()],
+  ['its node has a new address', 'EtcdMemberAddressChanged', () => addressChanged()],
   ['its data is gone', 'EtcdMemberDataLost', () => dataLost()],
   ['its data cannot be read', 'EtcdMemberDataCorrupt', () => dataCorrupt()],
-  ['its certificate is of no use', 'EtcdMemberCertificateBroken', () => certificateBroken()],
-  ['its manifest is not that of its revision', 'EtcdMemberManifestBroken', manifestDiffers],
-  ['it was removed, and nobody has added it again', 'EtcdMemberNotRejoined', () => memberRemoved(dataLost())],
+  ['its certificate is unusable', 'EtcdMemberCertificateBroken', () => certificateBroken()],
+  ['its manifest does not match its revision', 'EtcdMemberManifestBroken', manifestDiffers],
+  ['it was removed and not added again', 'EtcdMemberNotRejoined', () => memberRemoved(dataLost())],
 ];
 
 for (const [name, code, etcd] of faults) {
-  test(`${code} alone, with EtcdRecovery as its remedy, when ${name}`, () => {
+  test(`only ${code} is reported, with EtcdRecovery as the remedy, when ${name}`, () => {
     const found = findings(etcd());
     assert.deepEqual(
       found.map((one) => [one.code, one.node, one.remedy]),
@@ -50,18 +50,18 @@ for (const [name, code, etcd] of faults) {
     );
     assert.ok(found[0]!.evidence.length > 1);
     assert.match(found[0]!.sentence, /master-2.*\.$/);
-    assert.match(found[0]!.consequences?.join() ?? '', /2 of 3 .* one more failure is an outage/);
+    assert.match(found[0]!.consequences?.join() ?? '', /2 of 3 .* one more failure causes an outage/);
   });
 }
 
-test('a member that may come back by itself is unhealthy, and no runbook is named', () => {
+test('a member that may recover on its own is reported as unhealthy, without a runbook', () => {
   const [only, ...more] = findings(memberDown(healthyCluster(), 'master-2'));
   assert.deepEqual(more, []);
   assert.equal(only?.code, 'EtcdMemberUnhealthy');
   assert.deepEqual(only?.remedy, { page: 'docs/findings.md#etcdmemberunhealthy' });
 });
 
-test('without a second look, the first look stands as it is', () => {
+test('without a detailed observation, the initial finding is kept', () => {
   assert.deepEqual(
     findings().map(({ code }) => code),
     ['EtcdMemberUnhealthy'],
@@ -72,7 +72,7 @@ for (const [etcd, code] of [
   [dataLost(), 'EtcdMemberDataLost'],
   [dataCorrupt(), 'EtcdMemberDataCorrupt'],
 ] as const)
-  test(`without an operator that can be read, ${code} is named all the same, and no runbook`, () => {
+  test(`${code} is still reported, without a runbook, when the operator cannot be read`, () => {
     etcd.operator = unknown('404 Not Found', 'GET etcds/cluster');
     assert.deepEqual(
       findings(etcd).map((one) => [one.code, one.node, 'page' in one.remedy]),
@@ -80,7 +80,7 @@ for (const [etcd, code] of [
     );
   });
 
-test('all masters have new addresses: that is the cause, and not a lost quorum', () => {
+test('new addresses on all masters are reported as the cause of the lost quorum', () => {
   const observation = apiUnreachable(healthyObservation());
   for (const master of observation.masters) {
     master.etcd = known({ healthy: false, detail: 'connection refused' }, '');
@@ -98,7 +98,7 @@ test('all masters have new addresses: that is the cause, and not a lost quorum',
   );
 });
 
-test('no member can read its data, and the API is down: the data is the cause', () => {
+test('unreadable data on all members is reported as the cause of the API outage', () => {
   const observation = apiUnreachable(healthyObservation());
   for (const master of observation.masters) {
     master.etcd = known({ healthy: false, detail: 'connection refused' }, '');
@@ -118,7 +118,7 @@ test('no member can read its data, and the API is down: the data is the cause', 
   );
 });
 
-test('no restore is offered while a member serves, as when the others have yet to join', () => {
+test('no restore is offered while a member is serving, such as before the others have joined', () => {
   const found = findings(dataCorrupt('master-1', dataCorrupt('master-2')));
   assert.deepEqual(
     found.filter(({ code }) => code === 'EtcdDataUnreadable'),
@@ -126,7 +126,7 @@ test('no restore is offered while a member serves, as when the others have yet t
   );
 });
 
-test('the old address, which the operator finds no route to, is no second finding', () => {
+test('the operator’s lack of a route to the old address is not a second finding', () => {
   const observation = healthyObservation();
   masterOf(observation, 'master-2').etcd = known({ healthy: false, detail: '503' }, '');
   const unreached = { address: '10.78.0.13', because: 'connect: no route to host', times: 40 };
@@ -137,7 +137,7 @@ test('the old address, which the operator finds no route to, is no second findin
   );
 });
 
-test('a Machine that keeps the old address is a finding of its own: the operator reports it nowhere', () => {
+test('a Machine with the old address is a separate finding, because the operator does not report it', () => {
   const etcd = addressChanged();
   const machine = knownValue(etcdMaster(etcd, 'master-2').machine);
   if (machine.state === 'present') machine.addresses = ['10.78.0.13'];
@@ -145,7 +145,7 @@ test('a Machine that keeps the old address is a finding of its own: the operator
     findings(etcd).map(({ code }) => code),
     ['EtcdMemberAddressChanged', 'MachineAddressStale'],
   );
-  // Left by an installation that set up its machines by hand: the operator does not count them.
+  // The operator ignores Machines left by an installation whose hosts were provisioned manually.
   for (const one of etcd.masters) Object.assign(knownValue(one.machine), { phase: 'Provisioning' });
   assert.deepEqual(
     findings(etcd).map(({ code }) => code),
@@ -153,7 +153,7 @@ test('a Machine that keeps the old address is a finding of its own: the operator
   );
 });
 
-test('a member with a cluster of its own is missing in that of the others, and no runbook is named to add it again', () => {
+test('a member that formed a separate cluster is reported as missing, but no runbook is offered to add it again', () => {
   const etcd = memberRemoved(healthyCluster(), 'master-2');
   const { view } = etcdMaster(etcd, 'master-2');
   const { memberId } = Object.assign(knownValue(view.self), { clusterId: 'f00d' });
@@ -172,7 +172,7 @@ test('a member with a cluster of its own is missing in that of the others, and n
   assert.equal(chooseRunbook(found), undefined);
 });
 
-test('two bad members are two findings of the first look, and no runbook mends them', () => {
+test('no runbook is offered for two unhealthy members', () => {
   const etcd = memberDown(dataLost(), 'master-1');
   const found = findings(etcd);
   assert.ok(found.every(({ remedy }) => 'page' in remedy));

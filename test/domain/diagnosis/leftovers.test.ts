@@ -7,7 +7,7 @@ import { healthyObservation, kubeletOf } from '../../support/observations.ts';
 
 const nothingOpen = known({ runs: [], leaseWatched: false }, 'Temporal');
 
-test('what a run has paused is left only when that run is over', () => {
+test('a paused health check is a leftover only after its run has finished', () => {
   const observation = healthyObservation();
   leavePaused(observation, '0123456789ab');
   const [finding] = diagnose(observation, nothingOpen);
@@ -22,7 +22,7 @@ test('what a run has paused is left only when that run is over', () => {
   assert.deepEqual([told?.severity, 'page' in told!.remedy], ['info', true]);
 });
 
-test('what a recovery of etcd keeps is told with path, size, age and the command that removes it', () => {
+test('data retained by an etcd recovery is reported with its path, size, age and delete command', () => {
   const observation = healthyObservation();
   const path = '/var/lib/etcd/quarantine-0b1c2d3e4f50';
   const { traces } = kubeletOf(observation, 'master-1');
@@ -32,19 +32,19 @@ test('what a recovery of etcd keeps is told with path, size, age and the command
   const facts = finding?.evidence.map(({ fact }) => fact) ?? [];
   assert.match(
     facts[0] ?? '',
-    /a snapshot of etcd, of run 0b1c2d3e4f50, 105 MiB, 3 days old; .*sudo rm -rf -- \/var\/lib\/etcd-recovery\/0b1c2d3e4f50$/,
+    /an etcd snapshot, from run 0b1c2d3e4f50, 105 MiB, 3 days old; .*sudo rm -rf -- \/var\/lib\/etcd-recovery\/0b1c2d3e4f50$/,
   );
-  assert.match(facts[1] ?? '', /^\/var\/lib\/etcd\/quarantine-0b1c2d3e4f50: data of a member that was bad/);
+  assert.match(facts[1] ?? '', /^\/var\/lib\/etcd\/quarantine-0b1c2d3e4f50: data from an unhealthy member/);
 
   traces.etcd = [keptOfEtcd({ kind: 'quarantine', path, manifestOut: true })];
   const [out] = diagnose(observation, nothingOpen);
   assert.equal(out?.severity, 'warning');
-  assert.doesNotMatch(out?.evidence[0]?.fact ?? '', /rm -rf/, 'the only copy of the manifest lies in it');
+  assert.doesNotMatch(out?.evidence[0]?.fact ?? '', /rm -rf/, 'it contains the only copy of the manifest');
   const open = known({ runs: ['0b1c2d3e4f50'], leaseWatched: false }, 'Temporal');
   assert.deepEqual(diagnose(observation, open), []);
 });
 
-test('what the etcd pod has set aside of a removed member is told as well, without a run', () => {
+test('data that the etcd pod archived from a removed member is also reported, without a run', () => {
   const observation = healthyObservation();
   const { runId: _, ...archive } = keptOfEtcd({
     kind: 'archive',
@@ -54,6 +54,6 @@ test('what the etcd pod has set aside of a removed member is told as well, witho
   const [finding] = diagnose(observation, nothingOpen);
   assert.match(
     finding?.evidence[0]?.fact ?? '',
-    /^\/var\/lib\/etcd\/member-removed-archive-2026-11-22-121500: data of a member that was removed, set aside by the etcd pod, 105/,
+    /^\/var\/lib\/etcd\/member-removed-archive-2026-11-22-121500: data from a removed member, archived by the etcd pod, 105/,
   );
 });

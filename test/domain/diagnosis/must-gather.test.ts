@@ -12,12 +12,12 @@ import {
   unresponsiveNode,
 } from '../../support/observations.ts';
 
-/** Nobody has looked at a node, nor asked who signs. */
+/** A must-gather has no node inspections and no signer status. */
 function gathered(): Observation {
   const observation = healthyObservation();
   for (const name of masters) unreachableBySsh(observation, name);
   observation.origin = 'must-gather';
-  observation.signer = unknown('a must-gather does not have it', 'leases');
+  observation.signer = unknown('not included in the must-gather', 'leases');
   return observation;
 }
 
@@ -25,11 +25,11 @@ function found(observation: Observation) {
   return diagnose(observation, known({ runs: [], leaseWatched: false }, 'none'));
 }
 
-test('what a must-gather cannot have is no finding', () => {
+test('data that a must-gather cannot contain causes no finding', () => {
   assert.deepEqual(found(gathered()), []);
 });
 
-test('a must-gather with Nodes in it was made while etcd had its quorum', () => {
+test('a must-gather that contains Nodes implies that etcd had quorum', () => {
   const observation = gathered();
   for (const name of ['master-1', 'master-2'])
     masterOf(observation, name).etcd = known({ healthy: false, detail: 'its pod is not ready' }, 'pod.yaml');
@@ -42,7 +42,7 @@ test('a must-gather with Nodes in it was made while etcd had its quorum', () => 
   );
 });
 
-test('a Node that is not Ready is explained by what its kubelet said', () => {
+test('a Node that is not Ready is explained by its kubelet’s message', () => {
   const observation = gathered();
   const readyMessage = 'container runtime network not ready: no CNI configuration file';
   masterOf(observation, 'master-1').node = known(
@@ -54,7 +54,7 @@ test('a Node that is not Ready is explained by what its kubelet said', () => {
   assert.match(first?.sentence ?? '', /no CNI configuration file\.$/);
 });
 
-test('a Node that is not there is named by the operators that miss it', () => {
+test('a Node that is missing from the must-gather is reported from the operators’ messages', () => {
   const observation = gathered();
   observation.masters = [];
   const message =
@@ -71,7 +71,7 @@ test('a Node that is not there is named by the operators that miss it', () => {
   );
 });
 
-test('the kubelet’s log explains a Node that is silent, and nothing about one that is Ready', () => {
+test('the kubelet’s log explains an unresponsive Node, but is ignored for a Ready Node', () => {
   const observation = gathered();
   const { journal, apiFaults } = kubeletOf(healthyObservation(), 'master-1');
   for (const name of ['master-1', 'master-2'])

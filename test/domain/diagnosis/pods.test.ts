@@ -13,15 +13,15 @@ function said(...pods: FailingPod[]): string[] {
   return findings.map(({ severity, sentence }) => `${severity}: ${sentence}`);
 }
 
-test('a static pod that was restarted is only a note', () => {
+test('a static pod that was restarted is only informational', () => {
   assert.deepEqual(said(silentGuard), [
-    'info: The static pod etcd on master-1 did not answer 4 health checks, the last at 2026-11-22T11:50:00.000Z, and has answered since. That happens whenever it is restarted.',
+    'info: The static pod etcd on master-1 failed 4 health checks, most recently at 2026-11-22T11:50:00.000Z, and has responded since. This happens on every restart.',
   ]);
 });
 
-test('pods that fail again and again are told together, and not those that have stopped failing', () => {
+test('crash-looping pods are reported together, without those that have recovered', () => {
   const [one, other, over] = ['openshift-x/a', 'openshift-x/b', 'openshift-x/c'].map(crashing);
   assert.deepEqual(said(one!, other!, { ...over!, goesOn: false }), [
-    'info: The kubelet on master-1 starts openshift-x/a and openshift-x/b again and again (CrashLoopBackOff).',
+    'info: The kubelet on master-1 keeps restarting openshift-x/a and openshift-x/b (CrashLoopBackOff).',
   ]);
 });

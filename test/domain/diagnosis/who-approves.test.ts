@@ -10,7 +10,7 @@ import { kubeletOf } from '../../support/observations.ts';
 
 const masters = ['master-0', 'master-1', 'master-2'];
 
-/** The runbooks that mend what is found while the kubelets of these masters wait for a certificate. */
+/** The runbooks offered while the kubelets on these masters are waiting for a certificate. */
 function remedies(waiting: string[], change: (cluster: ReturnType<typeof startedAgain>) => void = () => {}) {
   const cluster = startedAgain('lab', []);
   for (const name of masters.filter((one) => !waiting.includes(one))) {
@@ -24,16 +24,16 @@ function remedies(waiting: string[], change: (cluster: ReturnType<typeof started
   );
 }
 
-test('one master that waits for approval has lost its certificate: KubeletAuthRecovery', () => {
+test('KubeletAuthRecovery is offered when one master is waiting for CSR approval', () => {
   assert.deepEqual(remedies(['master-1']), ['KubeletAuthRecovery']);
 });
 
-test('several that wait have nobody who approves: NodeCertificates', () => {
+test('NodeCertificates is offered when several masters are waiting for CSR approval', () => {
   assert.deepEqual(remedies(['master-1', 'master-2']), ['NodeCertificates']);
   assert.deepEqual(remedies(masters), ['NodeCertificates']);
 });
 
-test('several whose bootstrap credential is rejected cannot ask: KubeletAuthRecovery', () => {
+test('KubeletAuthRecovery is offered when several masters have a rejected bootstrap credential', () => {
   const reject = (cluster: ReturnType<typeof startedAgain>) => {
     cluster.csrs = [];
     for (const name of masters)
@@ -42,7 +42,7 @@ test('several whose bootstrap credential is rejected cannot ask: KubeletAuthReco
   assert.deepEqual(remedies(masters, reject), ['KubeletAuthRecovery']);
 });
 
-test('a cluster that was off is mended by what its kubelets still can do', () => {
+test('the remedy for a cluster that was shut down depends on whether its bootstrap credentials are accepted', () => {
   for (const [accepted, expected] of [
     ['yes', 'NodeCertificates'],
     ['rejected', 'KubeletAuthRecovery'],

@@ -34,7 +34,7 @@ it('docs/notifications.md shows the JSON as it is sent', () => {
   );
 });
 
-it('it explains every field of the JSON, and no other', () => {
+it('docs/notifications.md explains exactly the fields of the JSON', () => {
   const [, table = ''] = /\| field \| meaning \|\n([^]*?)\n\n/.exec(page) ?? [];
   const explained = [...table.matchAll(/^\| (.*?) \|/gm)].flatMap(([, names = '']) =>
     [...names.matchAll(/`(\w+)`/g)].map(([, name]) => name),
@@ -47,7 +47,7 @@ it('it explains every field of the JSON, and no other', () => {
   assert.deepEqual(new Set(explained), new Set(sent));
 });
 
-it('it shows the messages word for word, and has a row for each kind and event', () => {
+it('docs/notifications.md shows the messages verbatim and has a row for each kind and event', () => {
   const words = page.replaceAll(/\s+/g, ' ');
   for (const { sentence, details, command = '', until } of [
     told(waitingRun(), 'approval-needed'),
@@ -61,7 +61,7 @@ it('it shows the messages word for word, and has a row for each kind and event',
     assert.ok(rows.includes(name), name);
 });
 
-it('it shows the screen of cpr notify', () => {
+it('docs/notifications.md shows the output of cpr notify', () => {
   process.env['TZ'] = 'Europe/Berlin';
   const notifiers = [
     { name: 'oncall', kind: 'pagerduty' as const },

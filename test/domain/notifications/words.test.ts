@@ -24,57 +24,57 @@ const ended = (status: OutcomeStatus, more: Partial<Outcome> = {}) =>
     'ended',
   );
 
-describe('what a run tells others', () => {
-  it('names the cluster, the fault, what it waits for, until when, and the command', () => {
+describe('the notification text', () => {
+  it('names the cluster, the fault, the pending approval, the deadline and the command', () => {
     const { sentence, until, command, details, needsSomebody } = told(waitingRun(), 'approval-needed');
     assert.equal(
       sentence,
-      'lab waits for an approval: the client certificate of the kubelet on master-1 is missing, and its bootstrap credential is rejected.',
+      'lab is waiting for an approval: the client certificate of the kubelet on master-1 is missing, and its bootstrap credential is rejected.',
     );
     assert.equal(until, secondsAfter(observedAt, 4 * 3_600));
     assert.equal(command, 'cpr approve lab');
     assert.match(
       details.join('\n'),
-      /^Plan: Give it a new bootstrap credential.*\nThe kubelet restarts once/,
+      /^Plan: Install a new bootstrap credential.*\nThe kubelet restarts once/,
     );
     assert.ok(needsSomebody);
   });
 
-  it('says of a reminder that it still waits, and for how many', () => {
+  it('says in a reminder how many approvals are still needed', () => {
     const state = waitingRun();
     assert.ok(state.gate);
     state.gate.votesNeeded = 2;
-    assert.match(told(state, 'approval-needed', true).sentence, /^lab still waits for 2 approvals: /);
+    assert.match(told(state, 'approval-needed', true).sentence, /^lab is still waiting for 2 approvals: /);
   });
 
-  it('names the step that failed, and why', () => {
+  it('names the failed step and its error', () => {
     const { sentence, details, command } = told(blockedRun(), 'decision-needed');
-    assert.match(sentence, /^lab waits for a decision: .* “Install a bootstrap credential .*”\.$/);
+    assert.match(sentence, /^lab is waiting for a decision: .* “Install a bootstrap credential .*”\.$/);
     assert.equal(details[0], 'master-1: no space left on device (NodeScriptFailed)');
     assert.equal(command, 'cpr status lab');
   });
 
-  it('says who holds the brake; one that is only assumed cannot be released', () => {
+  it('names who paused recoveries, and does not offer to resume a pause that is only assumed', () => {
     const paused = { by: 'anna', reason: 'switch is being replaced', since: at };
     const held = told(waitingRun({ paused }), 'paused', true);
-    assert.match(held.sentence, /held by the brake: switch is being replaced \(anna\)/);
+    assert.match(held.sentence, /is still paused: switch is being replaced \(anna\)/);
     assert.equal(held.command, "cpr resume lab --reason '…'");
     const unknown = told(waitingRun({ paused: { ...paused, assumed: true } }), 'paused', true);
     assert.equal(unknown.command, 'cpr status lab');
   });
 
-  it('says what was done when it has healed', () => {
+  it('says what was done after a successful recovery', () => {
     const { sentence, details, needsSomebody, run } = told(healedRun(), 'ended');
-    assert.match(sentence, /^lab is healed: the kubelet on master-1 speaks for its node again/);
+    assert.match(sentence, /^lab has recovered: the kubelet on master-1 is authenticated/);
     assert.match(details[0] ?? '', /^Done: New bootstrap credential/);
     assert.equal(needsSomebody, false);
     assert.equal(run?.status, 'healed');
   });
 
-  it('says what is still wrong if nobody approved in time, and who ended it if somebody did', () => {
+  it('names the remaining fault after an expiry, and who aborted the run after an abort', () => {
     assert.match(
       ended('expired').sentence,
-      /^Nobody approved the plan for lab in time: the client certificate /,
+      /^The plan for lab was not approved in time: the client certificate /,
     );
     assert.equal(ended('expired').command, 'cpr recover lab');
     const sentence = 'anna aborted the run: wrong night. Nothing was done.';
@@ -90,12 +90,12 @@ describe('what a run tells others', () => {
     ['resolved', 'FaultGone', false],
   ];
   for (const [status, reason, isLeft] of endings) {
-    it(`after ${status} (${reason}) ${isLeft ? 'somebody' : 'nobody'} is needed`, () => {
+    it(`after ${status} (${reason}) ${isLeft ? 'requires' : 'does not require'} action`, () => {
       assert.equal(ended(status, { reason }).needsSomebody, isLeft);
     });
   }
 
-  it('has another id for each event, and the same one for the same event', () => {
+  it('has a stable ID that differs between events', () => {
     const occasion = { event: 'approval-needed', reminder: false, at, runId: 'x' } as const;
     const { id } = notificationFor(waitingRun(), occasion);
     assert.equal(notificationFor(waitingRun(), occasion).id, id);
@@ -103,20 +103,20 @@ describe('what a run tells others', () => {
     assert.notEqual(notificationFor(waitingRun(), { ...occasion, at: secondsAfter(at, 1) }).id, id);
   });
 
-  it('is short, and one line each, whatever the cluster says', () => {
+  it('keeps each detail short and on one line, whatever the cluster returns', () => {
     const error = `\u001b[2Jbad\n<!channel> ${'x'.repeat(9_000)}`;
     const { details } = told(blockedRun({ error }), 'decision-needed');
     assert.ok(details.every((detail) => detail.length <= 600 && !/\p{Cc}/u.test(detail)));
   });
 
-  it('is told, with less words, even if the state is not what it should be', () => {
+  it('falls back to a short text if the state is malformed', () => {
     const { sentence, needsSomebody } = told({ ...runState(), plan: {} as Plan }, 'approval-needed');
     assert.match(sentence, /lab/);
     assert.ok(needsSomebody);
   });
 });
 
-/** What the tests read of the services' forms. */
+/** The payload fields that these tests read. */
 interface Sent {
   [field: string]: unknown;
   text: string;
@@ -129,12 +129,12 @@ function sentTo(kind: NotifierKind, message: Message): Sent {
   return payloadBuilders[kind](message, 'R0UTINGKEY') as Sent;
 }
 
-describe('its forms', () => {
+describe('the notification payloads', () => {
   const page = 'https://temporal.example.net/namespaces/default/workflows/recovery%2Flab/run-2/user-metadata';
   const waiting: Message = { ...told(waitingRun(), 'approval-needed'), page };
   const nasty = { ...waiting, sentence: '<!channel> *lab* [x](http://evil) & `y`', details: ['<@U1> _z_'] };
 
-  it('Slack gets blocks and a plain text, in which nothing is formatted or mentioned but what is ours', () => {
+  it('Slack gets blocks and plain text in which untrusted input cannot add formatting or mentions', () => {
     const { text, blocks } = sentTo('slack', nasty);
     assert.match(text, /^&lt;!channel&gt; /);
     assert.deepEqual(
@@ -147,7 +147,7 @@ describe('its forms', () => {
     );
   });
 
-  it('Teams gets an Adaptive Card whose texts are never read as Markdown, and whose only button opens the run', () => {
+  it('Teams gets an Adaptive Card that is never parsed as Markdown and whose only button opens the run', () => {
     const { type, attachments } = sentTo('teams', nasty);
     const [card] = attachments;
     assert.equal(type, 'message');
@@ -156,7 +156,7 @@ describe('its forms', () => {
     assert.deepEqual(card.content.actions, [{ type: 'Action.OpenUrl', title: 'Open the run', url: page }]);
   });
 
-  it('PagerDuty gets one alert for a run: opened when somebody is needed, resolved when nobody is', () => {
+  it('PagerDuty gets one alert per run, triggered when action is required and resolved afterwards', () => {
     const opened = sentTo('pagerduty', waiting);
     const reminded = sentTo('pagerduty', told(blockedRun(), 'decision-needed', true));
     const closed = sentTo('pagerduty', told(healedRun(), 'ended'));
@@ -171,11 +171,11 @@ describe('its forms', () => {
     assert.equal(long.payload.summary.length, 1_024);
   });
 
-  it('PagerDuty keeps the alert open if nobody approved in time', () => {
+  it('PagerDuty keeps the alert open if the plan was not approved in time', () => {
     assert.equal(payloadBuilders.pagerduty(ended('expired'), 'R0UTINGKEY'), undefined);
   });
 
-  it('any other webhook gets flat fields, with an id by which it knows a repeated message', () => {
+  it('a generic webhook gets flat fields and an ID for deduplication', () => {
     const { id, event, cluster, runbook, workflow, run, page: link } = sentTo('json', waiting);
     assert.deepEqual(
       [id, event, cluster, runbook, workflow, run, link],
@@ -183,7 +183,7 @@ describe('its forms', () => {
     );
   });
 
-  it('none holds what a vote needs', () => {
+  it('no payload contains the values needed to approve', () => {
     const { gate, nonce, digest } = waitingRun();
     for (const kind of notifierKinds) {
       const sent = JSON.stringify(sentTo(kind, waiting));
@@ -191,7 +191,7 @@ describe('its forms', () => {
     }
   });
 
-  it('a test says that it is one', () => {
+  it('a test notification is marked as a test', () => {
     const notice = testNotification('lab', 'anna', at, 'x');
     assert.match(sentTo('slack', notice).text, /^This is a test: /);
     assert.equal(sentTo('pagerduty', notice).payload.severity, 'info');

@@ -19,7 +19,7 @@ interface Etcd {
   spec: { managementState: string; unsupportedConfigOverrides?: unknown };
 }
 
-/** The operator's object; `overrides` absent: the field is. */
+/** The operator's object. Without an argument, the overrides field is absent. */
 function etcd(...overrides: unknown[]): Etcd {
   const spec: Etcd['spec'] = { managementState: 'Managed' };
   if (overrides.length > 0) [spec.unsupportedConfigOverrides] = overrides;
@@ -30,7 +30,7 @@ function set(object: Etcd, by = lease): Etcd {
   const judged = decideSet(object, by);
   assert.ok(judged.may === 'set', JSON.stringify(judged));
   const after = patched(object, judged.patch);
-  assert.ok(after, 'the patch applies to the object that it was made from');
+  assert.ok(after, 'the patch applies to the object it was made for');
   return written(after);
 }
 
@@ -42,7 +42,7 @@ function restore(object: Etcd, by = lease): Etcd {
   return written(after);
 }
 
-/** Every write gives a new version. */
+/** Every write increments the resourceVersion. */
 function written(object: Etcd): Etcd {
   const { metadata } = object;
   return {
@@ -55,24 +55,24 @@ function overridesOf(object: Etcd): unknown {
   return object.spec.unsupportedConfigOverrides;
 }
 
-/** Without the version, and as text: `{}` is not nothing, and the order of keys counts too. */
+/** Serializes without the resourceVersion, so that `{}` differs from an absent field and key order matters. */
 function text({ metadata, spec }: Etcd): string {
   return JSON.stringify({ metadata: { ...metadata, resourceVersion: '' }, spec });
 }
 
-describe('A lease', () => {
+describe('A temporary override', () => {
   const shapes: [string, Etcd][] = [
-    ['no field at all', etcd()],
+    ['an absent field', etcd()],
     ['null', etcd(null)],
     ['an empty object', etcd({})],
-    ['a key of somebody else', etcd({ theirs: true })],
+    ['an unrelated key', etcd({ theirs: true })],
     [
-      'nested, strange and large values',
+      'nested, unusual and large values',
       etcd({ a: { b: [1, null, { c: '' }] }, '': 0, 'x/y~z': '…'.repeat(2000) }),
     ],
   ];
   for (const [name, found] of shapes) {
-    it(`on ${name}: sets its key, and puts back exactly what was there`, () => {
+    it(`on ${name}: sets its key and reverts to the exact previous value`, () => {
       const held = set(found);
       assert.equal((overridesOf(held) as Record<string, unknown>)[key], true);
       const { sentence: back } = decideRevert(held, lease) as { sentence: string };
@@ -81,7 +81,7 @@ describe('A lease', () => {
     });
   }
 
-  it('on an object without annotations leaves none behind', () => {
+  it('leaves no annotation on an object that had none', () => {
     const found = etcd({ theirs: 1 });
     delete found.metadata.annotations;
     const after = restore(set(found));
@@ -113,24 +113,24 @@ describe('A lease', () => {
     }
   });
 
-  it('that stands already is not set again', () => {
+  it('is not set again if it is already in place', () => {
     assert.deepEqual(decideSet(set(etcd()), lease), { may: 'held' });
   });
 
   const foreign: [string, Etcd][] = [
-    ['the same value set by somebody else', etcd({ [key]: true })],
-    ['another value', etcd({ [key]: false })],
+    ['the same value set by someone else', etcd({ [key]: true })],
+    ['a different value', etcd({ [key]: false })],
     ['the value as a string', etcd({ [key]: 'true' })],
-    ['another lease', set(etcd(), { ...lease, id: 'lease-0' })],
+    ['another override', set(etcd(), { ...lease, id: 'lease-0' })],
     [
-      'a note that nobody can read',
+      'an unreadable annotation',
       { ...etcd(), metadata: { ...etcd().metadata, annotations: { [overrideAnnotation]: '{' } } },
     ],
-    ['its own note without the key', withoutKey(set(etcd({ theirs: 1 })))],
-    ['a list where an object belongs', etcd([])],
-    ['a word where an object belongs', etcd('x')],
-    ['no specification', { metadata: etcd().metadata } as Etcd],
-    ['no version', { ...etcd(), metadata: { name: 'cluster', resourceVersion: '' } }],
+    ['its own annotation without the key', withoutKey(set(etcd({ theirs: 1 })))],
+    ['a list instead of an object', etcd([])],
+    ['a string instead of an object', etcd('x')],
+    ['a missing spec', { metadata: etcd().metadata } as Etcd],
+    ['a missing resourceVersion', { ...etcd(), metadata: { name: 'cluster', resourceVersion: '' } }],
   ];
   for (const [name, object] of foreign) {
     it(`is refused on ${name}`, () => {
@@ -140,7 +140,7 @@ describe('A lease', () => {
     });
   }
 
-  it('cannot be set by a request that was made before it was put back', () => {
+  it('cannot be set by a delayed request from before it was reverted', () => {
     for (const [name, found] of shapes) {
       const early = decideSet(found, lease);
       assert.ok(early.may === 'set');
@@ -148,7 +148,7 @@ describe('A lease', () => {
     }
   });
 
-  it('cannot be set over what somebody else wrote meanwhile', () => {
+  it('cannot overwrite a concurrent change', () => {
     const early = decideSet(etcd(null), lease);
     assert.ok(early.may === 'set');
     assert.equal(patched(written(etcd({ theirs: 1 })), early.patch), undefined);
@@ -160,8 +160,8 @@ describe('A lease', () => {
   });
 });
 
-describe('Putting back', () => {
-  it('finds nothing to do where nothing is', () => {
+describe('Reverting an override', () => {
+  it('does nothing if no override is set', () => {
     assert.equal(decideRevert(etcd(), lease).is, 'gone');
     assert.equal(decideRevert(etcd({ theirs: 1 }), lease).is, 'gone');
     assert.equal(decideRevert({}, lease).is, 'gone');
@@ -170,14 +170,18 @@ describe('Putting back', () => {
   const held = set(etcd({ theirs: 1 }));
   const foreign: [string, Etcd, boolean][] = [
     ['the key changed', changedKey(held, false), true],
-    ['the key is a string now', changedKey(held, 'true'), true],
-    ['the note is gone', { ...held, metadata: { ...held.metadata, annotations: {} } }, true],
-    ['the note is of another lease', set(etcd(), { ...lease, id: 'lease-2' }), true],
-    ['the key stands without a note', etcd({ [key]: true }), true],
-    ['only the note of another lease is there', withoutKey(set(etcd(), { ...lease, id: 'lease-2' })), false],
+    ['the key is now a string', changedKey(held, 'true'), true],
+    ['the annotation is gone', { ...held, metadata: { ...held.metadata, annotations: {} } }, true],
+    ['the annotation belongs to another override', set(etcd(), { ...lease, id: 'lease-2' }), true],
+    ['the key is set without an annotation', etcd({ [key]: true }), true],
+    [
+      'only the annotation of another override is present',
+      withoutKey(set(etcd(), { ...lease, id: 'lease-2' })),
+      false,
+    ],
   ];
   for (const [name, object, keyRemains] of foreign) {
-    it(`touches nothing when ${name}, and says what it saw`, () => {
+    it(`changes nothing and reports what it found when ${name}`, () => {
       const judged = decideRevert(object, lease);
       assert.ok(judged.is === 'foreign');
       assert.equal(judged.patch, undefined);
@@ -186,25 +190,29 @@ describe('Putting back', () => {
     });
   }
 
-  it('takes only its own note off when somebody else removed the key, and tells of the empty field that was left', () => {
+  it('removes only its annotation if someone else removed the key, and reports the empty field', () => {
     const object = withoutKey(set(etcd()));
     const judged = decideRevert(object, lease);
     assert.ok(judged.is === 'foreign' && judged.patch);
-    assert.match(judged.evidence.join('; '), /an empty field was left/);
+    assert.match(judged.evidence.join('; '), /an empty field remains/);
     const after = patched(object, judged.patch);
     assert.deepEqual(after?.metadata.annotations, { 'a/b': 'theirs' });
     assert.deepEqual(overridesOf(after), {});
   });
 
-  it('is void when anything that it rests on changed meanwhile', () => {
+  it('fails if any of its preconditions changed in the meantime', () => {
     const alone = decideRevert(set(etcd()), lease);
     assert.ok(alone.is === 'ours');
-    assert.equal(patched(set(etcd({ theirs: 1 })), alone.patch), undefined, 'another key came');
+    assert.equal(patched(set(etcd({ theirs: 1 })), alone.patch), undefined, 'another key was added');
     assert.equal(patched(changedKey(set(etcd()), false), alone.patch), undefined, 'the key changed');
-    assert.equal(patched(set(etcd(), { ...lease, id: 'lease-2' }), alone.patch), undefined, 'another lease');
+    assert.equal(
+      patched(set(etcd(), { ...lease, id: 'lease-2' }), alone.patch),
+      undefined,
+      'another override',
+    );
   });
 
-  it('names keys but never what others keep in them', () => {
+  it('names unrelated keys but never their values', () => {
     const secret = 'do-not-tell';
     const object = set(etcd({ theirs: secret }));
     const said = [
@@ -213,13 +221,13 @@ describe('Putting back', () => {
     ];
     assert.doesNotMatch(JSON.stringify(said), new RegExp(secret));
     const { sentence } = decideRevert(object, lease) as { sentence: string };
-    assert.match(sentence, /theirs stay/);
+    assert.match(sentence, /theirs left unchanged/);
     assert.doesNotMatch(sentence, new RegExp(secret));
   });
 });
 
-describe('Reading a lease', () => {
-  it('tells free, held and foreign apart, whatever stands in the note', () => {
+describe('Reading an override', () => {
+  it('distinguishes free, held and foreign, whatever the annotation contains', () => {
     assert.deepEqual(readOverrideIn(etcd(), lease.target), { state: 'free' });
     const byHand = readOverrideIn(etcd({ [key]: true }), lease.target);
     assert.deepEqual([byHand.state, 'noted' in byHand], ['foreign', false]);

@@ -23,18 +23,18 @@ const foreign: LeaseEnd = {
   outcome: 'foreign',
   changed: false,
   keyRemains: true,
-  sentence: 'it stands',
+  sentence: 'the key is still set',
   evidence: ['the key is "yes"', 'by | somebody'],
 };
 
-describe('The page of a lease', () => {
-  it('says what is lent, to whom, until when, and how to end it', () => {
+describe('The override page', () => {
+  it('shows the setting, its owner, the deadline and how to revert it', () => {
     const page = renderOverride(state);
     for (const told of ['useUnsupportedUnsafe', 'recovery/lab', deadline, '`released`'])
       assert.ok(page.includes(told), told);
   });
 
-  it('says what keeps it from being put back, until that is done', () => {
+  it('shows the revert error until the revert succeeds', () => {
     const trying: OverrideState = {
       ...state,
       phase: 'putting-back',
@@ -43,33 +43,33 @@ describe('The page of a lease', () => {
     };
     assert.match(
       renderOverride(trying),
-      /being put back\*\*, since its time is over[\s\S]*tried again[\s\S]*forbidden/,
+      /reverting\*\* because its deadline passed[\s\S]*retried[\s\S]*forbidden/,
     );
     const end: LeaseEnd = {
       ...foreign,
       outcome: 'restored',
       keyRemains: false,
-      sentence: 'it is gone',
+      sentence: 'the key was removed',
       evidence: [],
     };
     const done = renderOverride({ ...trying, phase: 'over', end });
     assert.doesNotMatch(done, /forbidden/);
-    assert.match(done, /it is gone/);
+    assert.match(done, /the key was removed/);
   });
 
-  it('calls for a person where somebody else has changed the setting, and shows what was seen, harmlessly', () => {
+  it('requires manual action if someone else changed the setting, and escapes the evidence', () => {
     const page = renderOverride({ ...state, phase: 'over', because: 'released', end: foreign });
-    assert.match(page, /a person must see to it/);
+    assert.match(page, /manual action required/);
     assert.match(page, /by \\\| somebody/);
   });
 });
 
-describe('What a watchdog is asked', () => {
+describe('A watchdog request', () => {
   const asked = { cluster: 'lab', target: 'etcd-unsafe-override', owner, deadline };
-  it('is taken as it stands, and strange fields are left out', () => {
+  it('is accepted without its unknown fields', () => {
     assert.deepEqual(parseOverrideRequest({ ...asked, more: 1 }, 'override-lease/lab', now), asked);
   });
-  it('must be for the cluster in its id, a target of the list, an owner, and an hour at most', () => {
+  it('needs the cluster of its workflow ID, a known target, an owner and a deadline within an hour', () => {
     const wrong: [unknown, string][] = [
       [asked, 'override-lease/other'],
       [{ ...asked, target: 'toString' }, 'override-lease/lab'],
@@ -82,9 +82,9 @@ describe('What a watchdog is asked', () => {
     for (const [input, id] of wrong)
       assert.ok('wrong' in parseOverrideRequest(input, id, now), JSON.stringify(input));
   });
-  it('is no new lease on a retired target, though one of an earlier release is still put back', () => {
+  it('cannot create an override on a retired target, but can revert one from an earlier release', () => {
     const retired = { ...asked, target: 'lab-lease-proof' } as const;
-    assert.match(checkNewOverride(retired) ?? '', /"lab-lease-proof" is retired: no new lease/);
+    assert.match(checkNewOverride(retired) ?? '', /"lab-lease-proof" is retired: no new override/);
     assert.equal(checkNewOverride({ ...retired, because: 'deadline' }), undefined);
     assert.equal(checkNewOverride({ ...retired, target: 'etcd-unsafe-override' }), undefined);
   });

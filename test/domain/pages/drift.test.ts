@@ -13,38 +13,38 @@ function approvedPlan(): KubeletPlan {
   return structuredClone(planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan));
 }
 
-/** What drifts, and the words that must stand in what a person is told. */
+/** Each change to the plan, and the text that must describe it. */
 const drifts: [string, (plan: KubeletPlan) => void, RegExp][] = [
   [
-    'the bootstrap file',
+    'the bootstrap kubeconfig',
     (plan) => {
       plan.pins.bootstrapSha256 = 'ef'.repeat(32);
       change(plan, 'bootstrap').from = 'SHA-256 efef';
     },
-    /step bootstrap finds \/etc\/kubernetes\/kubeconfig as SHA-256 efef; the bootstrap file is another one/,
+    /step bootstrap changed for \/etc\/kubernetes\/kubeconfig \(currently SHA-256 efef\); the bootstrap kubeconfig changed/,
   ],
   [
     'a script',
     (plan) => {
       step(plan, 'restart').script = { name: 'restart-kubelet.sh', sha256: '9'.repeat(64) };
     },
-    /step restart runs another version of its script/,
+    /step restart runs a different version of its script/,
   ],
-  ['the node', (plan) => (plan.target = 'master-2'), /the node is master-2, it was master-1/],
+  ['the node', (plan) => (plan.target = 'master-2'), /the node changed from master-1 to master-2/],
   [
-    "the API's address",
+    'the API server address',
     (plan) => (plan.pins.server = 'https://other:6443'),
-    /address is https:\/\/other:6443/,
+    /address changed to https:\/\/other:6443/,
   ],
-  ['the certificate authority', (plan) => (plan.pins.caSha256 = '0'.repeat(64)), /authority is another one/],
-  ['a step more', (plan) => plan.steps.push({ ...step(plan, 'verify'), id: 'wait' }), /step wait is new/],
-  ['a step less', (plan) => plan.steps.pop(), /step follow-up is gone/],
+  ['the CA', (plan) => (plan.pins.caSha256 = '0'.repeat(64)), /the CA changed/],
+  ['an added step', (plan) => plan.steps.push({ ...step(plan, 'verify'), id: 'wait' }), /step wait is new/],
+  ['a removed step', (plan) => plan.steps.pop(), /step follow-up was removed/],
   ['a sentence', (plan) => (plan.because = 'For another reason.'), /wording of the plan changed/],
 ];
 
-describe('what changed between two plans', () => {
+describe('the difference between two plans', () => {
   for (const [what, drift, expected] of drifts) {
-    it(`is said in words: ${what}`, () => {
+    it(`is described: ${what}`, () => {
       const after = approvedPlan();
       drift(after);
       assert.match(whatChanged(approvedPlan(), after).join('; '), expected);
@@ -64,7 +64,7 @@ function change(plan: KubeletPlan, id: string): KubeletPlan['steps'][number]['ch
   return first;
 }
 
-describe('two plans line by line', () => {
+describe('the line diff of two plans', () => {
   const before = { plan: approvedPlan(), digest: 'a'.repeat(64) };
   const drifted = () => {
     const after = { plan: approvedPlan(), digest: 'b'.repeat(64) };
@@ -72,21 +72,21 @@ describe('two plans line by line', () => {
     return after;
   };
 
-  it('show the old line with a minus and the new one with a plus', () => {
+  it('marks old lines with a minus and new lines with a plus', () => {
     const lines = driftLines(before, drifted());
     assert.ok(lines.includes('+ Because: For another reason.'), lines.join('\n'));
     assert.ok(lines.some((line) => line.startsWith('- Because: ')));
     assert.deepEqual(lines.slice(-2), [`- Digest ${before.digest}`, `+ Digest ${'b'.repeat(64)}`]);
   });
 
-  it('leave out what did not change, and say how much it was', () => {
+  it('omits unchanged lines and counts them', () => {
     const lines = driftLines(before, drifted());
     assert.ok(lines.length < 15, lines.join('\n'));
-    assert.ok(lines.some((line) => /^ {2}… \d+ lines as before$/.test(line)));
+    assert.ok(lines.some((line) => /^ {2}… \d+ unchanged lines$/.test(line)));
     assert.ok(!lines.some((line) => line.includes('Back up')));
   });
 
-  it('give back both plans when what is left out is put in again: nothing is invented', () => {
+  it('contains only lines from the two plans', () => {
     const after = drifted();
     after.plan.steps.splice(1, 1);
     const lines = driftLines(before, after);
@@ -100,11 +100,11 @@ describe('two plans line by line', () => {
     assert.ok(lines.some((line) => line.startsWith('- ') && line.includes('bootstrap [')));
   });
 
-  it('show one line when the plans are the same', () => {
-    assert.match(driftLines(before, before).join('\n'), /^ {2}… \d+ lines as before$/);
+  it('is one line when the plans are identical', () => {
+    assert.match(driftLines(before, before).join('\n'), /^ {2}… \d+ unchanged lines$/);
   });
 
-  it('are never too many', () => {
+  it('has a limited length', () => {
     const after = drifted();
     after.plan.steps.forEach((each) => (each.sentence = `Otherwise ${each.id} `.repeat(90)));
     assert.ok(driftLines(before, after).length <= 81);

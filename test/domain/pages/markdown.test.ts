@@ -6,7 +6,7 @@ const table: [string, string, string][] = [
   ['a plain sentence', 'Node master-1 is Ready.', 'Node master-1 is Ready.'],
   ['a name with underscores', 'kubelet_client_current', 'kubelet_client_current'],
   ['a pipe', 'a|b', String.raw`a\|b`],
-  ['a pipe that seems escaped', String.raw`a\|b`, String.raw`a\\\|b`],
+  ['a pipe that looks escaped', String.raw`a\|b`, String.raw`a\\\|b`],
   ['a second line', 'one\n| two |\r\n# three', String.raw`one \| two \| # three`],
   ['a heading', '# Approved', String.raw`\# Approved`],
   ['a list', '- done', String.raw`\- done`],
@@ -15,20 +15,20 @@ const table: [string, string, string][] = [
   ['markup', '<b>*bold*</b> `code` _em_ ~~no~~', String.raw`\<b\>\*bold\*\</b\> \`code\` \_em\_ \~\~no\~\~`],
   ['an entity', '&lt;script&gt;', String.raw`\&lt;script\&gt;`],
   ['terminal escapes', '\u001B[31mred\u001B[0m \u001B]0;title\u0007x', 'red x'],
-  ['text that runs backwards', 'a\u202Eb\u200Bc', 'a b c'],
+  ['right-to-left text', 'a\u202Eb\u200Bc', 'a b c'],
 ];
 
 for (const [name, hostile, expected] of table) {
   test(`${name} cannot break the page`, () => assert.equal(safe(hostile), expected));
 }
 
-test('a long text is cut and stays well-formed', () => {
+test('long text is truncated and stays well-formed', () => {
   assert.equal(plain('x'.repeat(900), 10), 'xxxxxxxxx…');
   assert.ok(plain('😀'.repeat(900), 10).isWellFormed());
   assert.ok(plain('\uD800 half', 100).isWellFormed());
 });
 
-test('code holds no backtick and no pipe', () => {
+test('inline code contains no backtick or pipe', () => {
   assert.equal(code('a`b|c'), "`a'b¦c`");
 });
 

@@ -9,32 +9,32 @@ function sectionsOf(report: string): string[] {
   return [...report.matchAll(/^## (.*)$/gm)].map((match) => match[1] ?? '');
 }
 
-/** The summary is folded for a terminal. */
+/** Undoes the line wrapping of the summary. */
 function unfolded(report: string): string {
   return report.replaceAll(/\n {2}(?=\S)/g, ' ');
 }
 
-test('the report of a healed run is a complete incident report', () => {
+test('the report of a successful run is a complete incident report', () => {
   const state = healedRun();
   const report = renderReport(state);
   assert.deepEqual(sectionsOf(report), [
     'Run',
-    'What was found',
+    'Findings',
     'Plan',
     'Approvals',
-    'What was done',
-    'Proof',
-    'What remains',
+    'Actions taken',
+    'Verification',
+    'Residual risks and leftovers',
     'Timeline',
   ]);
   for (const wanted of [
     "# lab: master-1's kubelet had no valid certificate of its own",
-    'Healed on 22 November 2026, 12:00 to 12:01 UTC (KubeletAuthRecovery).',
+    'Recovered on 22 November 2026, 12:00 to 12:01 UTC (KubeletAuthRecovery).',
     '- **Approved by:** Anna at 12:01:00 UTC.',
     '(after 1 min 8 s)',
-    'unproved names',
-    '| `plan-1` | approve | Anna | unproved name | go |',
-    'until the first step (looking, and waiting for approval) 1 min; in steps 6.4 s; in all 1 min 8 s',
+    'unverified names',
+    '| `plan-1` | approve | Anna | unverified name | go |',
+    'before the first step (observing and waiting for approval) 1 min; in steps 6.4 s; total 1 min 8 s',
     'stays valid for up to one hour',
     state.digest ?? '',
     'back-up-kubelet.sh',
@@ -44,58 +44,58 @@ test('the report of a healed run is a complete incident report', () => {
   }
 });
 
-test('a risk that lasts until the node is healed is in the report only if the run has not healed it', () => {
-  const risk = 'Until master-1 is a healthy voter again, one more failure is an outage.';
+test('a risk that lasts until the node recovers is reported only if the run did not recover it', () => {
+  const risk = 'Until master-1 is a healthy voter again, one more failure causes an outage.';
   for (const status of ['healed', 'aborted'] as const) {
     const state = healedRun();
     state.outcome = { ...state.outcome!, status };
     state.plan = { ...state.plan!, residualRisk: [...state.plan!.residualRisk, risk] };
-    const told = renderReport(state).split('## What remains')[1] ?? '';
-    assert.equal(told.includes('one more failure is an outage'), status === 'aborted');
+    const told = renderReport(state).split('## Residual risks and leftovers')[1] ?? '';
+    assert.equal(told.includes('one more failure causes an outage'), status === 'aborted');
     assert.match(told, /stays valid for up to one hour/);
   }
 });
 
-test('the report has no empty section about what remains', () => {
+test('the report omits an empty section on residual risks', () => {
   const state = healedRun();
   state.plan = { ...state.plan!, residualRisk: [] };
-  assert.ok(!sectionsOf(renderReport(state)).includes('What remains'));
+  assert.ok(!sectionsOf(renderReport(state)).includes('Residual risks and leftovers'));
 });
 
-test('a run that leaves cluster-admin with a kubelet is not called healed, and says what is owed and who keeps it', () => {
+test('a run that leaves a kubelet with cluster-admin reports the required follow-up and its owner', () => {
   const state = healedRun();
   const keptBy = 'workflow follow-up/lab/master-1';
-  const owed = { what: 'the graduation of master-1', keptBy };
+  const owed = { what: 'finalize the credentials of master-1', keptBy };
   state.outcome = { ...state.outcome!, status: 'owed', owed };
   const report = renderReport(state);
-  assert.match(report, /^Serves again, with something still owed,/m);
-  const left = `**Left to do:** the graduation of master-1. Kept by: ${keptBy}.`;
+  assert.match(report, /^Recovered with follow-up required on /m);
+  const left = `**Left to do:** finalize the credentials of master-1. Owner: ${keptBy}.`;
   assert.ok(unfolded(report).includes(left), report);
-  assert.ok(sectionsOf(report).includes('Proof'));
-  assert.doesNotMatch(report, /^Healed/m);
+  assert.ok(sectionsOf(report).includes('Verification'));
+  assert.doesNotMatch(report, /^Recovered on /m);
   assert.ok(renderDetails(state).includes(left));
 });
 
-test('a run that is still open has a report too, which says so', () => {
+test('the report of an open run says that it is open', () => {
   const report = renderReport(blockedRun());
-  assert.ok(report.includes('Still open since') && report.includes('a step failed'));
-  assert.ok(!sectionsOf(report).includes('Proof'));
+  assert.ok(report.includes('Open since') && report.includes('a step failed'));
+  assert.ok(!sectionsOf(report).includes('Verification'));
 });
 
-test('a run that only began to look has nothing but its summary and its timeline', () => {
+test('the report of a run that has just started has only the summary and the timeline', () => {
   assert.deepEqual(sectionsOf(renderReport(runState())), ['Run', 'Timeline']);
 });
 
-test('messages that did not count are listed with the reason, and the others are counted', () => {
+test('refused messages are listed with their reason, and older ones are counted', () => {
   const refused = [
     { at: '2026-11-22T12:00:01Z', what: 'vote', why: 'WrongNonce: not that of plan-1', by: 'Eve' },
   ];
   const report = renderReport({ ...healedRun(), refused, refusedCount: 51 });
   assert.ok(report.includes('| vote | Eve | WrongNonce: not that of plan-1 |'));
-  assert.ok(report.includes('50 earlier ones are not kept.'));
+  assert.ok(report.includes('Earlier messages not retained: 50.'));
 });
 
-test('where approvals are signed, the report shows the key for each name', () => {
+test('with signed approvals, the report shows the key for each name', () => {
   const state = healedRun();
   const [vote] = state.outcome!.votes;
   state.approvals = 'signed';
@@ -103,20 +103,20 @@ test('where approvals are signed, the report shows the key for each name', () =>
   Object.assign(vote!, { proof: { principal: 'Anna', key: 'SHA256:anna' } });
   const report = renderReport(state);
   assert.ok(report.includes('| `plan-1` | approve | Anna | key `SHA256:anna` | go |'), report);
-  assert.ok(report.includes('Approvals of this cluster are signed') && !report.includes('unproved'));
+  assert.ok(report.includes('This cluster uses signed approvals') && !report.includes('unverified'));
 });
 
-test('the report shows replaced plans line by line, and who has paused an open run at its beginning', () => {
+test('the report shows replaced plans as a diff, and starts with who paused an open run', () => {
   const state = blockedRun();
   state.paused = { by: 'olga', reason: 'the switch', since: state.startedAt };
   const plans = { before: 'a', after: 'b', lines: ['- old', '+ new'] };
   state.drifts = [{ gate: 'plan-1', at: state.startedAt, why: 'another file', ...plans }];
   const report = renderReport(state);
-  assert.match(report, /## Plans that were overtaken[^]*another file[^]*```diff\n- old\n\+ new\n```/);
-  assert.ok(report.indexOf('Paused by olga (unproved name)') < report.indexOf('## What was found'));
+  assert.match(report, /## Replaced plans[^]*another file[^]*```diff\n- old\n\+ new\n```/);
+  assert.ok(report.indexOf('Paused by olga (unverified name)') < report.indexOf('## Findings'));
 });
 
-test('a run that was aborted says what it did, what it may have half done, and what was undone', () => {
+test('the report of an aborted run lists the incomplete and the rolled back steps', () => {
   const state = healedRun();
   const ended: StepState['state'][] = ['undone', 'undone', 'blocked', 'pending'];
   state.steps.forEach((step, index) => (step.state = ended[index] ?? 'pending'));
@@ -124,30 +124,33 @@ test('a run that was aborted says what it did, what it may have half done, and w
   const summary = unfolded(renderReport(state).split('## Run')[0] ?? '');
   for (const wanted of [
     /^Aborted on 22 November 2026/m,
-    /\*\*What was done:\*\* Perhaps half done: Restart the kubelet\. Undone again: Back up/,
-    /\*\*How it ended:\*\* Anna aborted the run: wrong night\./,
+    /\*\*What was done:\*\* Possibly incomplete: Restart the kubelet\. Rolled back: Back up/,
+    /\*\*Outcome:\*\* Anna aborted the run: wrong night\./,
   ])
     assert.match(summary, wanted);
 });
 
-test('the summary names what a person skipped, also after a healed run', () => {
+test('the summary names skipped steps, even after a successful run', () => {
   const state = healedRun();
   state.steps[1]!.state = 'skipped';
-  state.outcome = { ...state.outcome!, sentence: 'Done, except for what was skipped: bootstrap.' };
+  state.outcome = { ...state.outcome!, sentence: 'Completed except for skipped steps: bootstrap.' };
   const summary = unfolded(renderReport(state).split('## Run')[0] ?? '');
   assert.match(
     summary,
-    /\*\*What was done:\*\* .*Skipped, perhaps half done: Install a bootstrap credential/,
+    /\*\*What was done:\*\* .*Skipped, possibly incomplete: Install a bootstrap credential/,
   );
-  assert.match(summary, /\*\*How it ended:\*\* Done, except for what was skipped/);
+  assert.match(summary, /\*\*Outcome:\*\* Completed except for skipped steps/);
 });
 
-test('a dry run leaves all of it to do, and says how it is started', () => {
+test('a dry run leaves the entire plan to do and shows how to start it', () => {
   const state = runState({ outcome: { ...healedRun().outcome!, status: 'dry-run' } });
-  assert.match(renderReport(state), /\*\*Left to do:\*\* All of it: "cpr recover lab" starts it\./);
+  assert.match(
+    renderReport(state),
+    /\*\*Left to do:\*\* The entire plan\. To start it, run "cpr recover lab"\./,
+  );
 });
 
-test('a summary cannot be broken by what a person or a node has written', () => {
+test('text from a person or a node cannot break the summary', () => {
   const state = healedRun();
   const sentence = '# not a heading\n- no list | no cell <b> ' + '- # 1. '.repeat(40);
   state.outcome = { ...state.outcome!, status: 'aborted', sentence };

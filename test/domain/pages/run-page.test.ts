@@ -7,50 +7,50 @@ import type { RunState } from '../../../domain/run/run.ts';
 import { observedAt, secondsAfter } from '../../support/observations.ts';
 import { blockedRun, healedRun, runState, waitingRun } from '../../support/run-state.ts';
 
-/** The JSON in the page's first block of it: what a person copies. */
+/** The page's first JSON block, filled in as a person would. */
 function pastedFrom(page: string): Record<string, string> {
   const block = /```json\n([^`]*)\n```/.exec(page)?.[1];
-  assert.ok(block !== undefined, 'there is something to paste');
+  assert.ok(block !== undefined, 'the page has a JSON block');
   return { ...(JSON.parse(block) as Record<string, string>), by: 'Anna', reason: 'seen it' };
 }
 
-test('a waiting run shows what is wrong, the plan, the digest, until when, and both ways to answer', () => {
+test('a waiting run shows the fault, the plan, the digest, the deadline and both ways to respond', () => {
   const state = waitingRun();
   const page = renderDetails(state);
   for (const wanted of [
     'waiting for approval',
     'bootstrap credential is rejected',
     state.digest ?? '',
-    'until 16:00:00 UTC on 2026-11-22',
+    'by 16:00:00 UTC on 2026-11-22',
     'cpr approve lab',
     'Send a Signal',
-    'press it again: the first press only formats the JSON',
+    'click it again: the first click only formats the JSON',
     '**point of no return**',
-    'names are not proved',
+    'names are not verified',
     ...state.steps.map(({ id }) => `\`${id}\``),
   ]) {
     assert.ok(page.includes(wanted), wanted);
   }
 });
 
-test('a waiting run shows the evidence before the plan; a run that acts shows its steps instead', () => {
+test('a waiting run shows the evidence before the plan, and an executing run omits it', () => {
   const state = waitingRun();
   const [first] = state.verdict?.evidence ?? [];
   assert.ok(first, 'the fixture has evidence');
   const page = renderDetails(state);
-  assert.ok(page.indexOf('### What was found') < page.indexOf('### Plan'));
+  assert.ok(page.includes('### Findings') && page.indexOf('### Findings') < page.indexOf('### Plan'));
   assert.ok(page.includes(first.source));
-  assert.doesNotMatch(renderDetails({ ...state, phase: 'acting' }), /### What was found/);
+  assert.doesNotMatch(renderDetails({ ...state, phase: 'acting' }), /### Findings/);
 });
 
-test('what a waiting run shows to paste is a vote that counts', () => {
+test('the JSON shown by a waiting run is a valid approval', () => {
   const state = waitingRun();
   assert.ok(
     'counts' in validateResponse(pastedFrom(renderDetails(state)), state.gate, secondsAfter(observedAt, 10)),
   );
 });
 
-test('what a blocked run shows to paste is a decision that counts', () => {
+test('the JSON shown by a blocked run is a valid decision', () => {
   const state = blockedRun();
   const page = renderDetails(state);
   assert.ok('counts' in validateResolve(pastedFrom(page), state, observedAt));
@@ -69,35 +69,40 @@ test('past the point of no return a blocked run offers no abort', () => {
   state.pastPointOfNoReturn = { stepId: 'restart', at: observedAt };
   const page = renderDetails(state);
   assert.ok(!page.includes('cpr resolve lab abort'));
-  assert.ok(page.includes('an abort is refused'));
+  assert.ok(page.includes('it can no longer be aborted'));
 });
 
-test('a run that has ended asks for nothing any more', () => {
+test('a finished run asks for no input', () => {
   const page = renderDetails(healedRun());
   assert.match(page, /^## .*healed/);
   assert.ok(!page.includes('Send a Signal') && !page.includes('cpr approve'));
 });
 
-test('the page of a refused run shows the name of the refusal and what to do instead', () => {
+test('the page of a refused run shows the refusal name and what to do instead', () => {
   const page = renderDetails(
     runState({
       phase: 'closed',
       outcome: {
         status: 'refused',
         reason: 'SignerDown',
-        sentence: 'nobody can sign.',
-        evidence: [{ fact: 'lease of nobody', source: 'GET leases' }],
-        handOver: 'Bring it back first.',
+        sentence: 'the certificate signer is down.',
+        evidence: [{ fact: 'the leader Lease has no holder', source: 'GET leases' }],
+        handOver: 'Restore the signer first.',
         votes: [],
         endedAt: observedAt,
       },
     }),
   );
-  for (const wanted of ['refused', '`SignerDown`', 'lease of nobody', 'Bring it back first.'])
+  for (const wanted of [
+    'refused',
+    '`SignerDown`',
+    'the leader Lease has no holder',
+    'Restore the signer first.',
+  ])
     assert.ok(page.includes(wanted));
 });
 
-test('messages that did not count are counted, and the newest are shown', () => {
+test('refused messages are counted, and the newest are shown', () => {
   const refused = Array.from({ length: 9 }, (_, index) => ({
     at: observedAt,
     what: 'vote',
@@ -106,13 +111,13 @@ test('messages that did not count are counted, and the newest are shown', () => 
   }));
   const page = renderDetails(runState({ refused, refusedCount: 60 }));
   assert.ok(
-    page.includes('60 messages did not count') &&
+    page.includes('60 messages were refused') &&
       page.includes('WrongNonce 8') &&
       !page.includes('WrongNonce 3'),
   );
 });
 
-test('the plan for a terminal fits 100 columns except for hashes and names, and shows all risks and undos, and the digest', () => {
+test('the terminal plan fits 100 columns except for hashes and names, and shows every risk and the digest', () => {
   const { plan, digest } = waitingRun();
   const text = renderPlan(plan!, digest!);
   for (const line of text.split('\n'))
@@ -122,7 +127,7 @@ test('the plan for a terminal fits 100 columns except for hashes and names, and 
   assert.ok(text.endsWith(`Digest ${digest}`));
 });
 
-test('a paused run first says who paused it, why, and how it goes on', () => {
+test('a paused run first shows who paused it, why, and how to resume', () => {
   const brake = {
     by: 'olga',
     reason: 'the switch',
@@ -138,37 +143,40 @@ test('a paused run first says who paused it, why, and how it goes on', () => {
   assert.ok(!unread.includes('cpr resume') && unread.includes('it could not be read'));
 });
 
-test('a gate that needs signatures says how to sign, shows the keys of votes, and marks withdrawn ones', () => {
+test('a signed approval request explains how to sign, shows each approver’s key and marks withdrawals', () => {
   const page = renderDetails(signedRun());
   for (const wanted of [
-    'each name is proved by a key',
+    'each name is verified by a key',
     'cpr approve lab --print',
     'key `SHA256:anna`',
     'approve (withdrawn 12:01:00)',
     'cpr withdraw',
   ])
     assert.ok(page.includes(wanted), wanted);
-  assert.ok(!page.includes('with your name and why:'), 'nothing unsigned is to be pasted');
+  assert.ok(!page.includes('Fill in your name and a reason:'), 'no unsigned input is offered');
 });
 
-test('the page of a new gate shows how the plan has changed, line by line, and no text of a plan can break the page', () => {
+test('a new approval request shows the plan diff, which cannot break the page', () => {
   const state = signedRun();
   const drift = {
     gate: 'plan-1',
     at: observedAt,
-    why: 'the bootstrap file is another one',
+    why: 'the bootstrap kubeconfig changed',
     before: 'a'.repeat(64),
     after: 'b'.repeat(64),
     lines: ['- old ```', '+ new', ...Array.from({ length: 40 }, (_, index) => `+ ${index}`)],
   };
   const page = renderDetails({ ...state, drifts: [drift] });
-  assert.match(page, /What changed since gate `plan-1`[^]*another one[^]*```diff\n- old '''\n\+ new\n/);
-  assert.ok(page.includes('more lines: the report has them'));
+  assert.match(
+    page,
+    /Changes since approval request `plan-1`[^]*kubeconfig changed[^]*```diff\n- old '''\n\+ new\n/,
+  );
+  assert.ok(page.includes('more lines in the report'));
   assert.ok(new TextEncoder().encode(page).length < 14_700);
-  assert.ok(page.indexOf('What it waits for') < page.indexOf('What changed since'));
+  assert.ok(/### Waiting for approval[^]*### Changes since/.test(page));
 });
 
-test('a blocked step says what skipping it means, and which decisions must be signed', () => {
+test('a blocked step explains what skipping means and which decisions must be signed', () => {
   const state = blockedRun({ choices: ['retry', 'skip', 'abort'], skipMeans: 'no backup is kept.' });
   const page = renderDetails({ ...state, approvals: 'signed' });
   for (const wanted of [
@@ -196,9 +204,9 @@ function signedRun(): RunState {
   return state;
 }
 
-test('the page of a run that was reset at a gate does not say that nothing has been changed', () => {
+test('the page of a run that was reset does not claim that nothing has been changed', () => {
   assert.match(renderDetails(waitingRun()), /nothing has been changed/);
   const page = renderDetails(waitingRun({ actedBefore: true }));
   assert.doesNotMatch(page, /nothing has been changed|nothing is changed/);
-  assert.match(page, /may have acted before it was reset/);
+  assert.match(page, /may have made changes before it was reset/);
 });
