@@ -21,7 +21,7 @@ function closed(status: ClosedRecovery['status'], change: Partial<ClosedRecovery
   return { runbook, status, closedAt, digest, ...change };
 }
 
-/** One that never came to a plan. */
+/** A run that closed before it had a plan. */
 function planless(status: ClosedRecovery['status']): ClosedRecovery {
   return { runbook, status, closedAt };
 }
@@ -30,19 +30,19 @@ const table: [string, ClosedRecovery[], { now?: string; damped: boolean }][] = [
   ['was rejected minutes ago', [closed('rejected')], { damped: true }],
   ['was aborted minutes ago', [closed('aborted')], { damped: true }],
   ['expired minutes ago', [closed('expired')], { damped: true }],
-  ['was refused for this very plan', [closed('refused')], { damped: true }],
-  ['was terminated by somebody, and nobody can tell its plan', [planless('failed')], { damped: true }],
-  ['was terminated by somebody, with this very plan', [closed('failed')], { damped: true }],
-  ['was terminated with another plan', [closed('failed', { digest: other })], { damped: false }],
-  ['was rejected with other evidence', [closed('rejected', { digest: other })], { damped: false }],
+  ['was refused with the same plan', [closed('refused')], { damped: true }],
+  ['was terminated and its plan is unknown', [planless('failed')], { damped: true }],
+  ['was terminated with the same plan', [closed('failed')], { damped: true }],
+  ['was terminated with a different plan', [closed('failed', { digest: other })], { damped: false }],
+  ['was rejected with different evidence', [closed('rejected', { digest: other })], { damped: false }],
   ['was rejected hours ago', [closed('rejected')], { now: at(9), damped: false }],
-  ['healed the node, which broke again', [closed('healed')], { damped: false }],
-  ['found that the fault had gone', [closed('resolved')], { damped: false }],
+  ['recovered the node, which then failed again', [closed('healed')], { damped: false }],
+  ['found that the fault was gone', [closed('resolved')], { damped: false }],
   ['was a dry run', [closed('dry-run')], { damped: false }],
-  ['was superseded: that is no word about its plan', [closed('superseded')], { damped: false }],
+  ['was superseded, which is not a decision on its plan', [closed('superseded')], { damped: false }],
   ['was refused before there was a plan', [planless('refused')], { damped: false }],
   [
-    'was refused for the inventory, which allows it now',
+    'was refused because of an inventory setting that has since changed',
     [closed('refused', { reason: 'ApprovalsNotConfigured' })],
     { damped: false },
   ],
@@ -52,7 +52,7 @@ const table: [string, ClosedRecovery[], { now?: string; damped: boolean }][] = [
     { damped: false },
   ],
   ['was aborted after an approval', [closed('aborted', { approved: true })], { damped: true }],
-  ['never was', [], { damped: false }],
+  ['does not exist', [], { damped: false }],
   [
     'was a dry run, and the one before was rejected',
     [closed('dry-run', { closedAt: at(1, 3) }), closed('rejected')],
@@ -64,17 +64,17 @@ const table: [string, ClosedRecovery[], { now?: string; damped: boolean }][] = [
     { damped: true },
   ],
   [
-    'was refused for a moment’s reason, and the one before was rejected',
+    'was refused for a transient reason, and the one before was rejected',
     [planless('refused'), closed('rejected')],
     { damped: true },
   ],
   [
-    'was rejected with other evidence, and the one before with this',
+    'was rejected with different evidence, and the one before with the same evidence',
     [closed('rejected', { digest: other }), closed('rejected')],
     { damped: true },
   ],
   [
-    'healed the node, and the one before was rejected',
+    'recovered the node, and the one before was rejected',
     [closed('healed'), closed('rejected')],
     { damped: false },
   ],
@@ -83,23 +83,27 @@ const table: [string, ClosedRecovery[], { now?: string; damped: boolean }][] = [
     [closed('dry-run', { closedAt: at(8) }), closed('rejected')],
     { now: at(9), damped: false },
   ],
-  ['of another runbook was terminated', [{ ...planless('failed'), runbook: 'Cleanup' }], { damped: false }],
+  [
+    'belonged to another runbook and was terminated',
+    [{ ...planless('failed'), runbook: 'Cleanup' }],
+    { damped: false },
+  ],
 ];
 
-describe('a recovery is not proposed again', () => {
+describe('a repeated recovery', () => {
   for (const [what, runs, { now = at(1, 5), damped }] of table) {
-    it(`${damped ? 'when' : 'is wrong to say when'} the last one ${what}`, () => {
+    it(`is ${damped ? 'suppressed' : 'proposed'} when the last one ${what}`, () => {
       assert.equal(dampingReason(runs, { runbook, digest }, policy, now) !== undefined, damped);
     });
   }
 
-  it('before a time that it names', () => {
+  it('is suppressed until a stated time', () => {
     const why = dampingReason([closed('rejected')], { runbook, digest }, policy, at(1, 5));
-    assert.match(why ?? '', /not proposed again before 2026-11-22T05:00:00/);
+    assert.match(why ?? '', /not be proposed again before 2026-11-22T05:00:00/);
   });
 });
 
-describe('a recovery that has to wait before it can make its plan', () => {
+describe('a recovery that must wait before it can make its plan', () => {
   const cases: [ClosedRecovery['status'][], damped: boolean][] = [
     [['rejected'], true],
     [['expired'], true],
@@ -110,7 +114,7 @@ describe('a recovery that has to wait before it can make its plan', () => {
     [[], false],
   ];
   for (const [statuses, damped] of cases) {
-    it(`is ${damped ? 'not ' : ''}started again after one that ended ${statuses.join(', after ') || 'never'}`, () => {
+    it(`is ${damped ? 'not ' : ''}started again when earlier runs ended as: ${statuses.join(', ') || 'none'}`, () => {
       const runs = statuses.map((status) => closed(status));
       assert.equal(dampingReasonBeforePlan(runs, runbook, policy, at(1, 5)) !== undefined, damped);
       assert.equal(dampingReasonBeforePlan(runs, 'EtcdRecovery', policy, at(1, 5)), undefined);
@@ -119,7 +123,7 @@ describe('a recovery that has to wait before it can make its plan', () => {
   }
 });
 
-it('two runs that would do the same propose the same plan, although their directories differ', () => {
+it('two runs with the same changes make the same proposal, although their directories differ', () => {
   const plans = ['0b1c2d3e4f50', 'a1b2c3d4e5f6'].map((runId) => {
     const verdict = decide(incidentOn('master-1'), { runId });
     assert.ok(verdict.kind === 'proceed', verdict.because);

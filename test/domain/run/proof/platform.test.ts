@@ -42,7 +42,7 @@ function withPlatform(observation = healthyObservation()): Observation {
   return observation;
 }
 
-test('a settled platform is proved, and what a cluster does not have is neither proved nor missing', () => {
+test('a settled platform passes verification, and absent components are ignored', () => {
   const proof = verifyPlatformOperators(withPlatform(), 'master-1');
   assert.deepEqual(proof.missing, []);
   assert.equal(proof.proofs.length, 6);
@@ -51,7 +51,7 @@ test('a settled platform is proved, and what a cluster does not have is neither 
 
 const unsettled: [string, RegExp, (observation: Observation) => void][] = [
   [
-    'a guard that is not ready',
+    'a guard pod that is not ready',
     /guard pod.*etcd-guard-master-1/,
     (seen) =>
       (masterOf(seen, 'master-1').operatorPods = known(
@@ -63,8 +63,8 @@ const unsettled: [string, RegExp, (observation: Observation) => void][] = [
       )),
   ],
   [
-    'an installer pod that no kubelet has taken up',
-    /unacknowledged: installer-7-master-1/,
+    'an installer pod that the kubelet has not started',
+    /waiting for the kubelet: installer-7-master-1/,
     (seen) =>
       (masterOf(seen, 'master-1').operatorPods = known(
         {
@@ -76,12 +76,12 @@ const unsettled: [string, RegExp, (observation: Observation) => void][] = [
   ],
   [
     'an old revision on the node',
-    /newest revision there: revision 6 of 7/,
+    /latest revision on the node: revision 6 of 7/,
     (seen) => seen.platform.operators.known && Object.assign(statusOf(seen), { currentRevision: 6 }),
   ],
   [
     'an operator that cannot be read',
-    /static-pod operators could be asked: Forbidden/,
+    /static-pod operators could be checked: Forbidden/,
     (seen) => (seen.platform.operators = unknown('Forbidden', '')),
   ],
   [
@@ -90,7 +90,7 @@ const unsettled: [string, RegExp, (observation: Observation) => void][] = [
     (seen) => (seen.platform.clusterOperators = known([{ ...settled, degraded: true }], '')),
   ],
   [
-    'metal3 that waits for a pod which cannot end',
+    'a metal3 pod that is stuck terminating',
     /metal3.*0 of 1.*metal3-x is being deleted/,
     (seen) =>
       (seen.platform.metal3 = known(
@@ -107,11 +107,11 @@ const unsettled: [string, RegExp, (observation: Observation) => void][] = [
 function statusOf({ platform }: Observation): object {
   const { operators } = platform;
   assert.ok(operators.known && operators.value !== 'none');
-  return operators.value[0]?.nodeStatuses[1] ?? assert.fail('master-1 is the second');
+  return operators.value[0]?.nodeStatuses[1] ?? assert.fail('master-1 has the second status');
 }
 
 for (const [what, missing, change] of unsettled) {
-  test(`${what} turns the proof red, and that alone`, () => {
+  test(`${what} fails exactly one check`, () => {
     const seen = withPlatform();
     change(seen);
     const proof = verifyPlatformOperators(seen, 'master-1');
@@ -126,17 +126,24 @@ function stepsOf(observation: Observation): string[] {
   return planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan).steps.map(({ id }) => id);
 }
 
-test('the operators are waited for last, where there are any and no other master is lost', () => {
+test('operators are verified last, if there are any and no other master is lost', () => {
   assert.equal(stepsOf(withPlatform(incidentOn('master-1'))).at(-1), 'verify-platform');
   assert.ok(!stepsOf(incidentOn('master-1')).includes('verify-platform'));
   const unread = incidentOn('master-1');
   unread.platform.clusterOperators = unknown('HTTP 403: Forbidden', '');
-  assert.equal(stepsOf(unread).at(-1), 'verify-platform', 'what cannot be read is not known to be absent');
+  assert.equal(
+    stepsOf(unread).at(-1),
+    'verify-platform',
+    'unreadable operators are not assumed to be absent',
+  );
   const both = withPlatform(incidentOn('master-2', incidentOn('master-1')));
-  assert.ok(!stepsOf(both).includes('verify-platform'), 'they have reason to complain about the other one');
+  assert.ok(
+    !stepsOf(both).includes('verify-platform'),
+    'operators stay degraded because of the other master',
+  );
 });
 
-test('a ClusterOperator that was unwell before the node was is named in the plan, and not waited for', () => {
+test('a ClusterOperator that was unhealthy before the node failed is named in the plan and not waited for', () => {
   const observation = withPlatform(incidentOn('master-1'));
   const { node } = masterOf(observation, 'master-1');
   assert.ok(node.known);
@@ -154,7 +161,7 @@ test('a ClusterOperator that was unwell before the node was is named in the plan
   assert.ok(verdict.kind === 'proceed');
   const { pins, steps } = planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan);
   assert.deepEqual(pins.unwellBefore, ['monitoring']);
-  assert.match(steps.at(-1)?.proof ?? '', /except monitoring: unwell since before master-1 was/);
+  assert.match(steps.at(-1)?.proof ?? '', /except monitoring: unhealthy since before master-1 failed/);
   const { missing } = verifyPlatformOperators(observation, 'master-1', pins.unwellBefore);
   assert.match(missing.join(), /except monitoring .*: dns; console$/);
 
@@ -162,10 +169,14 @@ test('a ClusterOperator that was unwell before the node was is named in the plan
   const early = decide(observation);
   assert.ok(early.kind === 'proceed');
   const { pins: pinsThen } = planOf<KubeletPlan>('KubeletAuthRecovery', early.plan);
-  assert.equal(pinsThen.unwellBefore, undefined, 'while the node is Ready, nobody knows why they complain');
+  assert.equal(
+    pinsThen.unwellBefore,
+    undefined,
+    'while the node is Ready, the cause of their state is unknown',
+  );
 });
 
-test('only the active remediators of masters are paused, from before the first change until after the last', () => {
+test('only active remediators of masters are paused, from before the first change until after the last', () => {
   const observation = incidentOn('master-1');
   const check = {
     kind: 'MachineHealthCheck',
@@ -196,7 +207,7 @@ test('only the active remediators of masters are paused, from before the first c
   ]);
   assert.deepEqual(
     steps[1]?.changes.map(({ from }) => from),
-    ['active', 'paused by run 0123456789ab, and taken over if that is over'],
+    ['active', 'paused by run 0123456789ab; taken over if that run has finished'],
   );
   assert.deepEqual([steps[1]?.id, steps.at(-1)?.id], ['pause-remediators', 'resume-remediators']);
 });

@@ -9,7 +9,7 @@ function check(pauseRequests?: string[]): object {
   return { metadata, spec: { minHealthy: '51%', ...(pauseRequests && { pauseRequests }) } };
 }
 
-/** What a patch does to the list, without its test of the version. */
+/** Returns the patch without its resourceVersion test. */
 function patchOf(judged: ReturnType<typeof decidePause>): unknown[] {
   assert.equal(judged.is, 'open');
   const [version, ...rest] = judged.is === 'open' ? judged.patch : [];
@@ -17,7 +17,7 @@ function patchOf(judged: ReturnType<typeof decidePause>): unknown[] {
   return rest;
 }
 
-test('a NodeHealthCheck that nobody had paused is left without a list, as it was', () => {
+test('resuming a NodeHealthCheck that had no pause requests removes the list again', () => {
   assert.deepEqual(patchOf(decidePause('NodeHealthCheck', check(), 'r1')), [
     { op: 'add', path: '/spec/pauseRequests', value: [ours] },
   ]);
@@ -27,7 +27,7 @@ test('a NodeHealthCheck that nobody had paused is left without a list, as it was
   ]);
 });
 
-test('only our own entry is removed from a list that others use too', () => {
+test('only this run’s entry is removed from a shared list', () => {
   assert.deepEqual(patchOf(decideResume('NodeHealthCheck', check(['theirs', ours]), 'r1')), [
     { op: 'test', path: '/spec/pauseRequests/1', value: ours },
     { op: 'remove', path: '/spec/pauseRequests/1' },
@@ -35,7 +35,7 @@ test('only our own entry is removed from a list that others use too', () => {
   assert.deepEqual(decideResume('NodeHealthCheck', check(['theirs']), 'r1'), { is: 'so' });
 });
 
-/** As the node-healthcheck-operator writes it. */
+/** The status as the node-healthcheck-operator writes it. */
 const remediating = (change: object = {}) => ({
   ...check(),
   status: {
@@ -56,7 +56,7 @@ const remediating = (change: object = {}) => ({
 });
 const older = { ...check(), status: { inFlightRemediations: { 'master-1': '2026-11-22T12:05:00Z' } } };
 
-test('a NodeHealthCheck says which nodes it has begun to remediate', () => {
+test('the nodes that a NodeHealthCheck is remediating are detected', () => {
   for (const object of [remediating(), older])
     assert.deepEqual(pausesIn('NodeHealthCheck', object).remediates, ['master-1']);
   for (const object of [

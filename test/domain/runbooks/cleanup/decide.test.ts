@@ -26,7 +26,7 @@ import { assertUndoAsTold } from '../../../support/undo.ts';
 
 const backup = '/var/lib/kubelet-recovery/0b1c2d3e4f50';
 
-/** A healthy master-1 on which a run was terminated after the requests were approved; and one change more. */
+/** Applies one more change to a healthy master-1 on which a run was terminated after the CSRs were approved. */
 type Change = (observation: Observation, kubelet: KubeletEvidence, decision: CleanupDecision) => unknown;
 
 function judged(change: Change = () => {}, observation = healthyObservation()): Verdict {
@@ -47,8 +47,8 @@ const durable: Change = (_, kubelet) => {
   kubelet.traces.runs = [leftRun()];
 };
 
-describe('the plan of a cleanup', () => {
-  it('replaces the credential, then notes that the run is over, then checks the node; only the check cannot be skipped', () => {
+describe('the cleanup plan', () => {
+  it('replaces the credential, marks the run as finished, then verifies the node; only verification cannot be skipped', () => {
     const plan = planned();
     const { steps, target } = plan;
     assert.equal(target, 'master-1');
@@ -64,7 +64,7 @@ describe('the plan of a cleanup', () => {
     assert.ok(steps.every(({ script }) => script !== undefined));
   });
 
-  it('pins the credential to the run that installed it, and to the server and CA of the kubelet', () => {
+  it('binds the credential to the run that installed it, and to the kubelet’s server and CA', () => {
     const { bootstrap } = planned().pins;
     assert.deepEqual(bootstrap, {
       runId: '0b1c2d3e4f50',
@@ -74,11 +74,11 @@ describe('the plan of a cleanup', () => {
     });
   });
 
-  it('says which backup stays', () => {
+  it('names the backup that is kept', () => {
     assert.match(planned().residualRisk.join(), new RegExp(`The backup ${backup} stays`));
   });
 
-  it('leaves the bootstrap file alone where it is durable', () => {
+  it('leaves a non-expiring bootstrap kubeconfig unchanged', () => {
     const { steps, pins } = planned(durable);
     assert.deepEqual(
       steps.map(({ id }) => id),
@@ -87,14 +87,14 @@ describe('the plan of a cleanup', () => {
     assert.equal(pins.bootstrap, undefined);
   });
 
-  it('finishes what an abort had begun to put back', () => {
+  it('completes an interrupted rollback', () => {
     const [first] = planned((_, kubelet) => {
       kubelet.traces.runs = [leftRun({ holdsBootstrap: true, aborted: true })];
     }).steps;
     assert.equal(first?.script?.name, 'restore-kubelet.sh');
   });
 
-  it('says that removing a half-written file cannot be undone', () => {
+  it('marks the removal of a partially written file as irreversible', () => {
     const half = `/etc/kubernetes/kubeconfig.cpr-0b1c2d3e4f50`;
     const { steps } = planned((observation, kubelet, decision) => {
       durable(observation, kubelet, decision);
@@ -104,7 +104,7 @@ describe('the plan of a cleanup', () => {
     assert.deepEqual(steps[0]?.changes, [{ what: half, from: 'half-written', to: 'removed' }]);
   });
 
-  it('removes a temporary token from a backup that is otherwise in order', () => {
+  it('removes a temporary token from an otherwise clean backup', () => {
     const { steps } = planned((observation, kubelet, decision) => {
       durable(observation, kubelet, decision);
       kubelet.traces.runs = [leftRun({ concluded: 'healed' })];
@@ -113,7 +113,7 @@ describe('the plan of a cleanup', () => {
     assert.equal(steps[0]?.id, 'conclude-0b1c2d3e4f50');
   });
 
-  it('is the same in two looks minutes apart', () => {
+  it('is the same for two observations minutes apart', () => {
     assert.equal(digestOf(planned(expired)), digestOf(planned()));
   });
 });
@@ -124,13 +124,9 @@ const clean: Change = (observation, kubelet, decision) => {
 };
 
 const refused: [string, string, Change][] = [
-  ['nothing is left', 'NothingLeft', clean],
-  [
-    'what is there is a person’s: no run has installed it',
-    'NothingLeft',
-    (_, kubelet) => (kubelet.traces.runs = []),
-  ],
-  ['nothing is left on the named node', 'NothingLeft', named('master-0')],
+  ['there are no leftovers', 'NothingLeft', clean],
+  ['the credential was not installed by a run', 'NothingLeft', (_, kubelet) => (kubelet.traces.runs = [])],
+  ['the named node has no leftovers', 'NothingLeft', named('master-0')],
   ['the named node is not in the inventory', 'UnknownNode', named('worker-0')],
   [
     'the run is still open',
@@ -147,7 +143,7 @@ const refused: [string, string, Change][] = [
   ],
   ['the kubelet is stopped', 'RecoveryNeededFirst', (_, kubelet) => (kubelet.unit.activeState = 'failed')],
   [
-    'the certificate is gone from the disk',
+    'the certificate is missing from the disk',
     'RecoveryNeededFirst',
     (_, kubelet) => (kubelet.clientCertificate = { state: 'missing' }),
   ],
@@ -157,7 +153,7 @@ const refused: [string, string, Change][] = [
     (observation) => (masterOf(observation, 'master-1').node = unknown('Forbidden', '')),
   ],
   [
-    'nothing was found, and one master could not be looked at',
+    'nothing was found, but one master could not be inspected',
     'EvidenceIncomplete',
     (observation, kubelet, decision) => {
       clean(observation, kubelet, decision);
@@ -165,35 +161,35 @@ const refused: [string, string, Change][] = [
     },
   ],
   [
-    'the named node could not be looked at',
+    'the named node could not be inspected',
     'EvidenceIncomplete',
     (observation, kubelet, decision) => {
       named('master-1')(observation, kubelet, decision);
       unreachableBySsh(observation, 'master-1');
     },
   ],
-  ['the API does not answer', 'ApiUnreachable', (observation) => apiUnreachable(observation)],
+  ['the API is unreachable', 'ApiUnreachable', (observation) => apiUnreachable(observation)],
   [
-    'the look is old',
+    'the observation is stale',
     'EvidenceIncomplete',
     (_, __, decision) => (decision.now = secondsAfter(observedAt, 660)),
   ],
   [
-    'the durable token is not there',
+    'the non-expiring token is unavailable',
     'BootstrapSecretMissing',
     (observation) => (observation.bootstrapSecret = unknown('Forbidden', '', 'ApiForbidden')),
   ],
   [
-    'the kubelets do not agree which server they use',
+    'the kubelets use different servers',
     'EndpointMismatch',
     (observation) => {
       const { kubeconfig } = kubeletOf(observation, 'master-2');
       if (kubeconfig.state === 'present') kubeconfig.server = 'https://old:6443';
     },
   ],
-  ['the worker names no hashes', 'EvidenceIncomplete', (_, __, decision) => (decision.scripts = {})],
+  ['the worker reports no script hashes', 'EvidenceIncomplete', (_, __, decision) => (decision.scripts = {})],
   [
-    'only a lease is left, and somebody has changed it',
+    'only an override remains, and it was modified afterwards',
     'LeaseForeign',
     (observation, kubelet, decision) => {
       clean(observation, kubelet, decision);
@@ -211,7 +207,7 @@ describe('a cleanup is refused', () => {
     });
   }
 
-  it('as RecoveryNeededFirst in the incident itself, and names the recovery', () => {
+  it('as RecoveryNeededFirst during the incident, naming the runbook to use', () => {
     const verdict = judged(() => {}, incidentOn('master-1'));
     assert.ok(verdict.kind === 'refuse');
     assert.equal(verdict.reason, 'RecoveryNeededFirst');
@@ -219,7 +215,7 @@ describe('a cleanup is refused', () => {
   });
 });
 
-it('every refusal that only a cleanup knows is reached by a case above', () => {
+it('every refusal specific to Cleanup is covered by a case above', () => {
   const reached = refused.map(([, reason]) => reason);
   assert.deepEqual(
     ownRefusals(cleanupRefusals).filter((reason) => !reached.includes(reason)),
@@ -227,7 +223,7 @@ it('every refusal that only a cleanup knows is reached by a case above', () => {
   );
 });
 
-it('a cleanup waits while a script of ours holds the lock of the node', () => {
+it('a cleanup waits while a node script holds the node’s lock', () => {
   const verdict = judged((_, kubelet, decision) => {
     kubelet.traces.lockHeld = true;
     decision.open = [];

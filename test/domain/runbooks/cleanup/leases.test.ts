@@ -24,7 +24,7 @@ import {
 
 type Change = (observation: Observation, decision: CleanupDecision) => unknown;
 
-/** A healthy cluster on which the override is lent, and nobody is there to put it back; and one change more. */
+/** A healthy cluster with a temporary override that has no watchdog, plus one more change. */
 function judged(change?: Change): Verdict {
   const observation = healthyObservation();
   lend(observation);
@@ -47,8 +47,8 @@ const named =
 
 const alone = ['lease-etcd-unsafe-override', 'verify'];
 
-describe('the plan of a cleanup where a setting is lent', () => {
-  it('puts it back, and says what changes, which run had it, and what skipping means', () => {
+describe('the cleanup plan for a leftover override', () => {
+  it('reverts it, and shows the changes, the owning run and what skipping means', () => {
     const { steps, target, pins, ...plan } = planned();
     assert.equal(target, 'lab');
     assert.deepEqual(
@@ -61,39 +61,39 @@ describe('the plan of a cleanup where a setting is lent', () => {
       key?.what ?? '',
       /^\/spec\/unsupportedConfigOverrides\/useUnsupported.* of \/apis\/operator/,
     );
-    assert.match(key?.from ?? '', /^true, lent to "recovery\/lab" \(run "run-1"\) until /);
-    assert.equal(key?.to, 'as before that lease: the key is removed, and its field with it');
-    assert.deepEqual([note?.from, note?.to], ['note of lease "lease-1"', 'removed']);
-    assert.match(step?.skipMeans ?? '', /the quorum guard of the etcd operator is off/);
+    assert.match(key?.from ?? '', /^true, set temporarily for "recovery\/lab" \(run "run-1"\) until /);
+    assert.equal(key?.to, 'the state before the override: the key is removed, along with its field');
+    assert.deepEqual([note?.from, note?.to], ['record of override "lease-1"', 'removed']);
+    assert.match(step?.skipMeans ?? '', /the etcd operator's quorum guard is disabled/);
     assert.equal(riskOf({ ...plan, steps, target, pins }), 'reversible');
     assert.deepEqual(plan.residualRisk, []);
   });
 
-  it('is a plan for the whole cluster, after which nothing is left', () => {
+  it('targets the whole cluster and has no residual risks', () => {
     const text = renderPlan(planned(), 'd0'.repeat(32));
     assert.match(text, /^Cleanup of lab\n/);
-    assert.match(text, /What remains afterwards:\n {2}- nothing that this plan knows of/);
+    assert.match(text, /Residual risks:\n {2}- none known/);
   });
 
-  it('pins the lease as it was read, and no script, since nothing runs on a node', () => {
+  it('is bound to the override as it was read, and to no script because nothing runs on a node', () => {
     const { pins, steps } = planned((_, decision) => (decision.scripts = {}));
-    const back = 'the key is removed, and its field with it';
+    const back = 'the key is removed, along with its field';
     assert.deepEqual(pins, { runId: 'c1ea9000000a', scripts: {}, leases: [{ lease: leftLease, back }] });
     assert.ok(steps.every(({ script }) => script === undefined));
   });
 
-  it('is another plan for another lease, or for another earlier value', () => {
+  it('differs for another override or another previous value', () => {
     const digest = digestOf(planned());
     assert.equal(digest, digestOf(planned()));
     const otherwise = planned((observation) =>
-      lend(observation, 'the key is removed; theirs stay as they are'),
+      lend(observation, 'the key is removed; theirs left unchanged'),
     );
     const another = { state: 'held', lease: { ...leftLease, id: 'lease-2' }, back: '' } as const;
     assert.notEqual(digest, digestOf(otherwise));
     assert.notEqual(digest, digestOf(planned((observation) => leaseReads(observation, another))));
   });
 
-  it('does that before it cleans up a node', () => {
+  it('reverts the override before it cleans up a node', () => {
     for (const change of [littered, both(littered, named('master-1'))]) {
       const plan = planned(change);
       assert.equal(plan.target, 'master-1');
@@ -103,14 +103,14 @@ describe('the plan of a cleanup where a setting is lent', () => {
   });
 
   const elsewhere: [string, Change][] = [
-    ['is not well', both(littered, (seen) => incidentOn('master-1', seen))],
-    ['cannot be looked at', (observation) => unreachableBySsh(observation, 'master-2')],
+    ['is unhealthy', both(littered, (seen) => incidentOn('master-1', seen))],
+    ['cannot be inspected', (observation) => unreachableBySsh(observation, 'master-2')],
     [
-      'has leftovers, as another one has',
+      'is one of two with leftovers',
       both(littered, (observation) => kubeletOf(observation, 'master-2').traces.runs.push(leftRun())),
     ],
     [
-      'has a script of ours at work',
+      'is running a node script',
       (observation, decision) => {
         kubeletOf(observation, 'master-1').traces.lockHeld = true;
         decision.open = [];
@@ -118,48 +118,50 @@ describe('the plan of a cleanup where a setting is lent', () => {
     ],
   ];
   for (const [what, change] of elsewhere) {
-    it(`does only that where a node ${what}, and says that the node stays as it is`, () => {
+    it(`only reverts the override, and says so, when a node ${what}`, () => {
       const plan = planned(change);
       assert.deepEqual(idsOf(plan), alone);
       assert.equal(plan.target, 'lab');
-      assert.deepEqual(plan.residualRisk, [
-        'Whatever runs have left on nodes stays for now: see the evidence.',
-      ]);
+      assert.deepEqual(plan.residualRisk, ['Any leftovers on nodes stay for now: see the evidence.']);
     });
   }
 
-  it('does not touch a setting that somebody has changed since, and says so', () => {
+  it('leaves a setting that was modified afterwards unchanged, and says so', () => {
     const plan = planned(both(littered, changedByHand));
     assert.deepEqual(idsOf(plan), ['conclude-0b1c2d3e4f50', 'verify']);
     assert.match(
       plan.residualRisk.join(),
-      /etcd-unsafe-override bears a lease and is not as that lease left it/,
+      /etcd-unsafe-override has a temporary override but was modified afterwards/,
     );
   });
 
-  it('is the same whether or not the setting can be read just now, where nothing is lent', () => {
+  it('does not depend on whether the setting is readable when there is no override', () => {
     assert.equal(digestOf(planned(both(littered, free))), digestOf(planned(both(littered, unread))));
   });
 });
 
 const refused: [string, string, Change][] = [
-  ['the watchdog is open', 'NothingLeft', (_, decision) => (decision.leaseWatched = true)],
-  ['it is not lent', 'NothingLeft', free],
+  ['the watchdog is running', 'NothingLeft', (_, decision) => (decision.leaseWatched = true)],
+  ['there is no override', 'NothingLeft', free],
   [
-    'a person has set it',
+    'it was set manually',
     'NothingLeft',
     (observation) => leaseReads(observation, { state: 'foreign', evidence: ['it is true'] }),
   ],
-  ['somebody has changed what a lease left', 'LeaseForeign', changedByHand],
+  ['the override was modified afterwards', 'LeaseForeign', changedByHand],
   ['the setting could not be read', 'EvidenceIncomplete', unread],
-  ['a node is named that does not exist', 'UnknownNode', named('worker-0')],
-  ['the API does not answer', 'ApiUnreachable', (observation) => apiUnreachable(observation)],
-  ['the look is old', 'EvidenceIncomplete', (_, decision) => (decision.now = secondsAfter(observedAt, 660))],
+  ['the named node does not exist', 'UnknownNode', named('worker-0')],
+  ['the API is unreachable', 'ApiUnreachable', (observation) => apiUnreachable(observation)],
+  [
+    'the observation is stale',
+    'EvidenceIncomplete',
+    (_, decision) => (decision.now = secondsAfter(observedAt, 660)),
+  ],
 ];
 
-describe('a lent setting is not put back', () => {
+describe('reverting an override', () => {
   for (const [when, reason, change] of refused) {
-    it(`but refused as ${reason} when ${when}`, () => {
+    it(`is refused as ${reason} when ${when}`, () => {
       const verdict = judged(change);
       assert.ok(verdict.kind === 'refuse', verdict.kind);
       assert.equal(verdict.reason, reason, verdict.because);

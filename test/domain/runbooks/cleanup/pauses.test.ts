@@ -21,7 +21,7 @@ const left = '0123456789ab';
 
 type Change = (observation: Observation, decision: CleanupDecision) => unknown;
 
-/** A healthy cluster whose health check a run has left paused; and one change more. */
+/** A healthy cluster with a health check that a run left paused, plus one more change. */
 function judged(change?: Change): Verdict {
   const observation = healthyObservation();
   leavePaused(observation, left);
@@ -43,7 +43,7 @@ const litter: Change = (observation) => kubeletOf(observation, 'master-1').trace
 const ill: Change = (observation) => incidentOn('master-1', observation);
 const nothingPaused: Change = (observation) => leavePaused(observation);
 
-/** Beside a lent setting and a master that is ill. */
+/** Adds a leftover override and an unhealthy master. */
 const about = (kind: 'node' | 'pauses') =>
   judged((observation, decision) => {
     lend(observation);
@@ -52,8 +52,8 @@ const about = (kind: 'node' | 'pauses') =>
     if (kind === 'node') decision.request.node = 'master-1';
   });
 
-describe('what a run that is over has left paused', () => {
-  it('is resumed by a plan that names it and that run, can be skipped, and runs nothing on a node', () => {
+describe('a health check left paused by a finished run', () => {
+  it('is resumed by a skippable step that names the check and the run, and runs nothing on a node', () => {
     const plan = planned();
     assert.deepEqual(idsOf(plan), ['resume-remediators', 'verify']);
     assert.equal(plan.target, 'lab');
@@ -63,14 +63,14 @@ describe('what a run that is over has left paused', () => {
       step?.changes.map(({ what, from }) => [what, from]),
       [['MachineHealthCheck openshift-machine-api/masters', `paused by run ${left}`]],
     );
-    assert.match(step?.skipMeans ?? '', /nothing watches/);
+    assert.match(step?.skipMeans ?? '', /no health monitoring/);
     const { pauses } = plan.pins;
     const masters = { kind: 'MachineHealthCheck', namespace: 'openshift-machine-api', name: 'masters' };
     assert.deepEqual(pauses, [{ ...masters, runs: [left] }]);
     assert.deepEqual(plan.residualRisk, []);
   });
 
-  it('is resumed after leases are put back and before a node is cleaned up, and the plan says what stays', () => {
+  it('is resumed after overrides are reverted and before a node is cleaned up, and the plan lists what is kept', () => {
     const plan = planned((observation, decision) => {
       lend(observation);
       litter(observation, decision);
@@ -88,12 +88,12 @@ describe('what a run that is over has left paused', () => {
     );
   });
 
-  it('does not count as left while that run is open', () => {
+  it('is not a leftover while that run is open', () => {
     const verdict = judged((_, decision) => decision.open.push(left));
     assert.deepEqual([verdict.kind, 'reason' in verdict && verdict.reason], ['refuse', 'NothingLeft']);
   });
 
-  it('stays paused while a master is not healthy, because it would act on it; leases are put back all the same', () => {
+  it('stays paused while a master is unhealthy, because it would remediate it; overrides are still reverted', () => {
     const verdict = judged(ill);
     assert.ok(verdict.kind === 'refuse');
     assert.equal(verdict.reason, 'RecoveryNeededFirst', verdict.because);
@@ -102,22 +102,22 @@ describe('what a run that is over has left paused', () => {
       ill(observation, decision);
     });
     assert.deepEqual(idsOf(plan), ['lease-etcd-unsafe-override', 'verify']);
-    assert.match(plan.residualRisk.join(), /left paused stays so for now/);
+    assert.match(plan.residualRisk.join(), /paused by earlier runs stay paused for now/);
   });
 
-  it('is checked again directly before it is resumed, and does not hinder the check of a node', () => {
+  it('is rechecked just before it is resumed, without affecting the check of a node', () => {
     const [pauses, node] = [about('pauses'), about('node')];
     assert.equal('reason' in pauses && pauses.reason, 'RecoveryNeededFirst', pauses.because);
     assert.equal('reason' in node && node.reason, 'NothingLeft', node.because);
   });
 
-  it('stays paused while a master cannot be looked at', () => {
+  it('stays paused while a master cannot be inspected', () => {
     const verdict = judged((observation) => unreachableBySsh(observation, 'master-2'));
     assert.ok(verdict.kind === 'refuse');
     assert.equal(verdict.reason, 'EvidenceIncomplete', verdict.because);
   });
 
-  it('is not taken for nothing when it could not be read, and then changes no other plan', () => {
+  it('is not assumed to be absent when it cannot be read, and then does not affect other plans', () => {
     const verdict = judged(unread);
     assert.ok(verdict.kind === 'refuse');
     assert.equal(verdict.reason, 'EvidenceIncomplete', verdict.because);

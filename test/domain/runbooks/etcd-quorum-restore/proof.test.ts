@@ -25,23 +25,24 @@ function serving(last = {}, member = {}) {
   };
 }
 
-test('a cluster that serves is proved', () =>
+test('a serving cluster passes verification', () =>
   assert.deepEqual(verifyServingState(serving(), 1000).missing, []));
 
 const unproved = [
-  ['an API server is ahead of etcd', serving({ listedAt: 5918 }), /master-1 .* not raised/],
-  ['etcd is below the promised revision', serving({ listedAt: 900, revision: 900 }), /not raised/],
+  ['an API server is ahead of etcd', serving({ listedAt: 5918 }), /master-1 .* not bumped/],
+  ['etcd is below the expected revision', serving({ listedAt: 900, revision: 900 }), /not bumped/],
   [
     'only an API server lists an object',
     serving({ differing: 1, examples: ['phantom pods/a/b'] }),
     /phantom pods/,
   ],
   ['nothing was compared', serving({ compared: 0 }), /no objects/],
-  ['a lease stands still', serving({ lease: 1400 }), /leases: not yet that of master-1/],
-  ['no controller acts', { ...serving(), collected: known(false, '') }, /garbage collector/],
-  ['a member is of another cluster', serving({}, { clusterId: 'c2' }), /master-1 is of c2/],
-  ['a member has other data', serving({}, { hash: '8' }), /with 8/],
-  ['a member does not answer', { ...serving(), members: unknown('timed out', '') }, /timed out/],
+  ['a Lease is not renewed', serving({ lease: 1400 }), /leases: not yet renewed on master-1/],
+  ['controllers do not react', { ...serving(), collected: known(false, '') }, /garbage collector/],
+  ['a member belongs to another cluster', serving({}, { clusterId: 'c2' }), /master-1 reports cluster c2/],
+  ['a member has different data', serving({}, { hash: '8' }), /with hash 8/],
+  ['a member does not respond', { ...serving(), members: unknown('timed out', '') }, /timed out/],
 ] as const;
 for (const [what, seen, why] of unproved)
-  test(`it is not if ${what}`, () => assert.match(verifyServingState(seen, 1000).missing.join(), why));
+  test(`verification fails if ${what}`, () =>
+    assert.match(verifyServingState(seen, 1000).missing.join(), why));

@@ -23,7 +23,7 @@ const off = { off: ['master-1', 'master-2'] };
 const lately = '2026-11-22T08:55:00.000Z';
 
 interface Case {
-  /** Absent: one member runs, and the data of the others is lost. */
+  /** By default one member is running and the others have lost their data. */
   fates?: string;
   change?: (seen: Inspection) => unknown;
   choices?: RestoreChoices;
@@ -31,9 +31,9 @@ interface Case {
 }
 
 const cases: Record<string, Record<string, Case>> = {
-  EtcdHasQuorum: { 'one member is bad': { fates: 'runs runs lost' } },
+  EtcdHasQuorum: { 'one member is unhealthy': { fates: 'runs runs lost' } },
   EncryptionKeyMissing: {
-    'one master lacks the key of the snapshot': {
+    'one master lacks the snapshot’s encryption key': {
       fates: 'lost lost lost',
       change: (seen) => {
         on(seen, 0).snapshots = [snapshotFile({ contents: { requiredKeys: ['aescbc:4'] } })];
@@ -43,86 +43,91 @@ const cases: Record<string, Record<string, Case>> = {
     },
   },
   ReleaseMismatch: {
-    'the snapshot is from before an upgrade': {
+    'the snapshot predates an upgrade': {
       fates: 'lost lost lost',
       change: (seen) => (on(seen, 0).snapshots = [snapshotFile({ contents: { release: 'other' } })]),
     },
   },
   SourceMayBeCorrupt: {
-    'the survivor has the alarm, and nobody has named it': {
+    'the survivor has the CORRUPT alarm and was not chosen by name': {
       change: (seen) => (on(seen, 0).answer!.alarms = ['CORRUPT']),
       choices: { way: 'survivor' },
     },
   },
   QuorumElsewhere: {
-    'the API reads, whatever people say': {
+    'the API serves reads although masters are declared off': {
       fates: 'runs off off',
       choices: off,
       change: (seen) => (seen.apiReads = true),
     },
   },
   MastersSilent: {
-    'all reboot': { fates: 'off off off' },
-    'two are silent': { fates: 'runs off off' },
-    'only one of two is said to be off': { fates: 'runs off off', choices: { off: ['master-1'] } },
-    'one that is said to be off refuses connections': {
+    'all masters are rebooting': { fates: 'off off off' },
+    'two masters are unreachable': { fates: 'runs off off' },
+    'only one of two is declared off': { fates: 'runs off off', choices: { off: ['master-1'] } },
+    'a master that is declared off refuses connections': {
       fates: 'runs off off',
       choices: off,
       change: (seen) => (on(seen, 0).peers[1]!.port = 'refused'),
     },
-    'etcd runs where ssh fails': { fates: 'stopped unreached lost' },
-    'the silent one may have been restored': {
+    'etcd is running on a master that is unreachable over SSH': { fates: 'stopped unreached lost' },
+    'the unreachable master may have been restored': {
       fates: 'stopped stopped off',
       change: (seen) => (on(seen, 0).restoredAt = 1e9),
     },
   },
   SignaturesNeeded: {
-    'votes prove no name': {
+    'approvals are not signed': {
       fates: 'runs off off',
       choices: off,
       more: { policy: { ...defaultPolicy, approvals: 'open' } },
     },
   },
   EvidenceIncomplete: {
-    'a look has begun and failed': {
+    'an inspection started but failed': {
       fates: 'runs lost off',
       change: (seen) => Object.assign(seen.masters[2]!.seen, { cause: 'OutcomeUnknown' }),
     },
-    'the health check asks, and EtcdRecovery sees no lost quorum': { more: { recoveryRefuses: false } },
+    'the health check requests a restore, but EtcdRecovery finds no quorum loss': {
+      more: { recoveryRefuses: false },
+    },
     'a script has no hash': { more: { scripts: {} } },
     'the manifest lacks a master': { change: (seen) => on(seen, 0).peers.pop() },
   },
-  UnknownNode: { 'a name is misspelt': { choices: { setBack: ['master1'] } } },
+  UnknownNode: { 'a name is misspelled': { choices: { setBack: ['master1'] } } },
   TopologyNotSupported: {
     'the inventory has two masters': { change: (seen) => seen.masters.pop() },
     'there is no operator': { change: (seen) => [0, 1, 2].map((at) => (on(seen, at).installed = false)) },
   },
   MasterUnfit: {
-    'a master that would join has no room for the database': {
+    'a joining master has no disk space for the database': {
       change: (seen) => (on(seen, 2).host!.data.freeBytes = 200_000_000),
     },
-    'a kubelet hangs': { change: (seen) => (on(seen, 1).stalled = 'kubelet') },
-    'a kubelet does not run': { change: (seen) => (on(seen, 1).kubeletRuns = false) },
+    'a kubelet is hung': { change: (seen) => (on(seen, 1).stalled = 'kubelet') },
+    'a kubelet is not running': { change: (seen) => (on(seen, 1).kubeletRuns = false) },
     'a disk is full': { change: (seen) => (on(seen, 1).host!.data.freeBytes = 0) },
-    'a disk is only not mounted': { change: (seen) => (on(seen, 1).unmounted = true) },
+    'a disk is not mounted': { change: (seen) => (on(seen, 1).unmounted = true) },
     'certificates have expired': { change: (seen) => (on(seen, 1).host!.certificates.state = 'expired') },
-    'there is no room for the restore': { change: (seen) => (on(seen, 0).host!.data.freeBytes = 2e8) },
+    'there is no disk space for the restore': { change: (seen) => (on(seen, 0).host!.data.freeBytes = 2e8) },
   },
   NothingNeedsLosing: {
-    'two members only do not meet': {
+    'two members just cannot reach each other': {
       fates: 'runs stopped lost',
       change: (seen) => (on(seen, 1).manifest = 'in-place'),
     },
-    'a person chooses a loss that is not needed': {
+    'the chosen method would lose data unnecessarily': {
       fates: 'runs stopped lost',
       choices: { way: 'survivor' },
     },
   },
   DataMayBeSetBack: {
-    'nobody vouches for one of two': { fates: 'stopped stopped lost', choices: { intact: ['master-0'] } },
+    'only one of two members is confirmed intact': {
+      fates: 'stopped stopped lost',
+      choices: { intact: ['master-0'] },
+    },
   },
   TwoPasts: {
-    'one was restored by hand': {
+    'one member was restored manually': {
       fates: 'runs stopped lost',
       change: (seen) => (on(seen, 1).directories[0]!.log!.clusterId = 'abc'),
     },
@@ -138,16 +143,16 @@ const cases: Record<string, Record<string, Case>> = {
       fates: 'lost lost lost',
       change: (seen) => on(seen, 0).snapshots.push(snapshotFile({ whole: 'no' })),
     },
-    'the snapshot is of other masters': {
+    'the snapshot is from different masters': {
       fates: 'lost lost lost',
       change: (seen) => on(seen, 0).snapshots.push(Object.assign(snapshotFile(), { until: undefined })),
     },
-    'the chosen snapshot is not there': { choices: { snapshot: '/home/core/none.db' } },
+    'the chosen snapshot does not exist': { choices: { snapshot: '/home/core/none.db' } },
   },
   QuorumMayReturn: {
-    'it was seen once': { more: { firstSeen: now } },
+    'the fault was observed only once': { more: { firstSeen: now } },
     'the last write is five minutes old': { change: (seen) => (on(seen, 1).lastWriteAt = lately) },
-    'the power is back, and one master still boots': {
+    'power is back and one master is still booting': {
       fates: 'stopped lost off',
       change: (seen) => (on(seen, 0).bootedAt = lately),
     },
@@ -171,20 +176,20 @@ test('every refusal has a case', () => {
   );
 });
 
-test('directly before an act, all must be as it was approved', () => {
+test('the cluster must still match the approved plan just before each change', () => {
   const { pins } = quorumPlan(surveyed('runs', 'lost', 'off'));
   const written = surveyed('runs', 'lost', 'off');
   assert.equal(checkBeforeFence(written, pins), undefined);
   on(written, 0).answer!.revision += 1;
-  assert.match(checkBeforeFence(written, pins)!, /revision 80045, and the plan knew of 80044/);
+  assert.match(checkBeforeFence(written, pins)!, /revision 80045, but the plan recorded 80044/);
   assert.match(checkBeforeFence(surveyed('runs', 'runs', 'off'), pins)!, /has a leader/);
   assert.equal(checkBeforeStart(surveyed('lost', 'lost', 'off'), pins), undefined);
-  assert.match(checkBeforeStart(surveyed('lost', 'lost', 'stopped'), pins)!, /master-2 answers again/);
+  assert.match(checkBeforeStart(surveyed('lost', 'lost', 'stopped'), pins)!, /master-2 is reachable again/);
   assert.match(checkBeforeStart(surveyed('lost', 'off', 'off'), pins)!, /master-1 cannot be reached/);
   assert.match(checkBeforeStart(surveyed('lost', 'stopped', 'off'), pins)!, /has data again on master-1/);
 });
 
-test('a choice that is misspelt, empty or against another one is not passed over', () => {
+test('misspelled, empty or conflicting choices are rejected', () => {
   const bad = [null, { of: ['a'] }, { off: 'a' }, { off: [''] }, { way: 'best' }, { snapshot: 'a.db' }];
   for (const choices of [...bad, { way: 'copy', snapshot: '/a' }, { intact: ['a'], setBack: ['a'] }])
     assert.ok(validateRestoreChoices(choices, String), JSON.stringify(choices));

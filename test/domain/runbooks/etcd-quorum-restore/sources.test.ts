@@ -15,28 +15,28 @@ test('a database with a damaged WAL ranks above an older snapshot, unless it is 
   assert.equal(quorumPlan(survey).pins.restore?.source.way, 'snapshot');
 });
 
-test('a plan for a chosen way names the way that loses least', () => {
+test('a plan for a chosen method names the method with the least data loss', () => {
   const survey = surveyed('runs', 'lost', 'lost');
   on(survey, 1).snapshots = [snapshotFile()];
   for (const way of ['copy', 'database'] as const)
-    assert.match(quorumPlan(survey, { way }).because, /What loses least: --way survivor --node master-0/);
+    assert.match(quorumPlan(survey, { way }).because, /Least data loss: --way survivor --node master-0/);
 });
 
-test('the plan names alarms, and what could not be compared with the masters', () => {
+test('the plan names alarms and anything that could not be compared with the masters', () => {
   const survey = surveyed('lost', 'lost', 'lost');
   const file = snapshotFile({ contents: { alarms: ['NOSPACE', 'CORRUPT'] } });
   on(survey, 0).snapshots = [file];
   assert.match(
     impactOf(survey, { snapshot: file.path }),
-    /you accept .* CORRUPT.* NOSPACE.*Not known: .* encryption keys and release/,
+    /you accept .* CORRUPT.* NOSPACE.*It is unknown whether .* encryption keys and release/,
   );
   file.contents = { requiredKeys: [], release: 'same' };
-  assert.doesNotMatch(impactOf(survey), /alarm|Not known/);
+  assert.doesNotMatch(impactOf(survey), /alarm|It is unknown/);
   on(survey, 1).images = 'upgraded';
-  assert.match(impactOf(survey), /Not known: .* same release/);
+  assert.match(impactOf(survey), /It is unknown whether .* same release/);
 });
 
-test('members that start as they are under NOSPACE are not expected to write', () => {
+test('members that start with their existing data under NOSPACE are not expected to accept writes', () => {
   const survey = surveyed('runs', 'stopped', 'stopped');
   for (const master of [0, 1, 2]) on(survey, master).directories[0]!.contents = { alarms: ['NOSPACE'] };
   const { steps } = quorumPlan(survey, { intact: ['master-1', 'master-2'] });
@@ -52,7 +52,7 @@ test('an arbiter needs no API server', () => {
   assert.deepEqual(quorumPlan(survey).pins.arbiters, ['master-2']);
 });
 
-test('the plan names the quarantine of each disk layout', () => {
+test('the plan names the quarantine directory for each disk layout', () => {
   const survey = surveyed('runs', 'lost', 'lost');
   for (const master of [0, 1, 2]) on(survey, master).host!.data.ownMount = master === 1;
   const { changes } = quorumPlan(survey).steps.find(({ id }) => id === 'fence')!;

@@ -21,7 +21,7 @@ function wayOf(...args: Parameters<typeof quorumPlan>): string {
     : asTheyAre.map(({ node }) => node).join(' ');
 }
 
-test('the survivor gives its snapshot before anything is stopped, and is the last to be stopped', () => {
+test('a snapshot is taken from the survivor before anything is stopped, and the survivor is stopped last', () => {
   const { steps, pins } = quorumPlan(surveyed('runs', 'lost', 'corrupt'));
   assert.equal(
     steps.map(({ id }) => id).join(' '),
@@ -33,29 +33,29 @@ test('the survivor gives its snapshot before anything is stopped, and is the las
   );
 });
 
-test('a survivor whose files were deleted under it still gives a snapshot', () => {
+test('a running survivor whose files were deleted can still provide a snapshot', () => {
   const survey = surveyed('runs', 'lost', 'lost');
   Object.assign(on(survey, 0), { directories: [], lastWriteAt: '2026-11-22T08:00:00.000Z' });
   assert.equal(wayOf(survey), 'survivor master-0');
 });
 
-test('two people must approve, whatever the inventory says', () => {
+test('two people must approve, regardless of the inventory', () => {
   const policy = { ...defaultPolicy, votes: { reversible: 1, irreversible: 1, breakGlass: 1 } };
   assert.equal(requiredApprovals(quorumPlan(surveyed('runs', 'lost', 'lost')), policy), 2);
 });
 
-test('two readable directories are started as they are, though one is far behind and was set aside', () => {
+test('two readable directories are started unchanged, even if one is far behind and was moved away', () => {
   const survey = surveyed('runs', 'stopped', 'lost');
   const old = on(survey, 1).directories[0]!;
   Object.assign(old, { path: '/var/lib/etcd-backup/member', log: { ...old.log!, term: 2, index: 1008 } });
   assert.equal(wayOf(survey, { intact: ['master-1'] }), 'master-0 master-1');
   assert.match(
     summaryOf(quorumPlan(survey, { intact: ['master-1'] })).impact,
-    /^No acknowledged write is lost.*master-1 was not set back/,
+    /^No acknowledged write is lost.*master-1 was not reverted/,
   );
 });
 
-test('a third member that was set back is fenced before the two others start', () => {
+test('a third member that was reverted to an older state is fenced before the other two start', () => {
   const { pins } = quorumPlan(surveyed('runs', 'stopped', 'stopped'), {
     intact: ['master-1'],
     setBack: ['master-2'],
@@ -67,19 +67,19 @@ const noVoter: Record<string, (own: EtcdNodeState, other: EtcdNodeState) => unkn
   'its member was removed': (own, other) =>
     other.directories[0]!.database!.removed.push(own.directories[0]!.log!.memberId),
   'it was copied from another master': (own, other) => (own.directories = other.directories),
-  'a later log of that master shows that it is an old copy': ({ directories }) =>
+  'a newer log on that master shows that it is an old copy': ({ directories }) =>
     directories.push({ path: '/tmp/member', bytes: 1, log: { ...directories[0]!.log!, index: 99_999 } }),
-  'etcd has found it corrupt': (own) => (own.host!.log.dataCorrupt = 1),
-  'a restore has begun since': (own) => (own.restoredAt = 1_000_080_044),
+  'etcd reported it as corrupt': (own) => (own.host!.log.dataCorrupt = 1),
+  'it predates an earlier restore attempt': (own) => (own.restoredAt = 1_000_080_044),
 };
 for (const [why, change] of Object.entries(noVoter))
-  test(`a directory does not vote again, whatever people say, if ${why}`, () => {
+  test(`a directory is not started as a voter, even if confirmed intact, if ${why}`, () => {
     const survey = surveyed('runs', 'stopped', 'lost');
     change(on(survey, 1), on(survey, 0));
     assert.equal(wayOf(survey, { intact: ['master-1'] }), 'survivor master-0');
   });
 
-test('pasts are compared by term, then by last index, and never by revision', () => {
+test('data directories are ranked by term, then by last index, and never by revision', () => {
   const survey = surveyed('stopped', 'stopped', 'lost');
   const [follower, leader] = [on(survey, 0).directories[0]!, on(survey, 1).directories[0]!];
   const setBack = ['master-0', 'master-1'];
@@ -90,20 +90,17 @@ test('pasts are compared by term, then by last index, and never by revision', ()
   assert.equal(wayOf(survey, { setBack }), 'copy master-0');
 });
 
-test('a snapshot comes last, unless it is newer than every directory or a person chooses it', () => {
+test('a snapshot ranks last, unless it is newer than every directory or is chosen explicitly', () => {
   const survey = surveyed('stopped', 'lost', 'lost');
   on(survey, 2).snapshots = [snapshotFile()];
   assert.equal(wayOf(survey), 'copy master-0');
-  assert.match(
-    quorumPlan(survey).because,
-    /Another way: --way snapshot --node master-2, with revision 70000/,
-  );
+  assert.match(quorumPlan(survey).because, /Alternative: --way snapshot --node master-2, at revision 70000/);
   assert.equal(wayOf(survey, { way: 'snapshot' }), 'snapshot master-2');
   on(survey, 2).snapshots = [snapshotFile({ revision: 90_000, until: '2026-11-22T08:30:00.000Z' })];
   assert.equal(wayOf(survey), 'snapshot master-2');
 });
 
-test('the plan says from which revision and time to which writes are lost', () => {
+test('the plan states the range of lost writes by revision and time', () => {
   const survey = surveyed('runs', 'lost', 'lost');
   Object.assign(on(survey, 2), { snapshots: [snapshotFile()], lastWriteAt: '2026-11-22T08:00:07.000Z' });
   assert.match(
@@ -112,28 +109,28 @@ test('the plan says from which revision and time to which writes are lost', () =
   );
 });
 
-test('a snapshot that is restored a second time is raised above the first restore', () => {
+test('a second restore of a snapshot bumps the revision above the first restore', () => {
   const survey = surveyed('corrupt', 'corrupt', 'corrupt');
   Object.assign(on(survey, 2), { snapshots: [snapshotFile()], restoredAt: 1_000_070_000 });
   assert.equal(quorumPlan(survey).pins.restore?.raisedTo, 2_000_070_000);
 });
 
-test('sizes and free space change no plan', () => {
+test('sizes and free space do not affect the plan', () => {
   const later = surveyed('stopped', 'lost', 'lost');
   on(later, 0).directories[0]!.bytes += 4096;
   on(later, 0).host!.data.freeBytes -= 4096;
   assert.deepEqual(quorumPlan(later), quorumPlan(surveyed('stopped', 'lost', 'lost')));
 });
 
-test('those who approve confirm by name which machines are off', () => {
+test('approvers confirm by name which machines are powered off', () => {
   const plan = quorumPlan(surveyed('runs', 'off', 'off'), { off: ['master-1', 'master-2'] });
   assert.match(
     plan.steps.find(({ id }) => id === 'restore')!.changes[0]!.to,
-    /off, and stay off: master-1 and master-2/,
+    /off and will stay off: master-1 and master-2/,
   );
 });
 
-test('whatever has become of three masters, a restore leaves no two old members and gives up no quorum', () => {
+test('for any state of three masters, a restore never leaves two old members or discards a quorum', () => {
   const all = Object.keys(fates) as Fate[];
   const plans = all
     .flatMap((a) => all.flatMap((b) => all.map((c) => [a, b, c])))

@@ -14,25 +14,25 @@ const policy = defaultEtcdPolicy;
 const plan = planFor(addressChanged());
 const inPlace = planFor(addressChanged(), { policy: { ...policy, inPlace: true } });
 
-test('what was approved may be done while nothing has changed', () => {
+test('the approved change is allowed while nothing has changed', () => {
   assert.equal(checkBeforeChange(addressChanged(), plan, { policy }), undefined);
   assert.equal(checkBeforeChange(addressChanged(), inPlace, { policy }), undefined);
 });
 
-test('a removal whose reply was lost is confirmed by asking every survivor', () => {
+test('a removal whose response was lost is confirmed by querying every survivor', () => {
   const observation = memberRemoved(addressChanged());
   assert.equal(membershipOf(observation.masters, plan.pins), 'removed');
   assert.equal(checkBeforeChange(observation, plan, { policy }), undefined);
 });
 
-test('a removal that one survivor has not heard of is not done yet, and is not repeated', () => {
+test('a removal that one survivor has not seen is neither complete nor repeated', () => {
   const observation = memberRemoved(addressChanged());
   etcdMaster(observation, 'master-1').view.members = etcdMaster(addressChanged(), 'master-1').view.members;
   assert.equal(membershipOf(observation.masters, plan.pins), 'unclear');
   assert.match(checkBeforeChange(observation, plan, { policy }) ?? '', /unclear/);
 });
 
-test('a survivor that cannot be asked leaves it unclear', () => {
+test('membership is unclear if a survivor cannot be queried', () => {
   const observation = memberRemoved(addressChanged());
   etcdMaster(observation, 'master-1').view.members = unknown('timed out', '');
   assert.equal(membershipOf(observation.masters, plan.pins), 'unclear');
@@ -47,36 +47,40 @@ test('"not found" from another cluster, or from an unknown member, does not coun
   assert.equal(membershipOf(stranger.masters, plan.pins), 'unclear');
 });
 
-test('lists that are empty, as a helper without a network returns them, prove no removal', () => {
+test('empty member lists, as returned by a helper without a network, do not confirm a removal', () => {
   const observation = addressChanged();
   for (const { view } of observation.masters) if (view.members.known) view.members.value = [];
   assert.equal(membershipOf(observation.masters, plan.pins), 'unclear');
 });
 
-test('once the operator has put the healthy new member there, nothing more is removed', () => {
+test('nothing more is removed once the operator has added a healthy new member', () => {
   assert.equal(membershipOf(replaced(plan).masters, plan.pins), 'removed');
 });
 
-test('in place, the new peer URL means that it is done, and any other URL stops the run', () => {
+test('for an in-place update, the new peer URL means success and any other URL stops the run', () => {
   const updated = withPeerUrl('https://10.78.0.23:2380');
   assert.equal(membershipOf(updated.masters, inPlace.pins), 'updated');
   assert.equal(checkBeforeChange(updated, inPlace, { policy }), undefined);
-  assert.equal(membershipOf(updated.masters, plan.pins), 'changed', 'a removal was not about that');
+  assert.equal(
+    membershipOf(updated.masters, plan.pins),
+    'changed',
+    'a removal does not expect a new peer URL',
+  );
   assert.match(
     checkBeforeChange(withPeerUrl('https://10.78.0.5:2380'), inPlace, { policy }) ?? '',
-    /changed/,
+    /has a different peer URL/,
   );
 });
 
 const objections: [string, RegExp, (observation: EtcdObservation) => unknown][] = [
-  ['a survivor has failed meanwhile', /quorum/, (seen) => memberDown(seen, 'master-0')],
+  ['a survivor has failed', /quorum/, (seen) => memberDown(seen, 'master-0')],
   [
-    'a survivor answers no linearizable read any more',
-    /learnt|agree/,
+    'a survivor has stopped serving linearizable reads',
+    /could not determine|agree/,
     (seen) => (knownValue(etcdMaster(seen, 'master-0').view.read).healthy = false),
   ],
   [
-    'the member has come back',
+    'the member has recovered',
     /do not agree|healthy/,
     (seen) =>
       [0, 1].forEach((at) =>
@@ -89,88 +93,88 @@ const objections: [string, RegExp, (observation: EtcdObservation) => unknown][] 
     (seen) => knownValue(etcdMaster(seen, 'master-0').view.alarms).push({ memberId: 'x', type: 'NOSPACE' }),
   ],
   [
-    'an election goes on',
+    'a leader election has started',
     /leader/,
     (seen) => (knownValue(etcdMaster(seen, 'master-0').view.status).leader = '0'),
   ],
   [
     'the node was reinstalled',
-    /another one/,
+    /was recreated/,
     (seen) => (knownValue(etcdMaster(seen, 'master-2').node).uid = 'other'),
   ],
   [
-    'the node has yet another address',
-    /another one|other addresses/,
+    'the node’s address has changed again',
+    /changed its addresses/,
     (seen) => (knownValue(etcdMaster(seen, 'master-2').node).internalIps = ['10.78.0.24']),
   ],
   [
-    'somebody has set the override',
-    /somebody else/,
+    'someone else has set the override',
+    /set outside this run/,
     (seen) => (knownValue(seen.operator).lease = { state: 'foreign', evidence: ['true'] }),
   ],
   [
-    'a health check has begun to remediate a survivor',
-    /remediate/,
+    'a health check has started to remediate a survivor',
+    /is remediating/,
     (seen) => (knownValue(seen.remediators)[0]!.remediates = ['master-0']),
   ],
-  ['the API is gone', /API/, (seen) => (seen.api = unknown('ECONNREFUSED', ''))],
+  ['the API has become unreachable', /API/, (seen) => (seen.api = unknown('ECONNREFUSED', ''))],
 ];
 
 for (const [name, expected, change] of objections) {
-  test(`nothing is removed when ${name} since the vote`, () => {
+  test(`nothing is removed when ${name} since the approval`, () => {
     const observation = addressChanged();
     change(observation);
-    assert.match(checkBeforeChange(observation, plan, { policy }) ?? 'no objection', expected);
+    assert.match(checkBeforeChange(observation, plan, { policy }) ?? 'passed', expected);
   });
 }
 
-/** Quarantine moves whatever lies there, by no id: its plan may pin the member that was bad, or none at all. */
+/** Quarantine moves the data regardless of its member ID, so the plan may or may not be bound to a member. */
 const moves: [string, EtcdObservation][] = [
-  ['with a pinned member', dataCorrupt()],
-  ['without one', memberRemoved(dataCorrupt())],
+  ['with a member in the plan', dataCorrupt()],
+  ['without a member in the plan', memberRemoved(dataCorrupt())],
 ];
 
 for (const [name, seen] of moves) {
   const moving = planFor(seen);
 
-  test(`data that is still bad may be moved, ${name}`, () => {
+  test(`data that is still corrupt can be moved, ${name}`, () => {
     assert.equal(checkBeforeChange(seen, moving, { policy }, 'data'), undefined);
   });
 
   test(`the data of a healthy member that has joined since is never moved, ${name}`, () => {
     const because = checkBeforeChange(replaced(moving), moving, { policy }, 'data');
-    assert.match(because ?? 'no objection', /healthy/);
+    assert.match(because ?? 'passed', /healthy/);
   });
 }
 
-test('if the operator has removed the bad member meanwhile, its data may still be moved', () => {
+test('the data can still be moved if the operator has removed the member in the meantime', () => {
   const moving = planFor(dataCorrupt());
   const gone = memberRemoved(dataCorrupt());
   assert.equal(membershipOf(gone.masters, moving.pins), 'removed');
   assert.equal(checkBeforeChange(gone, moving, { policy }, 'data'), undefined);
 });
 
-test('data is not moved from under another member that is broken in the same place', () => {
+test('data is not moved if a different member is now failing on the same node', () => {
   const moving = planFor(memberRemoved(dataCorrupt()));
   const because = checkBeforeChange(dataCorrupt(), moving, { policy }, 'data');
-  assert.match(because ?? 'no objection', /place without a member/);
+  assert.match(because ?? 'passed', /the missing member on master-2 is not the current fault/);
 });
 
-test('a plan that pins no member is checked before it acts too: a healthy cluster needs no override', () => {
+test('a plan without a member is also rechecked, so a healthy cluster gets no override', () => {
   const rejoining = planFor(memberRemoved(addressChanged()));
   assert.equal(checkBeforeChange(memberRemoved(addressChanged()), rejoining, { policy }), undefined);
   assert.match(checkBeforeChange(replaced(rejoining), rejoining, { policy }) ?? '', /healthy/);
 });
 
-test('the run’s own override is no objection', () => {
+test('the run’s own override passes the check', () => {
   const observation = addressChanged();
   lease(observation, 'r');
   const owner = { workflow: 'recovery/lab', run: 'r' };
   assert.equal(checkBeforeChange(observation, plan, { policy, owner }), undefined);
-  assert.match(checkBeforeChange(observation, plan, { policy }) ?? '', /another run/);
+  assert.match(checkBeforeChange(observation, plan, { policy }) ?? '', /set outside this run/);
 });
 
-test('a cluster that is healthy again is left alone', () => {
+test('a cluster that has recovered is not changed', () => {
   assert.match(checkBeforeChange(healthyCluster(), plan, { policy }) ?? '', /healthy/);
 });
 

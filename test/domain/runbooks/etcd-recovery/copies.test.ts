@@ -29,17 +29,17 @@ function copy(daysAgo: number, change: Partial<CopyRecord> = {}): CopyRecord {
 
 const days = (gone: CopyRecord[]) => gone.map(({ run }) => run).sort();
 
-describe('which copies may go', () => {
+describe('snapshot copy retention', () => {
   const copies = [copy(1), copy(40), copy(3), copy(90)];
-  it('by number: all but the newest so many', () => {
+  it('by count removes all but the newest copies', () => {
     assert.deepEqual(days(copiesToRemove(copies, { copies: 2 }, now)), ['er-40', 'er-90']);
   });
 
-  it('by age: those that are older', () => {
+  it('by age removes older copies', () => {
     assert.deepEqual(days(copiesToRemove(copies, { forMs: 30 * day }, now)), ['er-40', 'er-90']);
   });
 
-  it('never the newest, however old it is', () => {
+  it('never removes the newest copy, however old', () => {
     assert.deepEqual(copiesToRemove([copy(400)], { forMs: day }, now), []);
     assert.deepEqual(days(copiesToRemove([copy(400), copy(300)], { forMs: day }, now)), ['er-400']);
   });
@@ -54,13 +54,13 @@ describe('the record of a copy', () => {
     'that is not JSON': '{',
     'that is a list': '[]',
     'without a hash': JSON.stringify({ ...copy(1), sha256: undefined }),
-    'with a time that is none': JSON.stringify(copy(1, { time: 'yesterday' })),
-    'with a size that is a text': JSON.stringify({ ...copy(1), bytes: '20512' }),
+    'with an invalid time': JSON.stringify(copy(1, { time: 'yesterday' })),
+    'with a string as the size': JSON.stringify({ ...copy(1), bytes: '20512' }),
   })) {
-    it(`${what} is not taken for one of our copies`, () => assert.equal(copyRecordIn(text), undefined));
+    it(`${what} is not treated as a cpr copy`, () => assert.equal(copyRecordIn(text), undefined));
   }
 
-  it('belongs only to the file with its own name, and two clusters never share a name', () => {
+  it('matches only its own file name, which is unique per cluster', () => {
     assert.equal(copyName(copy(1)), 'etcd_prod-eu-1_20261127T060000Z_er-1.age');
     assert.equal(nameMatchesRecord(copyName(copy(1)), copy(1)), true);
     assert.equal(nameMatchesRecord(copyName(copy(1)), copy(1, { cluster: 'prod-eu' })), false);

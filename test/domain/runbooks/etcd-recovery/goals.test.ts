@@ -29,7 +29,7 @@ function target(seen: EtcdObservation) {
   return etcdMaster(seen, node);
 }
 
-test('a revision is there when it is newer, and the certificates are current where the plan asks for that', () => {
+test('a revision is complete when it is newer and, if the plan requires it, the certificates are current', () => {
   const seen = replaced({ pins });
   const stale = {
     secrets: certificatesFor(node, ['10.78.0.13']),
@@ -39,7 +39,7 @@ test('a revision is there when it is newer, and the certificates are current whe
   const wanting = (after: number, of = pins) =>
     missingForRevision({ operator: seen.operator, target: target(seen) }, { after, pins: of, at });
   assert.deepEqual(wanting(4), []);
-  assert.match(wanting(5).join(), /revision of the etcd operator is 5, not yet one after 5/);
+  assert.match(wanting(5).join(), /etcd operator's latest revision is 5, not yet newer than 5/);
   assert.deepEqual(wanting(4, asking), []);
   target(seen).certificates = known(stale, '');
   assert.deepEqual(wanting(4), []);
@@ -56,14 +56,14 @@ function rollOutAfter(change: (seen: EtcdObservation) => unknown): string {
   return missingForRollout(seen.operator, target(seen).pod, pins).join('; ');
 }
 
-test('a roll-out is there when the pod is of the newest revision and names the node’s addresses', () => {
+test('a rollout is complete when the pod is at the latest revision and has the node’s addresses', () => {
   assert.equal(
     rollOutAfter(() => {}),
     '',
   );
   assert.match(
     rollOutAfter((seen) => (podOf(seen, node).revision = 4)),
-    /of revision 4, not yet of 5/,
+    /at revision 4, not yet at 5/,
   );
   assert.match(
     rollOutAfter((seen) => (podOf(seen, node).terminating = true)),
@@ -75,11 +75,11 @@ test('a roll-out is there when the pod is of the newest revision and names the n
   );
   assert.match(
     rollOutAfter((seen) => delete podOf(seen, node).env['NODE_master_2_ETCD_URL_HOST']),
-    /ETCD_URL_HOST=nothing/,
+    /ETCD_URL_HOST=\(unset\)/,
   );
   assert.match(
     rollOutAfter((seen) => (target(seen).pod = known({ state: 'absent' }, ''))),
-    /no pod etcd-master-2/,
+    /pod etcd-master-2 does not exist/,
   );
   assert.match(
     rollOutAfter((seen) => (target(seen).pod = unknown('timed out', ''))),
@@ -87,7 +87,7 @@ test('a roll-out is there when the pod is of the newest revision and names the n
   );
 });
 
-test('a voter is there when every survivor lists and reaches the same one', () => {
+test('a voter has joined when every survivor lists and reaches the same member', () => {
   const after = (change: (seen: EtcdObservation) => unknown, of = pins) => {
     const seen = replaced({ pins });
     change(seen);
@@ -114,7 +114,7 @@ test('a voter is there when every survivor lists and reaches the same one', () =
   );
   assert.match(
     after((seen) => (listed(seen, 'master-1').id = 'abc')),
-    /different members|does not reach/,
+    /different members|cannot reach/,
   );
   assert.match(
     after((seen) => (listed(seen, 'master-1').peerUrls = [])),
@@ -122,23 +122,23 @@ test('a voter is there when every survivor lists and reaches the same one', () =
   );
   assert.match(
     after((seen) => (etcdMaster(seen, 'master-0').view.reach = unknown('cut', ''))),
-    /^master-0 does not reach/,
+    /^master-0 cannot reach/,
   );
   assert.match(
     after((seen) => (etcdMaster(seen, 'master-0').view.members = unknown('cut', ''))),
-    /^master-0 does not list/,
+    /^master-0 did not return a member list/,
   );
   assert.match(
     after((seen) => (seen.masters = seen.masters.slice(1))),
-    /^master-0 was not looked at$/,
+    /^master-0 was not checked$/,
   );
   assert.match(
     after(() => {}, { ...pins, clusterId: 'ff' }),
-    /not of cluster ff/,
+    /not in cluster ff/,
   );
 });
 
-test('the member that was to be removed does not count as the new voter, however healthy it is', () => {
+test('the member to be removed does not count as the new voter, even if it is healthy', () => {
   const seen = replaced({ pins });
   const own = knownValue(target(seen).view.self).memberId;
   const still = { ...pins, target: { ...pins.target, member: { id: own, peerUrls: [] } } };
@@ -146,14 +146,14 @@ test('the member that was to be removed does not count as the new voter, however
   assert.deepEqual(missingForVoter(seen.masters, { ...still, strategy: 'in-place' }), []);
 });
 
-test('a Machine with the node’s old address is waited for, and one with the new address is not', () => {
+test('the run waits for a Machine only while it has the node’s old address', () => {
   const seen = replaced({ pins });
   const machine = knownValue(target(seen).machine);
   assert.equal(waitsForMachine(seen.masters, pins), undefined);
   if (machine.state === 'present') machine.addresses = ['10.78.0.13'];
   assert.match(
     waitsForMachine(seen.masters, pins) ?? '',
-    /Machine lab-master-2 has 10.78.0.13, and the Node master-2 has 10.78.0.23/,
+    /Machine lab-master-2 has 10.78.0.13, but Node master-2 has 10.78.0.23/,
   );
   assert.equal(waitsForMachine(seen.masters, { ...pins, strategy: 'in-place' }), undefined);
   target(seen).node = unknown('timed out', '');
@@ -162,24 +162,24 @@ test('a Machine with the node’s old address is waited for, and one with the ne
   assert.equal(waitsForMachine(seen.masters, pins), undefined);
 });
 
-test('of two address families only that of etcd has to be in the Machine', () => {
+test('on a dual-stack node the Machine only needs the address family that etcd uses', () => {
   const seen = replaced({ pins });
   knownValue(target(seen).node).internalIps = ['fd00::23', '10.78.0.23'];
   const machine = knownValue(target(seen).machine);
   if (machine.state === 'present') machine.addresses = ['fd00::23', '10.78.0.13'];
-  assert.match(waitsForMachine(seen.masters, pins) ?? '', /until the Machine follows/);
+  assert.match(waitsForMachine(seen.masters, pins) ?? '', /until the Machine is updated/);
   if (machine.state === 'present') machine.addresses = ['fd00::13', '10.78.0.23'];
   assert.equal(waitsForMachine(seen.masters, pins), undefined);
 });
 
-test('Machines of which none is running are not waited for', () => {
+test('the run does not wait for Machines if none is running', () => {
   const seen = replaced({ pins });
   for (const { machine } of seen.masters)
     Object.assign(knownValue(machine), { phase: 'Provisioning', addresses: [] });
   assert.equal(waitsForMachine(seen.masters, pins), undefined);
 });
 
-test('the gate is unknown while a condition that would tell of it is missing', () => {
+test('the quorum guard state is unknown while its condition is Unknown or missing', () => {
   const operator = knownValue(addressChanged().operator);
   assert.match(
     quorumGuardOf(operator).because,

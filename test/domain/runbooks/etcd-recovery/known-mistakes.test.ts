@@ -18,9 +18,9 @@ import {
 } from '../../../support/etcd/observations.ts';
 import { secondsAfter } from '../../../support/observations.ts';
 
-/** Mistakes that tools for this recovery have made, as far as a rule that needs no cluster can show that they are not made here. */
+/** Mistakes that other tools have made in this recovery, where they can be ruled out without a cluster. */
 
-test('a run that begins again after the removal goes on from there, and repeats nothing', () => {
+test('a run that restarts after the removal continues from there and repeats nothing', () => {
   const first = planFor(addressChanged());
   const second = planFor(memberRemoved(addressChanged()));
   const rest = idsOf(first).slice(idsOf(first).indexOf('remove-member') + 1);
@@ -31,7 +31,7 @@ test('a run that begins again after the removal goes on from there, and repeats 
   assert.ok(!idsOf(second).includes('remove-member'));
 });
 
-test('nothing is planned before every survivor has proved its quorum, and again before the act', () => {
+test('quorum is verified on every survivor before planning, and again before the change', () => {
   const observation = addressChanged();
   assert.equal(answerOf(decideEtcd(memberDown(addressChanged(), 'master-1'))), 'refuse QuorumLost');
   const plan = planFor(observation);
@@ -43,7 +43,7 @@ test('nothing is planned before every survivor has proved its quorum, and again 
   );
 });
 
-test('a removal that removed nothing is not proved, whatever the node is called', () => {
+test('a removal that removed nothing fails verification, regardless of the node name', () => {
   const name = 'ip-10-0-1-7.eu-central-1.compute.internal';
   const observation = addressChanged(name, '10.78.0.23', healthyCluster(['cp-x7k2p-0', 'cp-x7k2p-10', name]));
   const { pins } = planFor(observation);
@@ -57,7 +57,7 @@ test('a removal that removed nothing is not proved, whatever the node is called'
   );
 });
 
-test('members are found whatever the pattern of their names, also if one name begins with another', () => {
+test('members are found with any naming pattern, even if one name is a prefix of another', () => {
   for (const names of [
     ['master-1', 'master-10', 'master-100'],
     ['a', 'a.b', 'a.b.c'],
@@ -71,7 +71,7 @@ test('members are found whatever the pattern of their names, also if one name be
   }
 });
 
-test('a list of members that cannot be read is not an empty one', () => {
+test('an unreadable member list is not treated as empty', () => {
   const observation = addressChanged();
   etcdMaster(observation, 'master-1').view.members = known([], 'etcdctl in a pod without network');
   assert.notEqual(answerOf(decideEtcd(observation)), 'proceed');
@@ -81,14 +81,14 @@ test('a list of members that cannot be read is not an empty one', () => {
   assert.equal(membershipOf(observation.masters, plan.pins), 'unclear');
 });
 
-test('the healthy new member has the name of the old one, and is not touched', () => {
+test('a healthy new member with the old member’s name is not touched', () => {
   const healed = replaced(planFor(addressChanged()));
   assert.equal(knownValue(healed.masters[0]!.view.members)[2]?.name, 'master-2');
   assert.equal(answerOf(decideEtcd(healed)), 'refuse EtcdHealthy');
   assert.equal(membershipOf(healed.masters, planFor(addressChanged()).pins), 'removed');
 });
 
-test('members that have swapped their names are still told by their addresses', () => {
+test('members with swapped names are still identified by their addresses', () => {
   const observation = addressChanged();
   for (const { view } of observation.masters) {
     const [zero, , two] = view.members.known ? view.members.value : [];
@@ -97,7 +97,7 @@ test('members that have swapped their names are still told by their addresses', 
   assert.equal(planFor(observation).pins.target.member?.id, '8e9e05c52164694f');
 });
 
-test('on a dual-stack cluster the second address family is no contradiction, and the first is followed', () => {
+test('on a dual-stack cluster the second address family is not a mismatch, and etcd keeps its family', () => {
   const observation = addressChanged();
   for (const [index, { node, pod }] of observation.masters.entries()) {
     knownValue(node).internalIps.unshift(`fd00::${index + 1}`);
@@ -115,7 +115,7 @@ test('on a dual-stack cluster the second address family is no contradiction, and
   assert.equal(answerOf(decideEtcd(healthy)), 'refuse EtcdHealthy');
 });
 
-test('the setting that was there before a lease comes back exactly, and our key does not stay', () => {
+test('reverting an override removes only its own key', () => {
   const lease = {
     target: 'etcd-unsafe-override',
     id: 'l1',
@@ -137,7 +137,7 @@ test('the setting that was there before a lease comes back exactly, and our key 
   assert.ok(back.patch.some(({ op, path }) => op === 'remove' && path.endsWith('UnstableEtcd')));
 });
 
-test('the snapshot comes from a survivor, first of all; data is moved only where it is corrupt', () => {
+test('the snapshot is taken first and from a survivor, and data is moved only if it is corrupt', () => {
   for (const observation of [addressChanged(), dataLost()]) {
     const plan = planFor(observation);
     assert.deepEqual(idsOf(plan).slice(0, 2), ['snapshot', 'copy-off-node']);
@@ -146,19 +146,19 @@ test('the snapshot comes from a survivor, first of all; data is moved only where
   }
 });
 
-test('what somebody else changed meanwhile stops the removal, and what they removed is done', () => {
+test('a concurrent change stops the removal, and a concurrent removal counts as done', () => {
   const plan = planFor(addressChanged());
   const policy = defaultEtcdPolicy;
   assert.equal(checkBeforeChange(memberRemoved(addressChanged()), plan, { policy }), undefined);
   const renamed = addressChanged();
   for (const { view } of renamed.masters)
     if (view.members.known) view.members.value[2]!.peerUrls = ['https://10.78.0.77:2380'];
-  assert.match(checkBeforeChange(renamed, plan, { policy }) ?? '', /changed/);
+  assert.match(checkBeforeChange(renamed, plan, { policy }) ?? '', /has a different peer URL/);
   const back = healthyCluster();
   assert.match(checkBeforeChange(back, plan, { policy }) ?? '', /healthy/);
 });
 
-test('success is a list of proofs, and one missing makes it none', () => {
+test('success requires every postcondition', () => {
   const plan = planFor(addressChanged());
   const healed = replaced(plan);
   const expected = { pins: plan.pins, raftGapAtMost: 1_000 };
@@ -168,7 +168,7 @@ test('success is a list of proofs, and one missing makes it none', () => {
   assert.deepEqual(
     verifyEtcdRecovered(healed, sameHashes(healed), expected).missing,
     [],
-    'a pod proves nothing',
+    'pod status is not a postcondition',
   );
 });
 
