@@ -26,7 +26,7 @@ import {
   replaceCondition,
 } from '../../../support/etcd/observations.ts';
 
-/** What must never happen, over many looks instead of a few. */
+/** Safety invariants, checked over many observations. */
 
 const five = ['m-0', 'm-1', 'm-2', 'm-3', 'm-4'];
 
@@ -34,7 +34,7 @@ const cases: Record<string, () => EtcdObservation> = {
   'a changed address': () => addressChanged(),
   'lost data': () => dataLost(),
   'corrupt data': () => dataCorrupt(),
-  'a bad certificate': () => certificateBroken(),
+  'a broken certificate': () => certificateBroken(),
   'a removed member': () => memberRemoved(addressChanged()),
   'one of five': () => addressChanged('m-3', '10.78.0.99', healthyCluster(five)),
 };
@@ -49,28 +49,29 @@ function readingsIn(value: unknown, path: string[] = []): string[] {
 function forget(observation: EtcdObservation, path: string): void {
   const keys = path.split('.');
   const last = keys.pop() ?? '';
-  let at = observation as unknown as Record<string, unknown>; // the path was read off this very object
+  let at = observation as unknown as Record<string, unknown>; // the path comes from this object
   for (const key of keys) at = at[key] as Record<string, unknown>;
   at[last] = unknown('timed out after 5 s', 'a test');
 }
 
-/** What a decision can do without, and why. Everything else that is not known means no. */
+/** Readings that the decision does not need. Any other unknown reading must prevent a plan. */
 function isNeedless(path: string, target: number, name: string): boolean {
   const [, index, part] = path.split('.');
   if (!path.startsWith('masters.')) return false;
   const isTarget = Number(index) === target;
-  // The broken member says nothing anyway; where it is taken from, a snapshot is not.
+  // The broken member does not respond anyway, and the snapshot is never taken from it.
   if (isTarget && (part === 'view' || part === 'room')) return true;
-  // Only data and files at the same address are seen on the node; a survivor's own files are not asked after.
-  if (part === 'host') return !isTarget || !['lost data', 'corrupt data', 'a bad certificate'].includes(name);
-  // A survivor's kubelet and certificates are not touched, and another survivor may have room.
+  // Only data and file faults need an inspection of the target's host; survivors' hosts are never inspected.
+  if (part === 'host')
+    return !isTarget || !['lost data', 'corrupt data', 'a broken certificate'].includes(name);
+  // A survivor's kubelet and certificates are not touched, and another survivor may have disk space.
   if (!isTarget && ['kubelet', 'certificates', 'room'].includes(part ?? '')) return true;
-  // A member that keeps its place needs no Machine.
-  return isTarget && part === 'machine' && name === 'a bad certificate';
+  // A member that is not replaced needs no Machine.
+  return isTarget && part === 'machine' && name === 'a broken certificate';
 }
 
 for (const [name, fixture] of Object.entries(cases)) {
-  test(`${name}: whichever needed reading is unknown, it never proceeds`, () => {
+  test(`${name}: the recovery never proceeds if a required reading is unknown`, () => {
     const target = name === 'one of five' ? 3 : 2;
     assert.equal(answerOf(decideEtcd(fixture())), 'proceed');
     let needed = 0;
@@ -78,7 +79,7 @@ for (const [name, fixture] of Object.entries(cases)) {
       const observation = fixture();
       const { before } = seenFor(observation, 600);
       forget(observation, path);
-      // Known from the looks before, too: what is forgotten is forgotten now.
+      // The sighting is from before the reading became unknown.
       const verdict = decideEtcdRecovery(
         { ...etcdDecisionOn({ ...observation, ...(before ? { before } : {}) }) },
         digestOf,
@@ -87,22 +88,22 @@ for (const [name, fixture] of Object.entries(cases)) {
       needed++;
       assert.notEqual(answerOf(verdict), 'proceed', path);
     }
-    assert.ok(needed > 20, `${needed} readings were needed`);
+    assert.ok(needed > 20, `${needed} readings were required`);
   });
 }
 
 type Wound = [string, (observation: EtcdObservation, node: string) => unknown];
 
 const wounds: Wound[] = [
-  ['does not answer', (seen, node) => memberDown(seen, node)],
+  ['does not respond', (seen, node) => memberDown(seen, node)],
   ['has lost its data', (seen, node) => dataLost(node, seen)],
   ['has corrupt data', (seen, node) => dataCorrupt(node, seen)],
-  ['has another address', (seen, node) => addressChanged(node, '10.78.0.88', seen)],
-  ['fails on its certificate', (seen, node) => certificateBroken(node, seen)],
+  ['has a new address', (seen, node) => addressChanged(node, '10.78.0.88', seen)],
+  ['has a broken certificate', (seen, node) => certificateBroken(node, seen)],
 ];
 
 for (const [name, wound] of wounds) {
-  test(`when a second member ${name}, nothing ever proceeds, with three members or five`, () => {
+  test(`the recovery never proceeds when a second member ${name}, with three or five members`, () => {
     for (const [first, inflict] of wounds) {
       for (const names of [['m-0', 'm-1', 'm-2'], five]) {
         for (const other of names.filter((one) => one !== 'm-1')) {
@@ -117,7 +118,7 @@ for (const [name, wound] of wounds) {
   });
 }
 
-test('under a foreign override nothing ever proceeds, not even with all else in order', () => {
+test('the recovery never proceeds under a foreign override', () => {
   for (const fixture of Object.values(cases)) {
     const observation = fixture();
     knownValue(observation.operator).lease = { state: 'foreign', evidence: ['it is true'] };
@@ -125,7 +126,7 @@ test('under a foreign override nothing ever proceeds, not even with all else in 
   }
 });
 
-/** Things that go wrong besides, each on a master that chance picks. */
+/** Faults that are applied to random masters. */
 const accidents: ((observation: EtcdObservation, node: string) => unknown)[] = [
   ...wounds.map(([, inflict]) => inflict),
   (seen, node) => crashLooping(seen, node),
@@ -179,18 +180,22 @@ test('over 2,000 looks with up to three accidents, every plan keeps the quorum, 
   assert.ok(seen.size > 12, 'many different answers, or this proves little');
 });
 
-/** Two accidents may not fit together, such as a second removal of the same member. */
+/** Some faults cannot be combined, such as removing the same member twice. */
 function attempt(accident: (typeof accidents)[number], observation: EtcdObservation, node: string): void {
   try {
     accident(observation, node);
   } catch (error) {
-    if (!(error instanceof Error && error.message.includes('in this look'))) throw error;
+    if (!(error instanceof Error && error.message.includes('in this observation'))) throw error;
   }
 }
 
 function assertSafe(observation: EtcdObservation, { pins, steps }: EtcdPlan): void {
   const { target, executor, survivors } = pins;
-  assert.equal(survivors.length, observation.masters.length - 1, 'all but the target vouch for it');
+  assert.equal(
+    survivors.length,
+    observation.masters.length - 1,
+    'every master except the target is a survivor',
+  );
   assert.ok(survivors.every(({ node }) => node !== target.node) && executor.node !== target.node);
   assert.equal(valueOf(observation.operator)?.lease.state, 'free');
   for (const { node, memberId } of survivors) {

@@ -18,12 +18,12 @@ const stable: [string, () => EtcdObservation][] = [
   ['a changed address', () => addressChanged()],
   ['lost data', () => dataLost()],
   ['corrupt data', () => dataCorrupt()],
-  ['a bad certificate', () => certificateBroken()],
+  ['a broken certificate', () => certificateBroken()],
   ['a removed member', () => memberRemoved(addressChanged())],
 ];
 
 for (const [name, fixture] of stable) {
-  test(`${name}: two looks give the same digest, otherwise no vote would stay valid`, () => {
+  test(`${name}: two observations give the same digest, so approvals stay valid`, () => {
     const first = decideEtcd(fixture());
     const second = decideEtcd(later(fixture()));
     assert.equal(answerOf(first), 'proceed');
@@ -47,7 +47,7 @@ const binding: [string, (observation: EtcdObservation) => unknown][] = [
 ];
 
 for (const [name, change] of binding) {
-  test(`a vote for one plan does not count for ${name}`, () => {
+  test(`the approval of a plan does not apply to ${name}`, () => {
     const observation = addressChanged();
     change(observation);
     const other = decideEtcd(observation);
@@ -56,7 +56,7 @@ for (const [name, change] of binding) {
   });
 }
 
-test('every step says how it is undone, or that it cannot be, and what proves it', () => {
+test('every step has a postcondition, and a rollback unless it is the point of no return', () => {
   const plans = stable.map(([, fixture]) => planFor(fixture()));
   for (const step of plans.flatMap((plan: EtcdPlan) => plan.steps)) {
     assert.ok(step.proof !== '' && step.sentence !== '', step.id);
@@ -64,7 +64,7 @@ test('every step says how it is undone, or that it cannot be, and what proves it
   }
 });
 
-test('no step before the removal is one that cannot be taken back', () => {
+test('every step before the point of no return is reversible', () => {
   for (const [, fixture] of stable) {
     const { steps } = planFor(fixture());
     const at = steps.findIndex(({ pointOfNoReturn }) => pointOfNoReturn);
@@ -72,13 +72,13 @@ test('no step before the removal is one that cannot be taken back', () => {
   }
 });
 
-test('neither the snapshot, its copy nor the removal can be skipped', () => {
+test('the snapshot, its copy, the removal and the verification cannot be skipped', () => {
   const { steps } = planFor(addressChanged());
   for (const id of ['snapshot', 'copy-off-node', 'remove-member', 'verify'])
     assert.equal(steps.find((step) => step.id === id)?.skipMeans, undefined, id);
 });
 
-/** Everything that moves while a fault stays the same has moved. */
+/** Changes everything that can vary while the fault stays the same. */
 function later(observation: EtcdObservation): EtcdObservation {
   observation.at = secondsAfter(observation.at, 77);
   for (const { view, pod, room } of observation.masters) {

@@ -34,43 +34,43 @@ const around = (...steps: string[]) => [
   'resume-remediators',
 ];
 
-test('a changed address is replaced: removal, override, roll-out, voter', () => {
+test('a member with a changed address is replaced: removal, override, rollout, voter', () => {
   const plan = planFor(addressChanged());
   assert.deepEqual(idsOf(plan), around('remove-member', 'override-lease', 'await-rollout', 'await-voter'));
   assert.equal(riskOf(plan), 'irreversible');
 });
 
-test('a plan says of each step whether an abort undoes it', () => {
+test('a plan states for each step whether an abort rolls it back', () => {
   const faults = [addressChanged(), dataLost(), dataCorrupt(), certificateBroken()];
   for (const observation of faults) assertUndoAsTold(planFor(observation));
 });
 
-test('a member that was removed already is not removed, and there is no point of no return', () => {
+test('a member that was already removed is not removed again, and there is no point of no return', () => {
   const plan = planFor(memberRemoved(addressChanged()));
   assert.deepEqual(idsOf(plan), around('override-lease', 'await-rollout', 'await-voter'));
   assert.equal(plan.pins.target.member, undefined);
   assert.ok(plan.steps.every(({ pointOfNoReturn }) => !pointOfNoReturn));
 });
 
-test('lost data needs no override: the pod waits, and is added', () => {
+test('lost data needs no override, because the pod waits until its member is added', () => {
   assert.deepEqual(idsOf(planFor(dataLost())), around('remove-member', 'await-voter'));
 });
 
-test('corrupt data is set aside before the member is removed, by a script that the vote covers', () => {
+test('corrupt data is quarantined before the member is removed, by a script that the approval covers', () => {
   const plan = planFor(dataCorrupt());
   assert.deepEqual(idsOf(plan), around('quarantine', 'remove-member', 'await-voter'));
   const step = plan.steps.find(({ id }) => id === 'quarantine');
   assert.equal(step?.script?.sha256, plan.pins.scripts['quarantine-etcd.sh']);
-  assert.match(step?.undo ?? '', /never after it was removed; the manifest goes back in either case/);
+  assert.match(step?.undo ?? '', /never after its removal; the manifest is always restored/);
 });
 
-test('a bad certificate file costs no member: its data is sound', () => {
+test('a broken certificate file does not require replacing the member, because its data is intact', () => {
   const plan = planFor(certificateBroken());
   assert.deepEqual(idsOf(plan), around('override-lease', 'await-rollout', 'await-voter'));
   assert.equal(plan.pins.strategy, 'rewrite');
 });
 
-test('a manifest that is not its revision’s costs no member either', () => {
+test('a manifest that does not match its revision does not require replacing the member', () => {
   const observation = memberDown(healthyCluster(), 'master-2');
   knownValue(etcdMaster(observation, 'master-2').host).manifest = { state: 'unparsable' };
   etcdMaster(observation, 'master-2').pod = known({ state: 'absent' }, '');
@@ -79,13 +79,13 @@ test('a manifest that is not its revision’s costs no member either', () => {
   assert.deepEqual(idsOf(plan), around('override-lease', 'await-rollout', 'await-voter'));
 });
 
-test('a member that was removed at its own address and not added again gets a new revision', () => {
+test('a member that was removed at an unchanged address and not added again gets a new revision', () => {
   const plan = planFor(memberRemoved(dataLost()));
   assert.equal(plan.pins.cause, 'not-rejoined');
   assert.deepEqual(idsOf(plan), around('override-lease', 'await-rollout', 'await-voter'));
 });
 
-test('in place, as only the policy can ask for, it keeps its identity and can go back', () => {
+test('an in-place update, which only the policy can enable, keeps the member ID and is reversible', () => {
   const plan = planFor(addressChanged(), { policy: { ...defaultEtcdPolicy, inPlace: true } });
   assert.deepEqual(idsOf(plan), around('update-member', 'override-lease', 'await-rollout', 'await-voter'));
   assert.equal(plan.pins.target.newPeerUrl, 'https://10.78.0.23:2380');
@@ -93,13 +93,13 @@ test('in place, as only the policy can ask for, it keeps its identity and can go
   assert.match(plan.because, /does not document/);
 });
 
-test('a member that is gone, or has lost its data, is never healed in place', () => {
+test('a member that was removed or has lost its data is never updated in place', () => {
   const policy = { ...defaultEtcdPolicy, inPlace: true };
   assert.equal(planFor(memberRemoved(addressChanged()), { policy }).pins.strategy, 'replace');
   assert.equal(planFor(dataLost(), { policy }).pins.strategy, 'replace');
 });
 
-test('on 4.17 the signer renews certificates, and their copies only where one is missing', () => {
+test('on 4.17 the signer renews certificates, but updates their copies only if one is missing', () => {
   const observation = addressChanged();
   knownValue(observation.version).version = '4.17.9';
   const operator = knownValue(observation.operator);
@@ -115,15 +115,15 @@ test('on 4.17 the signer renews certificates, and their copies only where one is
   );
 });
 
-test('the plan for a release that nobody has read yet says so', () => {
+test('the plan warns about an unknown release', () => {
   const observation = addressChanged();
   const before = planFor(observation).residualRisk;
   knownValue(observation.version).version = '5.2.0';
   const added = planFor(observation).residualRisk.filter((risk) => !before.includes(risk));
-  assert.match(added.join(), /^Release 5\.2\.0 is newer than any whose etcd operator is known/);
+  assert.match(added.join(), /^Release 5\.2\.0 is newer than any known release/);
 });
 
-test('a changed address during a roll-out: removing one key makes the signer run, and no override is needed', () => {
+test('for an address change during a rollout, removing one key triggers the signer and no override is needed', () => {
   const observation = addressChanged();
   const operator = knownValue(observation.operator);
   operator.latestAvailableRevision = 3;
@@ -141,7 +141,7 @@ test('a changed address during a roll-out: removing one key makes the signer run
   assert.match(changes[0]?.what ?? '', /etcd-all-certs, key etcd-serving-master-2\.key/);
 });
 
-test('damaged files are written again during a roll-out too: waiting alone would not mend them', () => {
+test('damaged files are rewritten even during a rollout, because waiting would not fix them', () => {
   const observation = certificateBroken();
   const operator = knownValue(observation.operator);
   operator.latestAvailableRevision = 3;
@@ -150,14 +150,14 @@ test('damaged files are written again during a roll-out too: waiting alone would
   assert.deepEqual(idsOf(planFor(observation)), around('override-lease', 'await-rollout', 'await-voter'));
 });
 
-test('a member that still runs, but that no other reaches, counts as dead', () => {
+test('a running member that no other member can reach counts as dead', () => {
   const observation = addressChanged();
   const own = healthyCluster().masters[2]!.view;
   Object.assign(etcdMaster(observation, 'master-2').view, { self: own.self, status: own.status });
   assert.equal(planFor(observation).pins.target.member?.id, '8e9e05c52164694f');
 });
 
-test('at settled revisions exactly the secrets that are stale are deleted', () => {
+test('with settled revisions, only the stale secrets are deleted', () => {
   const observation = addressChanged();
   certificatesOf(observation, ['10.78.0.13'], ['10.78.0.13']);
   const { secrets } = knownValue(etcdMaster(observation, 'master-2').certificates);
@@ -170,20 +170,20 @@ test('at settled revisions exactly the secrets that are stale are deleted', () =
   });
 });
 
-test('certificates that are stale only inside etcd-all-certs are seen, and no secret is deleted for them', () => {
+test('certificates that are stale only in etcd-all-certs are detected, and no secret is deleted', () => {
   const observation = addressChanged();
   certificatesOf(observation, ['10.78.0.23'], ['10.78.0.13']);
   assert.equal(planFor(observation).pins.certificates.cure, 'drop-from-all-certs');
 });
 
-test('with everything behind the gate the override itself renews the certificates', () => {
+test('where the quorum guard blocks everything, the override itself renews the certificates', () => {
   const plan = planFor(on416());
   assert.equal(plan.pins.operator, 'all-gated');
   assert.equal(plan.pins.certificates.cure, 'operator');
   assert.deepEqual(idsOf(plan), around('remove-member', 'override-lease', 'await-rollout', 'await-voter'));
 });
 
-test('whoever removes is a survivor with room, never the member itself', () => {
+test('the removal runs through a survivor with disk space, never through the member itself', () => {
   for (const [observation, executor] of [
     [addressChanged('master-0'), 'master-1'],
     [addressChanged('master-1'), 'master-0'],
@@ -194,48 +194,48 @@ test('whoever removes is a survivor with room, never the member itself', () => {
   }
 });
 
-test('remediators that were paused before are neither paused nor resumed', () => {
+test('remediators that were already paused are neither paused nor resumed', () => {
   const observation = addressChanged();
   knownValue(observation.remediators)[0]!.paused = true;
   const plan = planFor(observation);
   assert.ok(!idsOf(plan).some((id) => id.endsWith('remediators')));
 });
 
-test('remediators that a run of ours has left paused are taken over and resumed, and the plan names that run', () => {
+test('remediators left paused by an earlier run are taken over and resumed, and the plan names that run', () => {
   const observation = addressChanged();
   const [check] = knownValue(observation.remediators);
   check!.pausedBy = ['0123456789ab'];
   const plan = planFor(observation);
   assert.deepEqual(
     plan.steps.filter(({ id }) => id.endsWith('remediators')).map(({ changes: [change] }) => change?.from),
-    ['paused by run 0123456789ab, and taken over if that is over', 'paused by this run'],
+    ['paused by run 0123456789ab; taken over if that run has finished', 'paused by this run'],
   );
-  // After a Reset the run finds its own word.
+  // After a reset, the run finds its own pause.
   check!.pausedBy = [plan.pins.runId];
   const pause = planFor(observation).steps.find(({ id }) => id === 'pause-remediators');
-  assert.equal(pause?.changes[0]?.from, 'paused by this run already');
+  assert.equal(pause?.changes[0]?.from, 'already paused by this run');
 });
 
-test('remediators of workers are left alone', () => {
+test('remediators of worker nodes are not paused', () => {
   const observation = addressChanged();
   knownValue(observation.remediators)[0]!.coversMasters = false;
   assert.deepEqual(planFor(observation).pins.remediators, []);
 });
 
-test('with three voters it says that one more failure is an outage, with five that one more may fail', () => {
-  assert.match(planFor(addressChanged()).residualRisk[0] ?? '', /one more failure is an outage/);
+test('the plan says that one more failure causes an outage with three voters, but is tolerated with five', () => {
+  assert.match(planFor(addressChanged()).residualRisk[0] ?? '', /one more failure causes an outage/);
   const five = healthyCluster(['m-0', 'm-1', 'm-2', 'm-3', 'm-4']);
-  assert.match(planFor(addressChanged('m-3', '10.78.0.99', five)).residualRisk[0] ?? '', /1 more may fail/);
+  assert.match(planFor(addressChanged('m-3', '10.78.0.99', five)).residualRisk[0] ?? '', /1 more can fail/);
 });
 
-test('the plan warns of an etcd version that stores promotions where 3.6 does not look', () => {
+test('the plan warns about etcd versions that store promotions where 3.6 does not read them', () => {
   const observation = addressChanged();
   for (const { view } of observation.masters) if (view.status.known) view.status.value.version = '3.5.16';
   assert.ok(planFor(observation).residualRisk.some((risk) => risk.includes('3.5.20')));
   assert.ok(!planFor(addressChanged()).residualRisk.some((risk) => risk.includes('3.5.20')));
 });
 
-test('a pod that refuses its address in an init container, where no condition shows it, is an address change', () => {
+test('an init container that rejects the address indicates an address change, even without a condition', () => {
   const observation = addressChanged();
   const pod = podOf(observation, 'master-2');
   crashLooping(observation, 'master-2');
@@ -249,13 +249,13 @@ test('a pod that refuses its address in an init container, where no condition sh
   assert.equal(planFor(observation).pins.cause, 'address-changed');
 });
 
-test('another master’s pod of an older revision does not turn lost data into a change of address', () => {
+test('another master’s pod at an older revision does not turn lost data into an address change', () => {
   const observation = dataLost();
   podOf(observation, 'master-0').env['NODE_master_2_IP'] = '10.78.0.3';
   assert.equal(planFor(observation).pins.cause, 'data-lost');
 });
 
-test('what ssh does not show is not needed for a changed address', () => {
+test('an address change does not require SSH access to the node', () => {
   const observation = addressChanged();
   etcdMaster(observation, 'master-2').host = unknown('refused', '');
   assert.deepEqual(idsOf(planFor(observation)), idsOf(planFor(addressChanged())));

@@ -33,14 +33,14 @@ function missingAfter(
   return verifyEtcdRecovered(observation, hashes, { pins, raftGapAtMost: 1_000 }).missing;
 }
 
-test('a replaced member, everybody healthy, the same data and a settled operator are success', () => {
+test('verification passes with a replaced member, healthy members, identical data and a settled operator', () => {
   assert.deepEqual(
     missingAfter(() => {}),
     [],
   );
 });
 
-test('a condition that is False is settled, whatever reason and message it still has', () => {
+test('a condition that is False is settled, regardless of its stale reason and message', () => {
   const old = 'pod/etcd-master-2 container "etcd" is waiting: CrashLoopBackOff';
   const settled = condition('StaticPodsDegraded', 'False', 'Error', old);
   assert.deepEqual(
@@ -49,14 +49,14 @@ test('a condition that is False is settled, whatever reason and message it still
   );
 });
 
-test('healed in place, the member is still the one it was', () => {
+test('an in-place update passes verification with the same member ID', () => {
   assert.deepEqual(
     missingAfter(() => {}, inPlace),
     [],
   );
 });
 
-test('in place, another member at the address is no success', () => {
+test('an in-place update fails verification if a different member is at the address', () => {
   const { pins } = inPlace;
   const observation = replaced(plan);
   const { missing } = verifyEtcdRecovered(observation, sameHashes(observation), {
@@ -67,10 +67,10 @@ test('in place, another member at the address is no success', () => {
 });
 
 const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]) => unknown][] = [
-  ['a member does not answer', /healthy/, (seen) => memberDown(seen, 'master-0')],
+  ['a member does not respond', /healthy/, (seen) => memberDown(seen, 'master-0')],
   [
-    'the revisions that follow a promotion have not begun',
-    /knows every voter: etcd-master-0 has other endpoints/,
+    'the revisions that follow a promotion have not started',
+    /lists every voter as an endpoint: the endpoints of etcd-master-0 differ/,
     (seen) =>
       (podOf(seen, 'master-0').env['ALL_ETCD_ENDPOINTS'] = 'https://10.78.0.11:2379,https://10.78.0.12:2379'),
   ],
@@ -89,18 +89,18 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
       ),
   ],
   [
-    'a survivor was not asked for its members',
-    /everything was read/,
+    'a survivor’s member list was not read',
+    /all required data was read/,
     (seen) => (etcdMaster(seen, 'master-1').view.members = unknown('timed out', '')),
   ],
   [
     'the new member is still a learner',
-    /voters and nobody else/,
+    /voters and no other members/,
     (seen) => seen.masters.forEach(({ view }) => (knownValue(view.members)[2]!.learner = true)),
   ],
   [
     'a fourth member is listed',
-    /nobody else/,
+    /no other members/,
     (seen) =>
       seen.masters.forEach(({ view }) =>
         knownValue(view.members).push(memberOf('x', 'abcdef', '10.78.0.99')),
@@ -108,17 +108,17 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
   ],
   [
     'another master’s member is at an address that its Node does not have',
-    /voters and nobody else/,
+    /voters and no other members/,
     (seen) => (knownValue(etcdMaster(seen, 'master-0').node).internalIps = ['10.78.0.44']),
   ],
   [
-    'a member is in another term',
+    'a member is in a different term',
     /one term/,
     (seen) => (knownValue(etcdMaster(seen, 'master-2').view.status).raftTerm = 6),
   ],
   [
     'the new member lags',
-    /small gap/,
+    /little replication lag/,
     (seen) => (knownValue(etcdMaster(seen, 'master-2').view.status).raftAppliedIndex -= 5_000),
   ],
   [
@@ -127,16 +127,16 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
     (seen) => seen.masters.forEach(({ view }) => (knownValue(view.status).leader = '0')),
   ],
   [
-    'an alarm is raised',
+    'an alarm is active',
     /no alarm/,
     (seen) => knownValue(etcdMaster(seen, 'master-2').view.alarms).push({ memberId: 'x', type: 'NOSPACE' }),
   ],
   ['the data differs', /same data/, (_, hashes) => (hashes[2]!.hash = '1')],
-  ['the hashes are of different revisions', /same data/, (_, hashes) => (hashes[2]!.revision += 1)],
+  ['the hashes are for different revisions', /same data/, (_, hashes) => (hashes[2]!.revision += 1)],
   ['one member was not hashed', /same data/, (_, hashes) => hashes.pop()],
   [
     'a certificate inside etcd-all-certs is still for the old address',
-    /name its addresses/,
+    /cover its addresses/,
     (seen) =>
       (etcdMaster(seen, 'master-2').certificates = known(
         {
@@ -147,12 +147,12 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
       )),
   ],
   [
-    'a node is not at the newest revision',
+    'a node is not at the latest revision',
     /settled/,
     (seen) => (knownValue(seen.operator).nodeStatuses[1]!.currentRevision = 4),
   ],
   [
-    'the gate is still shut',
+    'the quorum guard is still active',
     /settled/,
     (seen) =>
       replaceCondition(
@@ -166,30 +166,30 @@ const faults: [string, RegExp, (observation: EtcdObservation, hashes: DataHash[]
     (seen) => (knownValue(seen.operator).lease = { state: 'foreign', evidence: ['true'] }),
   ],
   [
-    'an empty object is left, which blocks upgrades',
+    'an empty object remains, which blocks upgrades',
     /no override/,
     (seen) => (knownValue(seen.operator).overrides = {}),
   ],
   ['the operator could not be read', /override/, (seen) => (seen.operator = unknown('Forbidden', ''))],
   [
-    'it is another cluster',
+    'the cluster ID is different',
     /this is cluster/,
     (seen) => seen.masters.forEach(({ view }) => (knownValue(view.self).clusterId = 'deadbeef')),
   ],
-  ['no master was looked at', /voters|leader/, (seen) => (seen.masters = [])],
+  ['no master was observed', /voters|leader/, (seen) => (seen.masters = [])],
 ];
 
 for (const [name, claim, change] of faults) {
-  test(`it is not success while ${name}`, () => {
+  test(`verification fails while ${name}`, () => {
     const missing = missingAfter(change);
     assert.ok(
       missing.some((one) => claim.test(one)),
-      missing.join('\n') || 'nothing was missing',
+      missing.join('\n') || 'no check failed',
     );
   });
 }
 
-test('an empty object that was there before the run is not a fault', () => {
+test('an empty object that existed before the run is not a fault', () => {
   const observation = addressChanged();
   knownValue(observation.operator).overrides = {};
   const { pins } = planFor(observation);
@@ -199,7 +199,7 @@ test('an empty object that was there before the run is not a fault', () => {
   );
 });
 
-test('ClusterOperator and other conditions that have nothing to do with it decide nothing', () => {
+test('unrelated operator conditions are ignored', () => {
   assert.deepEqual(
     missingAfter((seen) =>
       replaceCondition(knownValue(seen.operator), condition('DefragControllerDegraded', 'True', 'x', 'y')),

@@ -18,44 +18,48 @@ import { etcdMaster, healthyCluster, knownValue, memberOf } from '../../../suppo
 import { lease, listed, refusedChanges } from '../../../support/etcd/refusals.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
 
-/** Longer than every wait: what is waited for and does not come is refused in the end. */
+/** Longer than every wait, so that each wait ends in a refusal. */
 const tooLong = 3_600;
 
 const elsewhere: [string, string, EtcdObservation, Partial<EtcdDecision>?][] = [
   ['all members are healthy', 'EtcdHealthy', healthyCluster()],
   [
-    'two of five members are bad',
+    'two of five members are unhealthy',
     'TwoMembersBad',
     memberDown(memberDown(healthyCluster(five()), 'm-1'), 'm-3'),
   ],
-  ['one of four members is bad', 'UnexpectedMemberCount', memberDown(healthyCluster(five().slice(1)), 'm-3')],
-  ['all members are healthy, and an alarm is raised', 'EtcdOutOfSpace', alarmed('NOSPACE')],
-  ['all members are healthy, and say that their data differ', 'EtcdDataCorrupt', alarmed('CORRUPT')],
+  [
+    'one of four members is unhealthy',
+    'UnexpectedMemberCount',
+    memberDown(healthyCluster(five().slice(1)), 'm-3'),
+  ],
+  ['all members are healthy but the NOSPACE alarm is active', 'EtcdOutOfSpace', alarmed('NOSPACE')],
+  ['all members are healthy but the CORRUPT alarm is active', 'EtcdDataCorrupt', alarmed('CORRUPT')],
   ['a member belongs to no master', 'UnexpectedMemberCount', strayed()],
   ['the member was stopped a moment ago', 'MemberTransientlyBad', memberDown(healthyCluster(), 'master-2')],
   ['etcd fails for no known reason', 'FaultNotExplained', unexplained()],
   ['etcd fails for two reasons', 'FaultNotExplained', twice()],
-  ['only the node itself says that data is lost, and nothing fails', 'MemberTransientlyBad', quietlyLost()],
+  ['the data directory is empty but etcd is not crash-looping', 'MemberTransientlyBad', quietlyLost()],
   ['its disk is full', 'NotAnEtcdFault', diskFull()],
-  ['its disk has no room for a new database', 'NotAnEtcdFault', diskTight()],
-  ['nobody could look at the node', 'EvidenceIncomplete', unseen()],
+  ['its disk has no space for a new database', 'NotAnEtcdFault', diskTight()],
+  ['the node could not be inspected', 'EvidenceIncomplete', unseen()],
   ['a learner is at no master’s address', 'LearnerInTheWay', with99({ learner: true })],
   [
     'a member that never started is at no master’s address',
     'LearnerInTheWay',
     with99({ name: '', clientUrls: [] }),
   ],
-  ['two members are without a master', 'NoMemberMatches', twoStrangers()],
+  ['two members match no master', 'NoMemberMatches', twoStrangers()],
   [
-    'a removed member’s pod is ready all the same',
+    'a removed member’s pod is still ready',
     'FaultNotExplained',
     memberRemoved(memberDown(healthyCluster(), 'master-2')),
   ],
-  ['one survivor has not said how it reaches the member', 'EvidenceIncomplete', silentSurvivor()],
+  ['one survivor did not report whether it can reach the member', 'EvidenceIncomplete', silentSurvivor()],
   ['the learner never becomes a voter', 'LearnerInTheWay', joining()],
   ['a master may be rebooted by a health check', 'RemediationInProgress', remediated('master-0')],
-  ['the arbiter gets a new configuration without end', 'MachineConfigRollOut', poolUpdating('arbiter')],
-  ['the worker does not name its script', 'EvidenceIncomplete', dataCorrupt(), { scripts: {} }],
+  ['a machine config rollout on the arbiter never finishes', 'MachineConfigRollOut', poolUpdating('arbiter')],
+  ['the worker reports no script hash', 'EvidenceIncomplete', dataCorrupt(), { scripts: {} }],
 ];
 
 function five(): string[] {
@@ -146,17 +150,17 @@ const cases = [
 ];
 
 for (const { name, reason, observation, decision } of cases) {
-  test(`it is refused as ${reason} when ${name}`, () => {
+  test(`the recovery is refused as ${reason} when ${name}`, () => {
     const verdict = decideAfter(observation, tooLong, decision);
     assert.equal(answerOf(verdict), `refuse ${reason}`, verdict.because);
-    assert.ok(verdict.evidence.length > 0, 'a refusal says what it rests on');
+    assert.ok(verdict.evidence.length > 0, 'a refusal has evidence');
     assert.ok(verdict.kind === 'refuse' && verdict.handOver.includes(`cpr explain ${reason}`));
     assert.match(verdict.because, /^\S.*\S\.$/, 'one sentence');
   });
 }
 
-test('every refusal of EtcdRecovery is reached by a case above', () => {
-  // A snapshot exists only after the approval: that one is shown in snapshot.test.ts.
+test('every refusal of EtcdRecovery is covered by a case above', () => {
+  // A snapshot exists only after approval, so SnapshotNotVerified is covered in snapshot.test.ts.
   const reached = new Set<string>([...cases.map(({ reason }) => reason), 'SnapshotNotVerified']);
   assert.deepEqual(
     ownRefusals(etcdRefusals).filter((reason) => !reached.has(reason)),
@@ -164,27 +168,31 @@ test('every refusal of EtcdRecovery is reached by a case above', () => {
   );
 });
 
-/** Beside each unsafe case the safe one that must not be mistaken for it. */
+/** Safe cases that must not be mistaken for the unsafe cases above. */
 const allowed: [string, EtcdObservation, Partial<EtcdDecision>?][] = [
   ['an address changed', addressChanged()],
-  ['its member has been removed already', memberRemoved(addressChanged())],
-  ['one of five members is bad', addressChanged('m-3', '10.78.0.99', healthyCluster(five()))],
+  ['its member has already been removed', memberRemoved(addressChanged())],
+  ['one of five members is unhealthy', addressChanged('m-3', '10.78.0.99', healthyCluster(five()))],
   [
-    'the one of five was removed already',
+    'one of five members was already removed',
     memberRemoved(addressChanged('m-3', '10.78.0.99', healthyCluster(five())), 'm-3'),
   ],
   ['data is lost', dataLost()],
   ['data is corrupt', dataCorrupt()],
   ['a certificate cannot be loaded', certificateBroken()],
   ['no master has a Machine', withoutMachines()],
-  ['there are Machines, and none of them is running', idleMachines()],
-  ['a health check remediates a worker', remediated('worker-1')],
-  ['a worker pool gets a new configuration', poolUpdating('worker')],
-  ['the override is our own', ourOverride(), { owner: { workflow: 'recovery/lab', run: 'this-run' } }],
-  ['other overrides are set', otherOverrides()],
-  ['ssh to the node is closed', withoutSsh()],
+  ['Machines exist but none is running', idleMachines()],
+  ['a health check is remediating a worker node', remediated('worker-1')],
+  ['a worker pool is being updated', poolUpdating('worker')],
   [
-    'it is named',
+    'the override belongs to this run',
+    ourOverride(),
+    { owner: { workflow: 'recovery/lab', run: 'this-run' } },
+  ],
+  ['other overrides are set', otherOverrides()],
+  ['the node is unreachable over SSH', withoutSsh()],
+  [
+    'the node is named',
     addressChanged(),
     { request: { cluster: 'lab', node: 'master-2', requester: 'anna', origin: 'cli' } },
   ],
@@ -196,7 +204,7 @@ function withoutMachines(): EtcdObservation {
   return observation;
 }
 
-/** As the installer leaves them on a cluster whose machines were set up by hand. */
+/** As the installer leaves them on a cluster whose hosts were provisioned manually. */
 function idleMachines(): EtcdObservation {
   const observation = addressChanged();
   for (const { machine } of observation.masters)
@@ -234,17 +242,20 @@ function withoutSsh(): EtcdObservation {
   return observation;
 }
 
-test('a survivor that did not say who it is, so that nobody is left to speak for another, is named in the evidence', () => {
+test('a survivor that did not report its member ID is named in the evidence', () => {
   const observation = dataLost();
   etcdMaster(observation, 'master-0').view.self = unknown('context deadline exceeded', 'etcdctl on master-0');
   const verdict = decideEtcd(observation);
   assert.equal(answerOf(verdict), 'refuse EvidenceIncomplete');
   const { evidence } = verdict as { evidence: { fact: string }[] };
-  assert.match(evidence.map(({ fact }) => fact).join('\n'), /who etcd on master-0 is: .*deadline exceeded/);
+  assert.match(
+    evidence.map(({ fact }) => fact).join('\n'),
+    /identity of etcd on master-0: .*deadline exceeded/,
+  );
 });
 
 for (const [name, observation, decision] of allowed) {
-  test(`it proceeds when ${name}`, () => {
+  test(`the recovery proceeds when ${name}`, () => {
     const verdict = decideEtcd(observation, { scripts: etcdScripts, ...decision });
     assert.equal(answerOf(verdict), 'proceed', verdict.because);
   });

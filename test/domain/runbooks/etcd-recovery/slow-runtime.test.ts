@@ -11,7 +11,7 @@ const unanswered: (readonly (keyof MemberView)[])[] = [...questions.map((one) =>
 const slowMasters = [['master-0'], ['master-0', 'master-1'], ['master-0', 'master-1', 'master-2']];
 
 for (const observe of [addressChanged, certificateBroken, dataCorrupt, dataLost, healthyCluster]) {
-  test(`${observe.name}: a question that times out never causes a different diagnosis, and its error is quoted`, () => {
+  test(`${observe.name}: a query that times out never causes a different diagnosis, and its error is quoted`, () => {
     const usual = answerOf(decideEtcd(observe()));
     for (const asked of unanswered) {
       for (const masters of slowMasters) {

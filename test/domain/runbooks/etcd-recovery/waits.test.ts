@@ -18,20 +18,20 @@ import {
 } from '../../../support/etcd/observations.ts';
 import { secondsAfter } from '../../../support/observations.ts';
 
-test('a fault that was seen for the first time is waited for, however plain it is', () => {
+test('the run waits on the first sighting of a fault, however clear it is', () => {
   assert.equal(answerOf(decideAfter(addressChanged(), 0)), 'wait SeenOnlyOnce');
 });
 
-test('two looks within the 88 seconds that the operator needs to notice count as one', () => {
+test('two observations within the operator’s 88-second detection time count as one', () => {
   assert.equal(answerOf(decideAfter(addressChanged(), 88)), 'wait SeenOnlyOnce');
 });
 
-test('the second look counts after two minutes, and then the operator still has its chance', () => {
+test('the second observation counts after two minutes, followed by a grace period for the operator', () => {
   assert.equal(answerOf(decideAfter(addressChanged(), 120)), 'wait OperatorGrace');
   assert.equal(answerOf(decideAfter(addressChanged(), 180)), 'proceed');
 });
 
-test('another fault on the same master is seen for the first time again', () => {
+test('a different fault on the same master is a new sighting', () => {
   const before = sightingOf({
     ...addressChanged('master-2', '10.78.0.99'),
     at: secondsAfter(etcdObservedAt, -600),
@@ -41,43 +41,43 @@ test('another fault on the same master is seen for the first time again', () => 
   assert.equal(answerOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
 });
 
-test('a change of address stays the same fault when the operator takes the stale member away meanwhile', () => {
+test('an address change stays the same fault if the operator removes the stale member in the meantime', () => {
   const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, -200) });
   assert.ok(before);
   const observation = { ...memberRemoved(addressChanged(), 'master-2'), before };
   assert.equal(sightingOf(observation)?.since, before.since);
 });
 
-test('after a healthy look in between the time starts over', () => {
+test('a healthy observation resets the sighting', () => {
   assert.equal(sightingOf(healthyCluster()), undefined);
 });
 
-test('looks of an hour ago say nothing about the time between', () => {
+test('an observation from an hour ago does not count as an earlier sighting', () => {
   const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, -3_600) });
   assert.ok(before);
   const observation = { ...addressChanged(), before };
   assert.equal(answerOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
 });
 
-test('a clock that ran backwards makes nothing last longer', () => {
+test('a clock that moved backward does not extend a sighting', () => {
   const before = sightingOf({ ...addressChanged(), at: secondsAfter(etcdObservedAt, 600) });
   assert.ok(before);
   const observation = { ...addressChanged(), before };
   assert.equal(answerOf(decideEtcdRecovery(etcdDecisionOn(observation), digestOf)), 'wait SeenOnlyOnce');
 });
 
-test('a Machine that still has the old address is waited for, and the run says so', () => {
+test('the run waits for a Machine that still has the old address, and says so', () => {
   const verdict = decideEtcd(machineBehind());
   assert.equal(answerOf(verdict), 'wait MachineLags');
   assert.ok(verdict.evidence.some(({ fact }) => fact.includes('10.78.0.13')));
 });
 
-test('healing in place does not wait for the Machine', () => {
+test('an in-place update does not wait for the Machine', () => {
   const policy = { ...defaultEtcdPolicy, inPlace: true };
   assert.equal(answerOf(decideEtcd(machineBehind(), { policy })), 'proceed');
 });
 
-test('a learner at the node’s new address means that somebody is healing it: the run waits', () => {
+test('the run waits while a learner is joining at the node’s new address', () => {
   const observation = memberRemoved(addressChanged());
   for (const { view } of observation.masters) {
     if (view.members.known)
@@ -87,7 +87,7 @@ test('a learner at the node’s new address means that somebody is healing it: t
   assert.equal(answerOf(decideEtcd(observation)), 'wait OperatorHealing');
 });
 
-test('an upgrade and a machine configuration are waited for before they are refused', () => {
+test('the run waits for an upgrade or a machine config rollout before it refuses', () => {
   const upgrading = addressChanged();
   knownValue(upgrading.version).progressing = true;
   assert.equal(answerOf(decideEtcd(upgrading)), 'wait UpgradeInProgress');
@@ -96,7 +96,7 @@ test('an upgrade and a machine configuration are waited for before they are refu
   assert.equal(answerOf(decideEtcd(rebooting)), 'wait MachineConfigRollOut');
 });
 
-test('a roll-out that moves is waited for, on whichever master it works', () => {
+test('the run waits for a progressing rollout on any master', () => {
   for (const index of [0, 2]) {
     const observation = addressChanged();
     rollingOutAt(observation, index);
@@ -104,14 +104,14 @@ test('a roll-out that moves is waited for, on whichever master it works', () => 
   }
 });
 
-test('a roll-out that waits for the broken member alone is not waited for', () => {
+test('the run does not wait for a rollout that is blocked only by the broken member', () => {
   const observation = addressChanged();
   rollingOutAt(observation, 2);
   assert.equal(answerOf(decideAfter(observation, 299)), 'wait RollOutInProgress');
   assert.equal(answerOf(decideAfter(observation, 300)), 'proceed');
 });
 
-test('a roll-out that has moved since the look before is not one that stands still', () => {
+test('a rollout that has progressed since the previous observation is not stalled', () => {
   const earlier = addressChanged();
   rollingOutAt(earlier, 0);
   const before = sightingOf({ ...earlier, at: secondsAfter(etcdObservedAt, -900) });
@@ -129,7 +129,7 @@ function machineBehind(): EtcdObservation {
   return observation;
 }
 
-/** The change came in mid-roll-out: the certificates stay those of the old address. */
+/** The address changed during a rollout, so the certificates are still for the old address. */
 function rollingOutAt(observation: EtcdObservation, index: number): void {
   const operator = knownValue(observation.operator);
   operator.latestAvailableRevision = 3;
@@ -140,7 +140,7 @@ function rollingOutAt(observation: EtcdObservation, index: number): void {
   etcdMaster(observation, 'master-2').certificates = known({ secrets: stale, inAllCerts: stale }, '');
 }
 
-/** As the kubelet shows it between the end of a container and the pause before its next start. */
+/** The status that the kubelet reports between a container's exit and its restart backoff. */
 function justFailed(): EtcdObservation {
   const observation = dataCorrupt();
   const pod = knownValue(etcdMaster(observation, 'master-2').pod);
@@ -149,13 +149,13 @@ function justFailed(): EtcdObservation {
   return observation;
 }
 
-test('a member that has just failed, and whose disk says why, is looked at again for two minutes', () => {
+test('a member that has just failed, with a cause on its disk, is rechecked for two minutes', () => {
   assert.equal(answerOf(decideAfter(justFailed(), 0)), 'wait SeenOnlyOnce');
   assert.equal(answerOf(decideAfter(justFailed(), 119)), 'wait SeenOnlyOnce');
   assert.equal(answerOf(decideAfter(justFailed(), 121)), 'refuse MemberTransientlyBad');
 });
 
-test('a member that failed for no known reason is refused at once', () => {
+test('a member that failed for no known reason is refused immediately', () => {
   const observation = justFailed();
   const host = knownValue(etcdMaster(observation, 'master-2').host);
   host.data.faults = [];

@@ -22,24 +22,27 @@ function planOf(full: FullCluster) {
   return verdict.kind === 'proceed' ? verdict : assert.fail();
 }
 
-test('under the alarm it plans everything that ends it, in the order that ends it', () => {
+test('under the NOSPACE alarm, the plan has every step needed to clear it, in order', () => {
   const { plan, evidence } = planOf(fullCluster());
   assert.deepEqual(
     plan.steps.map(({ id }) => id),
     ['snapshot', 'compact', 'objects-fit', 'defragment', 'disarm', 'verify'],
   );
   assert.equal(plan.target, 'lab');
-  assert.equal(riskOf(plan), 'irreversible', 'history does not come back');
+  assert.equal(riskOf(plan), 'irreversible', 'compacted history cannot be restored');
   const said = evidence.map(({ fact }) => fact).join('\n');
   assert.match(said, /objects 9 MiB, their history about 54 MiB/);
   assert.match(said, /configmaps \(300 objects, 9 MiB\)/);
 });
 
 const irrelevant: [string, (full: FullCluster) => unknown][] = [
-  ['a later look, with other times and a smaller disk', (full) => later(full)],
-  ['another leader', (full) => each.forEach((name) => (knownValue(viewOf(full, name).status).leader = 'f'))],
-  ['objects that are deleted meanwhile', (full) => (full.closer.kinds = known([], ''))],
-  ['one member more whose file has reached its quota', (full) => (spaceOf(full, 'master-1').fileBytes += 1)],
+  ['a later observation with different times and less free space', (full) => later(full)],
+  [
+    'a different leader',
+    (full) => each.forEach((name) => (knownValue(viewOf(full, name).status).leader = 'f')),
+  ],
+  ['the deletion of objects', (full) => (full.closer.kinds = known([], ''))],
+  ['another member reaching its quota', (full) => (spaceOf(full, 'master-1').fileBytes += 1)],
 ];
 
 function later(full: FullCluster): void {
@@ -48,21 +51,23 @@ function later(full: FullCluster): void {
 }
 
 for (const [what, change] of irrelevant) {
-  test(`${what} leaves the plan as it was approved`, () => {
+  test(`${what} does not change the approved plan`, () => {
     const full = fullCluster();
     change(full);
     assert.equal(planOf(full).digest, planOf(fullCluster()).digest);
   });
 }
 
-test('what is history is not guessed while some objects were not weighed', () => {
+test('the history size is not estimated if some objects were not measured', () => {
   const full = fullCluster();
   full.closer.unweighed = 70_000;
   const said = planOf(full).evidence.map(({ fact }) => fact);
-  assert.ok(said.includes('what fills it: objects more than 9 MiB; there was no time to weigh 70000 others'));
+  assert.ok(
+    said.includes('contents: objects more than 9 MiB (timed out before measuring 70000 more objects)'),
+  );
 });
 
-test('another member on a master makes another plan', () => {
+test('a different member on a master changes the plan', () => {
   const full = fullCluster();
   for (const name of each) {
     const { self, members } = viewOf(full, name);
@@ -72,7 +77,7 @@ test('another member on a master makes another plan', () => {
   assert.notEqual(planOf(full).digest, planOf(fullCluster()).digest);
 });
 
-test('the snapshot is taken through a master with room for it', () => {
+test('the snapshot is taken on a master with enough disk space', () => {
   const full = fullCluster();
   const space = spaceOf(full, 'master-0');
   space.freeBytes = spaceForDefragmentation(objects) + spaceForSnapshot(space) - 1;
@@ -93,7 +98,7 @@ test('8 GiB of history on a 10 GiB disk is repaired if the snapshot fits on the 
   assert.equal(planOf(full).plan.pins.executor.node, 'master-2');
 });
 
-test('while somebody defragments a member it waits', () => {
+test('the run waits while a member is being defragmented', () => {
   const full = fullCluster();
   spaceOf(full, 'master-2').isDefragmenting = true;
   const verdict = decideSpace(full);
@@ -123,47 +128,47 @@ const refused: [
   Partial<SpaceDecision>?,
 ][] = [
   [
-    'the look is eleven minutes old',
+    'the observation is eleven minutes old',
     'EvidenceIncomplete',
     () => {},
     { now: secondsAfter(fullCluster().observation.at, 660) },
   ],
-  ['the API does not answer', 'ApiUnreachable', (full) => apiUnreachable(full.observation)],
+  ['the API is unreachable', 'ApiUnreachable', (full) => apiUnreachable(full.observation)],
   ['there is no alarm', 'EtcdHasRoom', (full) => alarm(full)],
   [
-    'nobody tells the alarms',
+    'no member reports its alarms',
     'EvidenceIncomplete',
     (full) => each.forEach((name) => (viewOf(full, name).alarms = unknown('timed out', ''))),
   ],
-  ['the members hold different data too', 'EtcdDataCorrupt', (full) => alarm(full, 'CORRUPT')],
-  ['there is an alarm that nobody knows', 'EvidenceIncomplete', (full) => alarm(full, 'OTHER')],
+  ['the CORRUPT alarm is also active', 'EtcdDataCorrupt', (full) => alarm(full, 'CORRUPT')],
+  ['an unknown alarm is active', 'EvidenceIncomplete', (full) => alarm(full, 'OTHER')],
   [
-    'a member does not answer a linearizable read',
+    'a member fails a linearizable read',
     'EtcdMemberSilent',
     (full) => (viewOf(full, 'master-1').read = known({ healthy: false, detail: 'connection refused' }, '')),
   ],
   [
-    'nobody could ask a member',
+    'a member could not be queried',
     'EvidenceIncomplete',
     (full) => unreachableBySsh(full.observation, 'master-1'),
   ],
   [
-    'a member does not list the others',
+    'a member does not return a member list',
     'EvidenceIncomplete',
     (full) => (viewOf(full, 'master-1').members = unknown('timed out', '')),
   ],
   [
-    'a member is of another cluster',
+    'a member belongs to another cluster',
     'SurvivorsDisagree',
     (full) => (knownValue(viewOf(full, 'master-1').self).clusterId = 'f'),
   ],
   [
-    'the members list different ones',
+    'the member lists differ',
     'SurvivorsDisagree',
     (full) => knownValue(viewOf(full, 'master-1').members).pop(),
   ],
   [
-    'one member answers on two masters',
+    'one member responds on two masters',
     'SurvivorsDisagree',
     (full) => (viewOf(full, 'master-1').self = viewOf(full, 'master-0').self),
   ],
@@ -186,17 +191,17 @@ const refused: [
   ['a master was not measured', 'EvidenceIncomplete', (full) => full.closer.members.pop()],
   ['nothing was measured', 'EvidenceIncomplete', () => {}, { closer: undefined as never }],
   [
-    'one disk has no room for the copy',
+    'one disk has no space for the copy',
     'NoRoomToDefragment',
     (full) => (spaceOf(full, 'master-1').freeBytes = spaceForDefragmentation(objects) - 1),
   ],
   [
-    'no disk has room for a snapshot beside it',
+    'no disk has space for both the copy and a snapshot',
     'NoRoomForSnapshot',
     (full) =>
       each.forEach((name) => (spaceOf(full, name).freeBytes = spaceForDefragmentation(spaceOf(full, name)))),
   ],
-  ['the worker does not name its scripts', 'EvidenceIncomplete', () => {}, { scripts: {} }],
+  ['the worker reports no script hashes', 'EvidenceIncomplete', () => {}, { scripts: {} }],
 ];
 
 function onlyOne({ observation, closer }: FullCluster): void {
@@ -206,17 +211,17 @@ function onlyOne({ observation, closer }: FullCluster): void {
 }
 
 for (const [name, reason, change, decision] of refused) {
-  test(`it is refused as ${reason} when ${name}`, () => {
+  test(`the run is refused as ${reason} when ${name}`, () => {
     const full = fullCluster();
     change(full);
     const verdict = decideSpace(full, decision);
     assert.equal(verdict.kind === 'refuse' && verdict.reason, reason, verdict.because);
-    assert.ok(verdict.evidence.length > 0, 'a refusal says what it rests on');
+    assert.ok(verdict.evidence.length > 0, 'a refusal has evidence');
     assert.match(verdict.because, /^\S.*\S\.$/, 'one sentence');
   });
 }
 
-test('every refusal of EtcdSpace is reached by a case above', () => {
+test('every refusal of EtcdSpace is covered by a case above', () => {
   const reached = new Set<string>(refused.map(([, reason]) => reason));
   assert.deepEqual(
     ownRefusals(spaceRefusals).filter((reason) => !reached.has(reason)),
@@ -224,9 +229,9 @@ test('every refusal of EtcdSpace is reached by a case above', () => {
   );
 });
 
-test('a large database without an alarm starts nothing, and the answer says how large it is', () => {
+test('a large database without an alarm is refused, and the evidence shows its size', () => {
   const full = fullCluster();
   alarm(full);
   const { evidence } = decideSpace(full);
-  assert.match(evidence.map(({ fact }) => fact).join(), /its file has 64 MiB of 64 MiB/);
+  assert.match(evidence.map(({ fact }) => fact).join(), /the database file is 64 MiB of a 64 MiB quota/);
 });

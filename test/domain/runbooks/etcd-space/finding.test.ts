@@ -19,31 +19,31 @@ test('the finding names EtcdSpace for the whole cluster', () => {
 
 const remedy = { runbook: 'EtcdSpace', target: 'lab' };
 
-test('of a database that somebody has compacted already it says that only free space is left in it', () => {
+test('the finding says when an already compacted database is mostly free space', () => {
   const full = fullCluster();
   assert.doesNotMatch(foundIn(full)?.sentence ?? '', /free space/);
   for (const name of ['master-0', 'master-1', 'master-2'])
     knownValue(viewOf(full, name).status).dbInUseBytes = 9_000_000;
   assert.match(
     foundIn(full)?.sentence ?? '',
-    /refuses every write\. More than half of the file is free space/,
+    /rejects all writes\. More than half of the file is free space/,
   );
 });
 
 const outlooks: [string, number, boolean, RegExp][] = [
-  ['with room', 2, true, /\(25 %\).*Find out who wrote so much/],
-  ['almost full, on OpenShift', 7, true, /soon be full.*to 32 GiB.*never lowers it again/],
-  ['almost full, elsewhere', 7, false, /soon be full.*--quota-backend-bytes/],
+  ['with free space', 2, true, /\(25%\).*Find out what wrote so much/],
+  ['that is almost full, on OpenShift', 7, true, /soon be full.*to 32 GiB.*cannot lower it again/],
+  ['that is almost full, on other platforms', 7, false, /soon be full.*--quota-backend-bytes/],
 ];
 
 for (const [name, file, isOpenShift, said] of outlooks) {
-  test(`people are told what comes next of a database ${name}`, () => {
+  test(`the outlook gives advice for a database ${name}`, () => {
     const space = { fileBytes: file * gibibyte, quotaBytes: 8 * gibibyte };
     assert.match(outlookOf({ space, kinds: [], isOpenShift }), said);
   });
 }
 
-test('no larger quota is offered where there is none', () => {
+test('no larger quota is suggested at the maximum', () => {
   const space = { fileBytes: 31 * gibibyte, quotaBytes: 32 * gibibyte };
-  assert.match(outlookOf({ space, kinds: [], isOpenShift: true }), /the largest that OpenShift offers/);
+  assert.match(outlookOf({ space, kinds: [], isOpenShift: true }), /the largest that OpenShift supports/);
 });

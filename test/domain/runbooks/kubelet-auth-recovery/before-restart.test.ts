@@ -22,60 +22,60 @@ const faults: [string, (seen: Observation) => Observation, RegExp][] = [
       if (etcd.known) etcd.value.healthy = false;
       return seen;
     },
-    /etcd member on master-2 is not healthy/,
+    /etcd member on master-2 is unhealthy/,
   ],
   [
-    'nobody signs any more',
+    'the signer is down',
     (seen) => {
       if (seen.signer.known) seen.signer.value.alive = false;
       return seen;
     },
-    /nobody can sign/,
+    /certificates cannot be signed/,
   ],
-  ['the API is silent', apiUnreachable, /./],
+  ['the API is unreachable', apiUnreachable, /./],
   [
-    'a manifest of the node itself was moved away meanwhile',
+    'one of the node’s manifests has been moved away',
     (seen) => {
       kubeletOf(seen, 'master-1').orphanPods.push({ namespace: 'openshift-etcd', name: 'etcd-master-1' });
       return seen;
     },
-    /openshift-etcd\/etcd-master-1 runs, and no manifest/,
+    /openshift-etcd\/etcd-master-1 is running but has no manifest/,
   ],
   [
-    'nobody can look at the node itself',
+    'the node cannot be inspected',
     (seen) => {
       masterOf(seen, 'master-1').kubelet = unknown('ssh timed out', 'ssh');
       return seen;
     },
-    /master-1 could not be looked at: ssh timed out/,
+    /master-1 could not be inspected: ssh timed out/,
   ],
   [
-    'the node is no longer looked at',
+    'the node is missing from the observation',
     (seen) => ({ ...seen, masters: seen.masters.filter(({ name }) => name !== 'master-1') }),
-    /master-1 is not among/,
+    /master-1 is not one of the inspected masters/,
   ],
 ];
 
-describe('the kubelet is restarted', () => {
-  it('while all other masters carry the control plane', () => {
+describe('the kubelet restart', () => {
+  it('is allowed while all other masters are healthy', () => {
     assert.equal(checkBeforeRestart(incidentOn('master-1'), 'master-1'), undefined);
   });
 
-  it('also while another kubelet is lost, whose master carries its etcd and its API server (C9)', () => {
+  it('is allowed while another kubelet is lost, if etcd and the API server on that master are healthy', () => {
     const both = incidentOn('master-2', incidentOn('master-1'));
     assert.equal(checkBeforeRestart(both, 'master-1'), undefined);
   });
 
-  it('though nobody can sign, where the rung waits for no signer', () => {
+  it('is allowed without a signer if the strategy does not need one', () => {
     const seen = incidentOn('master-1');
     if (seen.signer.known) seen.signer.value.alive = false;
     assert.equal(checkBeforeRestart(seen, 'master-1', 'R4b'), undefined);
     assert.equal(checkBeforeRestart(seen, 'master-1', 'R1'), undefined);
-    assert.match(checkBeforeRestart(seen, 'master-1', 'R4a') ?? '', /nobody can sign/);
+    assert.match(checkBeforeRestart(seen, 'master-1', 'R4a') ?? '', /certificates cannot be signed/);
   });
 
   for (const [what, change, sentence] of faults) {
-    it(`but not when ${what}`, () => {
+    it(`is refused when ${what}`, () => {
       assert.match(checkBeforeRestart(change(incidentOn('master-1')), 'master-1') ?? '', sentence);
     });
   }
@@ -87,29 +87,32 @@ function unsigned(): Observation {
   return seen;
 }
 
-describe('cluster-admin is lent', () => {
-  it('to a kubelet that is still lost, while nobody can sign (R4b) or somebody can (R4a)', () => {
+describe('temporary cluster-admin', () => {
+  it('is granted to a kubelet that is still lost, without a signer (R4b) or with one (R4a)', () => {
     assert.equal(checkBeforeBreakGlass(unsigned(), 'master-1', 'R4b'), undefined);
     assert.equal(checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'R4a'), undefined);
   });
 
-  it('but not to one that has come back by itself, nor to one that nobody sees', () => {
-    assert.match(checkBeforeBreakGlass(healthyObservation(), 'master-1', 'R4a') ?? '', /not needed any more/);
+  it('is refused for a kubelet that has recovered or cannot be inspected', () => {
+    assert.match(checkBeforeBreakGlass(healthyObservation(), 'master-1', 'R4a') ?? '', /no longer needed/);
     const unseen = unsigned();
     masterOf(unseen, 'master-1').kubelet = unknown('ssh timed out', 'ssh');
-    assert.match(checkBeforeBreakGlass(unseen, 'master-1', 'R4b') ?? '', /could not be looked at/);
+    assert.match(checkBeforeBreakGlass(unseen, 'master-1', 'R4b') ?? '', /could not be inspected/);
   });
 
-  it('but not as its own kubeconfig once somebody can sign, or where that is not known', () => {
+  it('is refused as the kubelet’s kubeconfig if the signer is running or its status is unknown', () => {
     assert.match(
       checkBeforeBreakGlass(incidentOn('master-1'), 'master-1', 'R4b') ?? '',
-      /somebody can sign again/,
+      /the certificate signer is running again/,
     );
     const unknownSigner = { ...incidentOn('master-1'), signer: unknown('timed out', 'GET leases') };
-    assert.match(checkBeforeBreakGlass(unknownSigner, 'master-1', 'R4b') ?? '', /could not be learnt/);
+    assert.match(
+      checkBeforeBreakGlass(unknownSigner, 'master-1', 'R4b') ?? '',
+      /could not determine whether the certificate signer is running/,
+    );
   });
 
-  it('but not while another master does not carry its etcd', () => {
+  it('is refused while etcd on another master is unhealthy', () => {
     const seen = unsigned();
     const { etcd } = masterOf(seen, 'master-2');
     if (etcd.known) etcd.value.healthy = false;

@@ -13,7 +13,7 @@ import {
   secondsAfter,
 } from '../../../support/observations.ts';
 
-/** Its kubeconfig holds cluster-admin, and its own certificate lies there: as after rung R4b, once somebody signs. */
+/** The state after "admin kubeconfig" once a signer is back: an admin kubeconfig and the node's own certificate. */
 function lentTo(node: string, observation: Observation = healthyObservation()): Observation {
   const { kubeconfig } = kubeletOf(observation, node);
   if (kubeconfig.state === 'present')
@@ -25,20 +25,20 @@ function lentTo(node: string, observation: Observation = healthyObservation()): 
   return observation;
 }
 
-test('cluster-admin on a kubelet is owed as soon as somebody signs, and waits until then', () => {
+test('a kubelet with cluster-admin requires follow-up as soon as a signer is running, and waits until then', () => {
   assert.equal(assessFollowUp(lentTo('master-1'), 'master-1').state, 'owed');
   const unsigned = lentTo('master-1');
   noSigner(unsigned);
   assert.equal(assessFollowUp(unsigned, 'master-1').state, 'waiting');
 });
 
-test('a graduation takes no lock while another master cannot authenticate at all: that one comes first', () => {
+test('finalizing credentials waits while another master cannot authenticate at all', () => {
   const debt = assessFollowUp(lentTo('master-1', incidentOn('master-2')), 'master-1');
   assert.equal(debt.state, 'waiting');
-  assert.match(debt.because, /master-2 cannot authenticate at all, and comes first/);
+  assert.match(debt.because, /master-2 cannot authenticate at all and must be recovered first/);
 });
 
-test('the health check proposes nothing for a watched node while nobody can sign, or while it only has to renew', () => {
+test('the health check proposes nothing for a watched node while the signer is down or only rotation is pending', () => {
   const unsigned = lentTo('master-1');
   noSigner(unsigned);
   const kubelet = kubeletOf(unsigned, 'master-1');
@@ -55,7 +55,7 @@ test('the health check proposes nothing for a watched node while nobody can sign
   assert.equal(healthy.reason, 'NodeHealthy');
 });
 
-test('a healthy node is watched until its certificate is another one, for which nobody looks before 70 % of its life', () => {
+test('a healthy node is watched until its certificate rotates, starting at 70% of the certificate’s lifetime', () => {
   const healthy = healthyObservation();
   const debt = assessFollowUp(healthy, 'master-1');
   assert.deepEqual([debt.state, debt.notBefore], ['watching', '2026-12-13T11:40:30.000Z']);
@@ -64,9 +64,9 @@ test('a healthy node is watched until its certificate is another one, for which 
   assert.equal(assessFollowUp(healthy, 'master-1', before).state, 'paid');
 });
 
-test('a certificate that came only after the one before had ended was not renewed by the node itself', () => {
+test('a certificate issued after the previous one expired does not count as a rotation', () => {
   const ended = { serial: 'another', notAfter: secondsAfter(observedAt, -86_400) };
   const debt = assessFollowUp(healthyObservation(), 'master-1', ended);
   assert.equal(debt.state, 'watching');
-  assert.match(debt.because, /after the one before had ended/);
+  assert.match(debt.because, /after the previous one expired/);
 });

@@ -22,18 +22,15 @@ test('the incident gets a plan, whether the node is named or not', () => {
   }
 });
 
-/** Near misses of the refusals in refusals.test.ts: they look alike and are no reason to refuse. */
+/** Cases that resemble those in refusals.test.ts but are not a reason to refuse. */
 const accepted: [string, Change][] = [
+  ['the bootstrap kubeconfig is missing', (_, kubelet) => (kubelet.bootstrap.file = { state: 'missing' })],
   [
-    'the bootstrap file is missing altogether',
-    (_, kubelet) => (kubelet.bootstrap.file = { state: 'missing' }),
-  ],
-  [
-    'the certificate’s link dangles',
+    'the certificate symlink is dangling',
     (_, kubelet) => (kubelet.clientCertificate = { state: 'dangling', target: 'gone.pem' }),
   ],
   [
-    'one older request is still pending',
+    'one older CSR is still pending',
     (observation) =>
       (observation.csrs = known(
         [kubeletCsr('master-1', { createdAt: secondsAfter(observedAt, -9_000) })],
@@ -41,23 +38,26 @@ const accepted: [string, Change][] = [
       )),
   ],
   [
-    'two requests of another node wait',
+    'two CSRs of another node are pending',
     (observation) => (observation.csrs = known([kubeletCsr('master-2'), kubeletCsr('master-2')], '')),
   ],
   [
-    'the credential is that of another, who may not ask',
+    'the credential belongs to an account that cannot create CSRs',
     (_, kubelet) =>
       Object.assign(kubelet.bootstrap, { accepted: 'forbidden', tokenSubject: 'system:serviceaccount:x:y' }),
   ],
   [
-    'systemd is between two starts',
+    'systemd is about to restart the kubelet',
     (_, kubelet) => Object.assign(kubelet.unit, { activeState: 'activating', subState: 'auto-restart' }),
   ],
   [
     'its own etcd is unhealthy',
     (observation) => (masterOf(observation, 'master-1').etcd = known({ healthy: false, detail: '503' }, '')),
   ],
-  ['the look is nine minutes old', (_, __, decision) => (decision.now = secondsAfter(observedAt, 540))],
+  [
+    'the observation is nine minutes old',
+    (_, __, decision) => (decision.now = secondsAfter(observedAt, 540)),
+  ],
 ];
 
 for (const [name, change] of accepted) {
@@ -67,14 +67,14 @@ for (const [name, change] of accepted) {
   });
 }
 
-test('a request that is being issued is waited for', () => {
+test('the run waits for a CSR that is being issued', () => {
   const observation = incidentOn('master-1');
   observation.csrs = known([kubeletCsr('master-1', { state: 'Approved' })], '');
   const verdict = decide(observation);
   assert.deepEqual([verdict.kind, verdict.kind === 'wait' && verdict.reason], ['wait', 'CsrBeingIssued']);
 });
 
-test('an API server of another master that was only just started is waited for', () => {
+test('the run waits for an API server that has just started on another master', () => {
   const observation = incidentOn('master-1');
   const other = masterOf(observation, 'master-0');
   other.apiServer = known({ healthy: false, detail: 'connection refused' }, '');
@@ -95,7 +95,7 @@ test('a healthy cluster has nothing to recover, named or not', () => {
   }
 });
 
-test('without a named node, and with no credential lost, the refusal is about the node that is not healthy', () => {
+test('with no node named and no credential lost, the refusal is about the unhealthy node', () => {
   const observation = healthyObservation();
   kubeletOf(observation, 'master-2').unit.activeState = 'failed';
   const verdict = decide(observation);
@@ -103,7 +103,7 @@ test('without a named node, and with no credential lost, the refusal is about th
   assert.match(verdict.because, /master-2/);
 });
 
-test('of several unhealthy nodes the refusal is about the one that is not Ready', () => {
+test('of several unhealthy nodes, the refusal is about the node that is not Ready', () => {
   const observation = healthyObservation();
   kubeletOf(observation, 'master-0').adminCredentials.push('/var/lib/kubelet/pki/x');
   masterOf(observation, 'master-0').mirrorPods = known([], '');
@@ -113,7 +113,7 @@ test('of several unhealthy nodes the refusal is about the one that is not Ready'
   assert.match(verdict.because, /^master-2/);
 });
 
-test('the other masters are checked before the class of the fault, so that nothing is promised on an unhealthy control plane', () => {
+test('the other masters are checked before the fault class, so no fix is suggested on an unhealthy control plane', () => {
   const observation = incidentOn('master-1');
   kubeletOf(observation, 'master-1').bootstrap.accepted = 'yes';
   masterOf(observation, 'master-0').etcd = known({ healthy: false, detail: '503' }, '');

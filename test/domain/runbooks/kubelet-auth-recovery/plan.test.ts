@@ -15,7 +15,7 @@ import {
 function moved(change: Change): boolean {
   const verdict = decideChanged(change);
   assert.ok(verdict.kind === 'proceed', verdict.because);
-  return JSON.stringify(verdict.plan.steps.find(({ id }) => id === 'restart')).includes('moved into');
+  return JSON.stringify(verdict.plan.steps.find(({ id }) => id === 'restart')).includes('moved to');
 }
 
 function digest(observation: Observation): string {
@@ -24,7 +24,7 @@ function digest(observation: Observation): string {
   return verdict.kind === 'proceed' ? verdict.digest : '';
 }
 
-test('two looks minutes apart at the same fault give the same digest', () => {
+test('two observations of the same fault, minutes apart, give the same digest', () => {
   const observation = incidentOn('master-1');
   for (const seconds of [7, 60, 301, 3_600]) {
     const later = laterLook(observation, seconds);
@@ -35,7 +35,7 @@ test('two looks minutes apart at the same fault give the same digest', () => {
 
 const drifts: [string, Change][] = [
   [
-    'the bootstrap file',
+    'the bootstrap kubeconfig',
     (_, kubelet) =>
       kubelet.bootstrap.file.state === 'present' && (kubelet.bootstrap.file.sha256 = 'd'.repeat(64)),
   ],
@@ -56,21 +56,21 @@ const drifts: [string, Change][] = [
     (_, __, decision) => (decision.scripts = { ...scripts, 'restart-kubelet.sh': 'd'.repeat(64) }),
   ],
   [
-    'the script that undoes',
+    'the rollback script',
     (_, __, decision) => (decision.scripts = { ...scripts, 'restore-kubelet.sh': 'd'.repeat(64) }),
   ],
   ['the run', (_, __, decision) => (decision.runId = 'r2')],
 ];
 
 for (const [what, change] of drifts) {
-  test(`another digest when ${what} has changed`, () => {
+  test(`the digest changes when ${what} changes`, () => {
     const verdict = decideChanged(change);
     assert.ok(verdict.kind === 'proceed', verdict.because);
     assert.notEqual(verdict.digest, digest(incidentOn('master-1')));
   });
 }
 
-test('the plan says that a certificate is moved away exactly when the script moves it', () => {
+test('the plan says that a certificate is moved only if the script moves it', () => {
   assert.equal(
     moved((_, kubelet) => (kubelet.clientCertificate = { state: 'dangling', target: 'gone.pem' })),
     true,
@@ -88,7 +88,7 @@ test('the plan says that a certificate is moved away exactly when the script mov
   );
 });
 
-test('the plan says of a certificate whose it is and until when, and calls only an expired one expired', () => {
+test('the plan shows a certificate’s subject and expiry, and does not call a valid certificate expired', () => {
   const { clientCertificate } = kubeletOf(healthyObservation(), 'master-1');
   assert.ok(clientCertificate.state === 'present');
   const foreign = { ...clientCertificate, commonName: 'system:node:master-2', isSymlink: false };
@@ -102,7 +102,7 @@ test('the plan says of a certificate whose it is and until when, and calls only 
   );
 });
 
-test('the plan is that of rung R2b: its steps, its one irreversible act, and its point of no return at the restart', () => {
+test('the "new bootstrap token" plan has one irreversible step and its point of no return at the restart', () => {
   const verdict = decide(incidentOn('master-1'));
   assert.ok(verdict.kind === 'proceed');
   const { plan } = verdict;
@@ -129,7 +129,7 @@ test('the plan is that of rung R2b: its steps, its one irreversible act, and its
   assert.equal(pins.bootstrapSha256, 'b0'.repeat(32));
 });
 
-test('without a bootstrap file the plan is pinned to its absence', () => {
+test('a plan without a bootstrap kubeconfig is bound to its absence', () => {
   const observation = incidentOn('master-1');
   kubeletOf(observation, 'master-1').bootstrap.file = { state: 'missing' };
   const verdict = decide(observation);
