@@ -3,14 +3,14 @@ import { healthyNode } from '../../simulator/state.ts';
 import { healthyCluster, nodeIn, type TestCluster } from '../simulator/state.ts';
 import { scripts } from './observations.ts';
 
-/** As the worker names them to NodeCertificates. */
+/** The script hashes that the worker reports to NodeCertificates. */
 const certificateScripts = {
   ...scripts,
   'await-certificate.sh': 'd1'.repeat(32),
   'restart-waiting-kubelet.sh': 'd2'.repeat(32),
 };
 
-/** A cluster that was off for weeks: every kubelet has just started, and waits with its one request. */
+/** A cluster that was off for weeks: every kubelet has just started and has one pending CSR. */
 export function startedAgain(name: string, workers = ['worker-0', 'worker-1']): TestCluster {
   const cluster = healthyCluster(name);
   cluster.scripts = certificateScripts;

@@ -7,10 +7,10 @@ import { type CleanupDecision, decideCleanup } from '../../domain/runbooks/clean
 import type { CleanupPlan } from '../../domain/runbooks/cleanup/parameters.ts';
 import { observedAt, scripts } from './observations.ts';
 
-/** The cleanup that asks: it is open itself. */
+/** The ID of the deciding cleanup, which is itself an open run. */
 export const cleanupRunId = 'c1ea9000000a';
 
-/** What a Cleanup asks about this look, after one change of it or of the question. */
+/** Runs the Cleanup decision after one change to the observation or the decision input. */
 export function judgeCleanup(
   observation: Observation,
   change: (observation: Observation, decision: CleanupDecision) => unknown = () => {},

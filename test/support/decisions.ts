@@ -8,7 +8,7 @@ import {
 } from '../../domain/runbooks/kubelet-auth-recovery/decide.ts';
 import { incidentOn, kubeletOf, scripts } from './observations.ts';
 
-/** Changes one thing about the incident on master-1: what was seen, or how it is asked. */
+/** Changes one thing about the incident on master-1: the observation or the decision input. */
 export type Change = (observation: Observation, kubelet: KubeletEvidence, decision: KubeletDecision) => void;
 
 export function decisionOn(observation: Observation): KubeletDecision {

@@ -16,7 +16,7 @@ import {
   server,
 } from '../../../support/observations.ts';
 
-/** Ten seconds after the restart of master-1's kubelet, all is well. */
+/** A healthy master-1, ten seconds after its kubelet restarted. */
 const since = secondsAfter(observedAt, -10);
 const expected = { node: 'master-1', server, since };
 
@@ -46,7 +46,7 @@ function kubeconfigOf({ kubelet }: VerificationObservation) {
   return kubelet.kubeconfig;
 }
 
-test('a recovered and graduated node proves everything and misses nothing', () => {
+test('a recovered node with finalized credentials passes every check', () => {
   assert.deepEqual(verifyRecovered(recovered(), expected).missing, []);
   const { proofs, missing } = verifyFinalized(recovered(), expected);
   assert.deepEqual(missing, []);
@@ -57,7 +57,7 @@ const down = { healthy: false, detail: 'connection refused' };
 
 type Change = (seen: VerificationObservation) => unknown;
 
-test('the difference between the clocks of node and API server is corrected before a status is called old or new', () => {
+test('pod status times are corrected for clock skew between the node and the API server', () => {
   const seen = recovered();
   for (const pod of seen.mirrorPods) pod.statusTime = secondsAfter(observedAt, -106);
   assert.match(verifyRecovered(seen, expected).missing.join(), /older than the restart/);
@@ -66,48 +66,48 @@ test('the difference between the clocks of node and API server is corrected befo
   assert.match(verifyRecovered(seen, { ...expected, apiAheadMs: 100_000 }).missing.join(), /older than/);
 });
 
-/** Each turns exactly one proof red, in both stages. */
+/** Each case fails exactly one check, in both verifications. */
 const notRecovered: [string, RegExp, Change][] = [
   [
-    'the API server rejects it, though the file says what it should',
-    /takes it for system:node:master-1.*: rejected \(Unauthorized\)/,
+    'a correct certificate that the API server rejects',
+    /authenticates the kubelet's kubeconfig as system:node:master-1.*: rejected \(Unauthorized\)/,
     ({ kubelet }) => (kubelet.identity = { accepted: 'rejected', detail: 'Unauthorized' }),
   ],
   [
-    'the API server takes it for another',
-    /takes it for system:node:master-1.*: it takes it for system:admin/,
+    'a different authenticated identity',
+    /kubeconfig as system:node:master-1.*: authenticated as system:admin/,
     ({ kubelet }) => (kubelet.identity.username = 'system:admin'),
   ],
   [
-    'nobody knows whom the API server takes it for',
-    /takes it for system:node:master-1.*: unknown/,
-    ({ kubelet }) => (kubelet.identity = { accepted: 'unknown', detail: 'no answer' }),
+    'an unknown authenticated identity',
+    /kubeconfig as system:node:master-1.*: unknown/,
+    ({ kubelet }) => (kubelet.identity = { accepted: 'unknown', detail: 'no response' }),
   ],
   [
-    'the kubelet does not run',
-    /runs: .*activating/,
+    'a kubelet that is not running',
+    /is running: .*activating/,
     ({ kubelet }) => (kubelet.unit.activeState = 'activating'),
   ],
   [
     'a planted admin certificate',
-    /own: .*system:masters/,
+    /node's identity: .*system:masters/,
     (seen) =>
       Object.assign(certificateOf(seen), { organizations: ['system:masters'], commonName: 'system:admin' }),
   ],
   [
-    'system:masters besides system:nodes',
-    /own: .*system:masters/,
+    'system:masters in addition to system:nodes',
+    /node's identity: .*system:masters/,
     (seen) => certificateOf(seen).organizations.push('system:masters'),
   ],
   [
     'the certificate of another node',
-    /own: .*master-2/,
+    /node's identity: .*master-2/,
     (seen) => (certificateOf(seen).commonName = 'system:node:master-2'),
   ],
-  ['its etcd is not healthy', /etcd member .*refused/, (seen) => (seen.etcd = down)],
-  ['its API server is not healthy', /API server .*refused/, (seen) => (seen.apiServer = down)],
+  ['an unhealthy etcd member', /etcd member .*refused/, (seen) => (seen.etcd = down)],
+  ['an unhealthy API server', /API server .*refused/, (seen) => (seen.apiServer = down)],
   ['no certificate', /: it is missing/, ({ kubelet }) => (kubelet.clientCertificate = { state: 'missing' })],
-  ['a certificate that is no link', /regular file/, (seen) => (certificateOf(seen).isSymlink = false)],
+  ['a certificate that is not a symlink', /regular file/, (seen) => (certificateOf(seen).isSymlink = false)],
   ['an expired certificate', /valid from/, (seen) => (certificateOf(seen).notAfter = observedAt)],
   [
     'a certificate that is not valid yet',
@@ -115,8 +115,8 @@ const notRecovered: [string, RegExp, Change][] = [
     (seen) => (certificateOf(seen).notBefore = secondsAfter(observedAt, 1)),
   ],
   [
-    'a kubeconfig that points at localhost',
-    /points at https:\/\/localhost/,
+    'a kubeconfig that points to localhost',
+    /points to https:\/\/localhost/,
     (seen) => (kubeconfigOf(seen).server = 'https://localhost:6443'),
   ],
   [
@@ -125,22 +125,22 @@ const notRecovered: [string, RegExp, Change][] = [
     (seen) => (kubeconfigOf(seen).credential = 'client-certificate-data'),
   ],
   [
-    'a kubeconfig that names another key',
-    /names \/tmp\/key/,
+    'a kubeconfig that references another key',
+    /references \/tmp\/key/,
     (seen) => (kubeconfigOf(seen).keyPath = '/tmp/key'),
   ],
-  ['a kubeconfig that names no key', /names no file/, (seen) => delete kubeconfigOf(seen).keyPath],
+  ['a kubeconfig that references no key', /references no file/, (seen) => delete kubeconfigOf(seen).keyPath],
   [
-    'a lease that is 41 seconds old',
-    /lease/,
+    'a Lease that is 41 seconds old',
+    /Lease/,
     ({ node }) => (node.leaseRenewedAt = secondsAfter(observedAt, -41)),
   ],
   [
-    'a lease that the predecessor renewed',
-    /lease/,
+    'a Lease renewed by the previous kubelet process',
+    /Lease/,
     ({ node }) => (node.leaseRenewedAt = secondsAfter(since, -1)),
   ],
-  ['no lease', /renews its lease: last renewed never/, ({ node }) => delete node.leaseRenewedAt],
+  ['no Lease', /is renewing its Lease: last renewed never/, ({ node }) => delete node.leaseRenewedAt],
   ['a Node that is not Ready', /Ready: Unknown/, ({ node }) => (node.ready = 'Unknown')],
   [
     'a stale mirror pod',
@@ -149,7 +149,7 @@ const notRecovered: [string, RegExp, Change][] = [
   ],
   [
     'a mirror pod without status',
-    /has no status of its kubelet yet/,
+    /has no status from the kubelet yet/,
     ({ mirrorPods }) => mirrorPods[0] && delete mirrorPods[0].statusTime,
   ],
   ['a missing mirror pod', /is missing/, ({ mirrorPods }) => mirrorPods.pop()],
@@ -160,19 +160,19 @@ const notRecovered: [string, RegExp, Change][] = [
   ],
   [
     'a mirror pod of another manifest',
-    /not of the manifest/,
+    /does not match the running manifest/,
     ({ mirrorPods }) => mirrorPods[0] && (mirrorPods[0].configHash = 'other'),
   ],
   [
-    'a manifest that runs nowhere',
-    /runs in no sandbox/,
+    'a manifest without a running pod',
+    /has no running pod sandbox/,
     ({ kubelet }) => kubelet.manifests[0] && delete kubelet.manifests[0].runningHash,
   ],
   ['no manifest at all', /no static pod manifest/, ({ kubelet }) => (kubelet.manifests = [])],
 ];
 
 for (const [name, missing, change] of notRecovered) {
-  test(`${name} turns the proof of recovery red`, () => {
+  test(`${name} fails the recovery verification`, () => {
     for (const prove of [verifyRecovered, verifyFinalized]) {
       const seen = recovered();
       change(seen);
@@ -183,10 +183,10 @@ for (const [name, missing, change] of notRecovered) {
   });
 }
 
-/** Each turns graduation red, while the node itself has recovered. */
+/** In each case the node has recovered, but its credentials are not finalized. */
 const notGraduated: [string, RegExp, Change][] = [
   [
-    'the one-hour token left in the bootstrap file',
+    'the one-hour token left in the bootstrap kubeconfig',
     /expires at/,
     ({ kubelet }) => (kubelet.bootstrap.tokenExpiresAt = secondsAfter(observedAt, 3_000)),
   ],
@@ -201,41 +201,41 @@ const notGraduated: [string, RegExp, Change][] = [
     ({ kubelet }) => kubelet.adminCredentials.push('/var/lib/kubelet/pki/x'),
   ],
   [
-    'no bootstrap file',
+    'no bootstrap kubeconfig',
     /accepted: it is missing/,
     ({ kubelet }) => (kubelet.bootstrap.file = { state: 'missing' }),
   ],
   [
-    'a bootstrap file that is rejected',
+    'a bootstrap kubeconfig that is rejected',
     /rejected \(Unauthorized\)/,
     ({ kubelet }) => Object.assign(kubelet.bootstrap, { accepted: 'rejected', detail: 'Unauthorized' }),
   ],
   [
-    'a bootstrap file that nobody could ask with',
+    'a bootstrap kubeconfig that could not be checked',
     /unknown/,
     ({ kubelet }) => (kubelet.bootstrap.accepted = 'unknown'),
   ],
   [
-    'a bootstrap file for another server',
-    /points at/,
+    'a bootstrap kubeconfig for another server',
+    /points to/,
     ({ kubelet }) =>
       kubelet.bootstrap.file.state === 'present' &&
       (kubelet.bootstrap.file.server = 'https://localhost:6443'),
   ],
   [
-    'a bootstrap file without a token',
-    /holds neither a token/,
+    'a bootstrap kubeconfig without a token',
+    /has no node-bootstrapper token or certificate/,
     ({ kubelet }) => delete kubelet.bootstrap.tokenSubject,
   ],
   [
-    'the token of another',
-    /credential is that of/,
+    'the token of another account',
+    /credential belongs to/,
     ({ kubelet }) => (kubelet.bootstrap.tokenSubject = 'system:serviceaccount:kube-system:admin'),
   ],
 ];
 
 for (const [name, missing, change] of notGraduated) {
-  test(`${name} turns the proof of graduation red, and that alone`, () => {
+  test(`${name} fails only the verification of finalized credentials`, () => {
     const seen = recovered();
     change(seen);
     assert.deepEqual(verifyRecovered(seen, expected).missing, []);
@@ -245,7 +245,7 @@ for (const [name, missing, change] of notGraduated) {
   });
 }
 
-test('a bootstrap file that is still owed is not checked, and everything else is', () => {
+test('a bootstrap kubeconfig that requires follow-up is not checked, but everything else is', () => {
   const seen = recovered();
   seen.kubelet.bootstrap.accepted = 'rejected';
   assert.deepEqual(verifyFinalized(seen, { ...expected, bootstrapOwed: true }).missing, []);
@@ -253,7 +253,7 @@ test('a bootstrap file that is still owed is not checked, and everything else is
   assert.equal(verifyFinalized(seen, { ...expected, bootstrapOwed: true }).missing.length, 1);
 });
 
-test('a bootstrap certificate of node-bootstrapper lasts when it ends in years, and not when it ends tomorrow', () => {
+test('a node-bootstrapper certificate counts as non-expiring if it is valid for years, but not if it expires tomorrow', () => {
   const seen = recovered();
   delete seen.kubelet.bootstrap.tokenSubject;
   const { file } = seen.kubelet.bootstrap;
@@ -265,7 +265,7 @@ test('a bootstrap certificate of node-bootstrapper lasts when it ends in years, 
   assert.match(verifyFinalized(seen, expected).missing.join(), /does not expire: it expires at/);
 });
 
-test('a node with another identity is proved to serve, but not to have recovered', () => {
+test('a node with the wrong identity is verified as serving, but not as recovered', () => {
   const seen = recovered();
   if (seen.kubelet.clientCertificate.state === 'present')
     seen.kubelet.clientCertificate.organizations = ['system:masters'];
@@ -273,7 +273,7 @@ test('a node with another identity is proved to serve, but not to have recovered
   assert.equal(verifyRecovered(seen, expected).missing.length, 1);
 });
 
-test('the statuses of a node that has been Ready all the time may be older than the restart; but not once it was not Ready', () => {
+test('pod statuses may predate the restart only if the node stayed Ready throughout', () => {
   const seen = recovered();
   for (const pod of seen.mirrorPods) pod.statusTime = secondsAfter(since, -3_000);
   seen.node.readySince = secondsAfter(since, -9_000);
@@ -282,14 +282,14 @@ test('the statuses of a node that has been Ready all the time may be older than 
   assert.match(verifyRecovered(seen, expected).missing.join(), /older than the restart/);
 });
 
-test('a pod that was made again on a node that stayed Ready proves nothing before its kubelet has written its status', () => {
+test('a recreated pod on a node that stayed Ready is not verified until the kubelet writes its status', () => {
   const seen = recovered();
   seen.node.readySince = secondsAfter(since, -9_000);
   delete seen.mirrorPods[0]!.statusTime;
-  assert.match(verifyRecovered(seen, expected).missing.join(), /has no status of its kubelet yet/);
+  assert.match(verifyRecovered(seen, expected).missing.join(), /has no status from the kubelet yet/);
 });
 
-test('a status of the same second as the restart is not older than it', () => {
+test('a status from the same second as the restart is not considered older', () => {
   const seen = recovered();
   for (const pod of seen.mirrorPods) pod.statusTime = since;
   const proof = verifyRecovered(seen, { ...expected, since: secondsAfter(since, 0.4) });

@@ -17,26 +17,26 @@ import {
   unreachableBySsh,
 } from '../../../support/observations.ts';
 
-/** Each is the incident on master-1 and one thing more; beside it stands what must not be mistaken for it. */
+/** Each case is the incident on master-1 plus one change. Similar cases that are accepted are in decide.test.ts. */
 const refused: [string, string, Change][] = [
-  ['the API does not answer', 'ApiUnreachable', (observation) => apiUnreachable(observation)],
+  ['the API is unreachable', 'ApiUnreachable', (observation) => apiUnreachable(observation)],
   [
-    'the API server is too old to say whom it takes a kubelet for',
+    'the API server is too old to report a kubelet’s identity',
     'EvidenceIncomplete',
     (observation) => observation.api.known && (observation.api.value.version = 'v1.27.16'),
   ],
   [
-    'the API server does not say of which version it is',
+    'the API server does not report its version',
     'EvidenceIncomplete',
     (observation) => observation.api.known && (observation.api.value.version = ''),
   ],
   [
-    'the look is eleven minutes old',
+    'the observation is eleven minutes old',
     'EvidenceIncomplete',
     (_, __, decision) => (decision.now = secondsAfter(observedAt, 660)),
   ],
   [
-    'the look comes from the future',
+    'the observation is from the future',
     'EvidenceIncomplete',
     (_, __, decision) => (decision.now = secondsAfter(observedAt, -660)),
   ],
@@ -46,7 +46,7 @@ const refused: [string, string, Change][] = [
     (_, __, decision) => Object.assign(decision, named('worker-0')),
   ],
   [
-    'the named node is another, which is healthy',
+    'a different, healthy node is named',
     'NodeHealthy',
     (_, __, decision) => Object.assign(decision, named('master-0')),
   ],
@@ -56,20 +56,24 @@ const refused: [string, string, Change][] = [
     'EvidenceIncomplete',
     (observation) => (masterOf(observation, 'master-1').node = unknown('Forbidden', '')),
   ],
-  ['ssh is closed', 'NodeUnreachable', (observation) => unreachableBySsh(observation, 'master-1')],
   [
-    'ssh works and the script does not',
+    'the node is unreachable over SSH',
+    'NodeUnreachable',
+    (observation) => unreachableBySsh(observation, 'master-1'),
+  ],
+  [
+    'SSH works but the script fails',
     'EvidenceIncomplete',
     (observation) => (masterOf(observation, 'master-1').kubelet = unknown('no marker', '', 'OutcomeUnknown')),
   ],
   ['the kubelet is stopped', 'KubeletStopped', (_, kubelet) => (kubelet.unit.activeState = 'inactive')],
   [
-    'nobody knows whether the credential is accepted',
+    'the validity of the credential is unknown',
     'EvidenceIncomplete',
     (_, kubelet) => (kubelet.bootstrap.accepted = 'unknown'),
   ],
   [
-    'a static pod runs whose manifest was moved away',
+    'the manifest of a running static pod was moved away',
     'ManifestChanged',
     (_, kubelet) => kubelet.orphanPods.push({ namespace: 'openshift-etcd', name: 'etcd-master-1' }),
   ],
@@ -80,14 +84,14 @@ const refused: [string, string, Change][] = [
   ],
   ['the disk is read-only', 'NotAnAuthenticationFault', (_, kubelet) => (kubelet.disk.writable = false)],
   [
-    'our own credential may mint no token, and file no request',
+    'cpr can create neither a token nor a CSR',
     'PowersMissing',
     (observation) =>
       observation.powers.known &&
       Object.assign(observation.powers.value, { mintBootstrapToken: false, fileRequests: false }),
   ],
   [
-    'our own credential may approve nothing, and break-glass was not asked for',
+    'cpr cannot approve CSRs and break-glass was not requested',
     'PowersMissing',
     (observation) => observation.powers.known && (observation.powers.value.approveRequests = false),
   ],
@@ -108,12 +112,12 @@ const refused: [string, string, Change][] = [
     (observation) => (masterOf(observation, 'master-0').etcd = unknown('timed out', '')),
   ],
   [
-    'another master is out of reach',
+    'another master is unreachable',
     'OtherMasterUnknown',
     (observation) => unreachableBySsh(observation, 'master-2'),
   ],
   [
-    'another master is silent, and nobody could look at its kubelet',
+    'another master is unresponsive and its kubelet could not be inspected',
     'OtherMasterUnknown',
     (observation) => {
       nodeOf(observation, 'master-2').ready = 'Unknown';
@@ -121,7 +125,7 @@ const refused: [string, string, Change][] = [
     },
   ],
   [
-    'nobody knows whether a MachineHealthCheck would reboot it meanwhile',
+    'the MachineHealthChecks cannot be read',
     'EvidenceIncomplete',
     (observation) => (observation.platform.remediators = unknown('HTTP 403: Forbidden', '')),
   ],
@@ -134,30 +138,30 @@ const refused: [string, string, Change][] = [
       if (remediators.known) remediators.value[0]!.remediates = ['master-0'];
     },
   ],
-  ['the inventory names two masters', 'OtherMasterUnknown', (observation) => observation.masters.pop()],
+  ['the inventory lists only two masters', 'OtherMasterUnknown', (observation) => observation.masters.pop()],
   [
     'the controller-manager is down',
     'SignerDown',
     (observation) => observation.signer.known && (observation.signer.value.alive = false),
   ],
   [
-    'nobody knows whether the controller-manager lives',
+    'the status of the controller-manager is unknown',
     'SignerDown',
     (observation) => (observation.signer = unknown('Forbidden', '')),
   ],
   [
-    'the requests cannot be read',
+    'the CSRs cannot be read',
     'EvidenceIncomplete',
     (observation) => (observation.csrs = unknown('Forbidden', '')),
   ],
   [
-    'two pending requests match',
+    'two pending CSRs match',
     'TwoMatchingCsrs',
     (observation) =>
       (observation.csrs = known([kubeletCsr('master-1'), kubeletCsr('master-1', { uid: 'other' })], '')),
   ],
   [
-    'its request was denied (C2)',
+    'its CSR was denied (C2)',
     'ClassNotSupported',
     (observation, kubelet) => {
       mayNotFile(observation);
@@ -166,12 +170,12 @@ const refused: [string, string, Change][] = [
     },
   ],
   [
-    'the bootstrap file cannot be parsed',
+    'the bootstrap kubeconfig cannot be parsed',
     'ClassNotSupported',
     (_, kubelet) => (kubelet.bootstrap.file = { state: 'unreadable', detail: 'yaml' }),
   ],
   [
-    'node-bootstrapper itself is forbidden, and we may file no request',
+    'node-bootstrapper is forbidden and cpr cannot create a CSR',
     'ClassNotSupported',
     (observation, kubelet) => {
       mayNotFile(observation);
@@ -179,12 +183,12 @@ const refused: [string, string, Change][] = [
     },
   ],
   [
-    'an admin credential lies where it is not ours to take away',
+    'an admin credential is in a file that cpr does not manage',
     'ClassNotSupported',
     (_, kubelet) => kubelet.adminCredentials.push('/var/lib/kubelet/config-copy'),
   ],
   [
-    'a certificate that cannot be read lies in the kubelet’s directory',
+    'an unreadable certificate is in the kubelet’s directory',
     'ClassNotSupported',
     (_, kubelet) =>
       kubelet.adminCredentials.push(
@@ -192,7 +196,7 @@ const refused: [string, string, Change][] = [
       ),
   ],
   [
-    'there is neither a kubeconfig nor a bootstrap file',
+    'both the kubeconfig and the bootstrap kubeconfig are missing',
     'EndpointMismatch',
     (_, kubelet) => {
       kubelet.kubeconfig = { state: 'missing' };
@@ -200,7 +204,7 @@ const refused: [string, string, Change][] = [
     },
   ],
   [
-    'the kubeconfig points elsewhere than those of the others',
+    'the kubeconfig points to a different server than those of the other masters',
     'EndpointMismatch',
     (_, kubelet) =>
       kubelet.kubeconfig.state === 'present' && (kubelet.kubeconfig.server = 'https://localhost:6443'),
@@ -211,13 +215,13 @@ const refused: [string, string, Change][] = [
     (_, kubelet) => kubelet.kubeconfig.state === 'present' && (kubelet.kubeconfig.caSha256 = 'missing'),
   ],
   [
-    'the kubeconfig asks for another name',
+    'the kubeconfig overrides the TLS server name',
     'EndpointMismatch',
     (_, kubelet) =>
       kubelet.kubeconfig.state === 'present' && (kubelet.kubeconfig.tlsServerName = 'localhost'),
   ],
   [
-    'the others do not agree on a server',
+    'the other masters use different servers',
     'EndpointMismatch',
     (observation) => {
       const { kubeconfig } = kubeletOf(observation, 'master-2');
@@ -225,7 +229,7 @@ const refused: [string, string, Change][] = [
     },
   ],
   [
-    'we may not read the bootstrap secret',
+    'cpr cannot read the bootstrap secret',
     'BootstrapSecretMissing',
     (observation) => {
       mayNotFile(observation);
@@ -233,13 +237,13 @@ const refused: [string, string, Change][] = [
     },
   ],
   [
-    // Although a request of our own would fit: what was not read is no reason for a riskier way.
-    'the API does not answer for the bootstrap secret',
+    // "manual CSR" would apply, but a failed read does not justify a riskier strategy.
+    'reading the bootstrap secret times out',
     'EvidenceIncomplete',
     (observation) => (observation.bootstrapSecret = unknown('timed out', '', 'ApiUnreachable')),
   ],
   [
-    'the bootstrap secret holds no token',
+    'the bootstrap secret has no token',
     'BootstrapSecretMissing',
     (observation) => {
       mayNotFile(observation);
@@ -256,18 +260,18 @@ const refused: [string, string, Change][] = [
   ],
   ['the disk is full', 'NoRoomForBackup', (_, kubelet) => (kubelet.disk.freeBytes = 1_000_000)],
   [
-    'the worker does not name a script',
+    'the worker reports no hash for a script',
     'EvidenceIncomplete',
     (_, __, decision) => (decision.scripts = { ...scripts, 'restart-kubelet.sh': '' }),
   ],
   [
-    'the run id would not be safe in a path',
+    'the run ID is not safe to use in a path',
     'EvidenceIncomplete',
     (_, __, decision) => (decision.runId = '../etc'),
   ],
 ];
 
-/** Otherwise rung R3 would fit. */
+/** Rules out the "manual CSR" strategy. */
 function mayNotFile({ powers }: Observation): void {
   if (powers.known) powers.value.fileRequests = false;
 }
@@ -276,13 +280,13 @@ for (const [name, reason, change] of refused) {
   test(`the incident is refused as ${reason} when ${name}`, () => {
     const verdict = decideChanged(change);
     assert.equal(verdict.kind === 'refuse' ? verdict.reason : verdict.kind, reason, verdict.because);
-    assert.ok(verdict.evidence.length > 0, 'a refusal says what it rests on');
+    assert.ok(verdict.evidence.length > 0, 'a refusal has evidence');
     assert.ok(verdict.kind === 'refuse' && verdict.handOver.includes(`cpr explain ${reason}`));
     assert.match(verdict.because, /^[^.]*\S.*\.$/, 'one sentence');
   });
 }
 
-test('every reason but the workflow’s own is reached by a case above', () => {
+test('every refusal except the workflow’s own is covered by a case above', () => {
   const reached = new Set<string>([...refused.map(([, reason]) => reason), 'ApprovalsNotConfigured']);
   assert.deepEqual(
     Object.keys(kubeletRefusals).filter((reason) => !reached.has(reason)),

@@ -8,7 +8,7 @@ import { decide } from '../../../support/decisions.ts';
 import { adminSubject } from '../../../support/ladder.ts';
 import { healthyObservation, kubeletOf, masterOf, server } from '../../../support/observations.ts';
 
-/** The kubelet still works: nothing may restart it into nothing. */
+/** The kubelet still works, so it must not be restarted without a usable credential. */
 function latent(change: (kubelet: KubeletEvidence, observation: Observation) => void) {
   const observation = healthyObservation();
   change(kubeletOf(observation, 'master-1'), observation);
@@ -19,7 +19,7 @@ function latent(change: (kubelet: KubeletEvidence, observation: Observation) => 
   return { kind, plan: planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan) };
 }
 
-test('a certificate that was deleted under the running kubelet is replaced before anything is restarted (R3)', () => {
+test('a certificate deleted while the kubelet is running is replaced before the restart (R3)', () => {
   const { kind, plan } = latent((kubelet) => {
     kubelet.clientCertificate = { state: 'missing' };
     kubelet.clientFiles = [];
@@ -29,14 +29,14 @@ test('a certificate that was deleted under the running kubelet is replaced befor
   assert.ok(ids.indexOf('install-certificate') < ids.indexOf('restart'));
 });
 
-test('a regular file in the place of the link becomes one (R1)', () => {
+test('a regular file in place of the symlink is relinked (R1)', () => {
   const { kind, plan } = latent((kubelet) => {
     if (kubelet.clientCertificate.state === 'present') kubelet.clientCertificate.isSymlink = false;
   });
   assert.deepEqual([kind, plan.pins.rung], ['C6', 'R1']);
 });
 
-/** What was put into the kubelet's place in the incident, and left there. */
+/** The admin kubeconfig that the manual fix in the original incident left behind. */
 const adminsKubeconfig: Kubeconfig = {
   state: 'present',
   sha256: 'ad'.repeat(32),
@@ -46,7 +46,7 @@ const adminsKubeconfig: Kubeconfig = {
   embeddedOrganizations: ['system:masters'],
 };
 
-test('the incident’s own fix is brought to its end: cluster-admin goes, and the point of no return is there (G)', () => {
+test('a manual fix is completed by removing cluster-admin, which is the point of no return (G)', () => {
   const { kind, plan } = latent((kubelet) => {
     kubelet.kubeconfig = adminsKubeconfig;
     kubelet.adminCredentials = [
@@ -63,7 +63,7 @@ test('the incident’s own fix is brought to its end: cluster-admin goes, and th
   assert.equal(plan.steps.find(({ pointOfNoReturn }) => pointOfNoReturn)?.id, 'withdraw-admin');
 });
 
-test('without a kubeconfig of its own one is written first, also when cluster-admin is only in the bootstrap file', () => {
+test('a missing kubeconfig is regenerated first, even if cluster-admin is only in the bootstrap kubeconfig', () => {
   const { kind, plan } = latent((kubelet) => {
     kubelet.kubeconfig = { state: 'missing' };
     kubelet.adminCredentials = ['/etc/kubernetes/kubeconfig'];
@@ -74,7 +74,7 @@ test('without a kubeconfig of its own one is written first, also when cluster-ad
   assert.deepEqual(ids.slice(0, 3), ['backup', 'graduate', 'restart']);
 });
 
-test('the same with a bootstrap credential that is bad: a durable one comes first, for the kubeconfig is written from it', () => {
+test('a rejected bootstrap credential is replaced first, because the kubeconfig is generated from it', () => {
   const { plan } = latent((kubelet) => {
     kubelet.bootstrap.accepted = 'rejected';
     kubelet.kubeconfig = adminsKubeconfig;
@@ -84,7 +84,7 @@ test('the same with a bootstrap credential that is bad: a durable one comes firs
   assert.deepEqual(ids.slice(0, 3), ['backup', 'graduate', 'withdraw-admin']);
 });
 
-test('cluster-admin in the bootstrap file alone is replaced without a restart: a kubelet that runs does not read it', () => {
+test('cluster-admin in only the bootstrap kubeconfig is replaced without a restart, as a running kubelet does not read it', () => {
   const admin = { ...adminSubject, path: '/etc/kubernetes/kubeconfig' };
   const stepsWith = (paths: string[]) =>
     latent((kubelet) => {
@@ -108,5 +108,8 @@ test('cluster-admin in the bootstrap file alone is replaced without a restart: a
     'verify-graduated',
   ]);
   const left = '/var/lib/kubelet/pki/kubelet-client-2026-11-01-00-00-00.pem';
-  assert.ok(stepsWith([admin.path, left]).includes('restart'), 'it may have been started with that one');
+  assert.ok(
+    stepsWith([admin.path, left]).includes('restart'),
+    'the kubelet may have started with that certificate',
+  );
 });

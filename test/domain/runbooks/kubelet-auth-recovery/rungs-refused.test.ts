@@ -23,18 +23,18 @@ import {
   secondsAfter,
 } from '../../../support/observations.ts';
 
-/** The unsafe case beside the safe one: each is one of the climbs above, and one thing is missing. */
+/** Each case is one from strategies.test.ts with one precondition missing. */
 const refusedClimbs: [string, Change][] = [
   [
-    'an older certificate that the API server refuses',
+    'an older certificate that the API server rejects',
     (_, kubelet) => (kubelet.clientFiles = [{ ...older, accepted: 'rejected' }]),
   ],
   [
-    'an older certificate that nobody asked with',
+    'an older certificate that could not be checked',
     (_, kubelet) => (kubelet.clientFiles = [{ ...older, accepted: 'unknown' }]),
   ],
   [
-    'an older certificate that ends within the hour',
+    'an older certificate that expires within an hour',
     (_, kubelet) =>
       (kubelet.clientFiles = [
         { ...older, certificate: { ...older.certificate!, notAfter: secondsAfter(observedAt, 3_000) } },
@@ -45,7 +45,7 @@ const refusedClimbs: [string, Change][] = [
     (_, kubelet) => (kubelet.clientFiles = [{ ...older, keyMatches: false }]),
   ],
   [
-    'an older certificate of cluster-admin',
+    'an older cluster-admin certificate',
     (_, kubelet) =>
       (kubelet.clientFiles = [{ ...older, certificate: { ...older.certificate!, ...adminSubject } }]),
   ],
@@ -58,19 +58,22 @@ for (const [what, change] of refusedClimbs) {
 }
 
 const noBreakGlass: [string, Change][] = [
-  ['it was not asked for', (_, __, decision) => delete decision.request.breakGlass],
-  ['no admin kubeconfig was seen', (_, kubelet) => (kubelet.adminKubeconfigs = [])],
-  ['it has ended', (_, kubelet) => (kubelet.adminKubeconfigs = [{ ...adminFile, notAfter: observedAt }])],
+  ['break-glass was not requested', (_, __, decision) => delete decision.request.breakGlass],
+  ['no admin kubeconfig was found', (_, kubelet) => (kubelet.adminKubeconfigs = [])],
   [
-    'it is bound to localhost',
+    'the admin kubeconfig has expired',
+    (_, kubelet) => (kubelet.adminKubeconfigs = [{ ...adminFile, notAfter: observedAt }]),
+  ],
+  [
+    'the admin kubeconfig points to localhost',
     (_, kubelet) => (kubelet.adminKubeconfigs = [{ ...adminFile, server: 'https://localhost:6443' }]),
   ],
-  ['no durable bootstrap file could follow', (observation) => noSecret(observation)],
-  ['a worker is named', (observation) => (nodeOf(observation, 'master-1').isMaster = false)],
+  ['no non-expiring bootstrap kubeconfig could replace it', (observation) => noSecret(observation)],
+  ['a worker node is named', (observation) => (nodeOf(observation, 'master-1').isMaster = false)],
 ];
 
 for (const [what, change] of noBreakGlass) {
-  test(`no kubelet is lent cluster-admin when ${what}`, () => {
+  test(`no kubelet is granted cluster-admin when ${what}`, () => {
     const observation = incidentOn('master-1');
     noSigner(observation);
     const kubelet = kubeletOf(observation, 'master-1');
@@ -83,7 +86,7 @@ for (const [what, change] of noBreakGlass) {
   });
 }
 
-test('no riskier rung overrules a denial by a person', () => {
+test('no riskier strategy overrides a denied CSR', () => {
   for (const rung of ['R3', 'R4a']) {
     const observation = incidentOn('master-1');
     const kubelet = kubeletOf(observation, 'master-1');
@@ -95,11 +98,11 @@ test('no riskier rung overrules a denial by a person', () => {
     decision.request.breakGlass = true;
     const verdict = decide(observation, decision);
     assert.equal(verdict.kind, 'refuse', verdict.because);
-    assert.match(JSON.stringify(verdict.evidence), /its request was denied/);
+    assert.match(JSON.stringify(verdict.evidence), /CSR was denied/);
   }
 });
 
-test('cluster-admin never becomes a bootstrap credential unless a person asks for it, even if several masters are lost', () => {
+test('cluster-admin is used as a bootstrap credential only on request, even if several masters are lost', () => {
   const observation = incidentOn('master-2', incidentOn('master-1'));
   if (observation.powers.known) observation.powers.value.approveRequests = false;
   for (const { name } of observation.masters) kubeletOf(observation, name).adminKubeconfigs = [adminFile];
@@ -109,7 +112,7 @@ test('cluster-admin never becomes a bootstrap credential unless a person asks fo
   assert.equal(decide(observation, decision).kind, 'proceed');
 });
 
-test('break-glass says system:masters in its step, its risk is break-glass, and it is never proposed where a safer rung fits', () => {
+test('a break-glass step names system:masters, and is never proposed if a safer strategy applies', () => {
   const lent = planFor((observation, kubelet, decision) => {
     noSigner(observation);
     kubelet.adminKubeconfigs = [adminFile];
@@ -124,16 +127,16 @@ test('break-glass says system:masters in its step, its risk is break-glass, and 
   assert.equal(safe.pins.rung, 'R2b');
 });
 
-test('of three masters that are lost the first that can be mended is, and the plan says which come next', () => {
+test('of three lost masters, the first recoverable one is chosen, and the plan names the others', () => {
   const observation = incidentOn('master-2', incidentOn('master-1', incidentOn('master-0')));
   kubeletOf(observation, 'master-0').orphanPods.push({ namespace: 'openshift-etcd', name: 'etcd-master-0' });
   const verdict = decide(observation);
   assert.ok(verdict.kind === 'proceed', verdict.because);
   assert.equal(verdict.plan.target, 'master-1');
-  assert.match(verdict.plan.because, /master-0 and master-2 lost theirs too \(class C9\)/);
+  assert.match(verdict.plan.because, /[Mm]aster-0 and master-2 cannot authenticate either/);
 });
 
-test('of three masters that are lost while nobody can sign the first is lent cluster-admin, because the signer may depend on it', () => {
+test('with three lost masters and no signer, the first is granted cluster-admin because the signer may depend on it', () => {
   const observation = incidentOn('master-2', incidentOn('master-1', incidentOn('master-0')));
   noSigner(observation);
   for (const { name } of observation.masters) kubeletOf(observation, name).adminKubeconfigs = [adminFile];
@@ -145,7 +148,7 @@ test('of three masters that are lost while nobody can sign the first is lent clu
   );
 });
 
-test('none of three lost masters is touched while one does not carry its etcd', () => {
+test('no lost master is touched while etcd on another master is unhealthy', () => {
   const observation = incidentOn('master-2', incidentOn('master-1'));
   masterOf(observation, 'master-0').etcd = known({ healthy: false, detail: '503' }, '');
   const verdict = decide(observation);

@@ -20,10 +20,10 @@ import {
 import { clientFile, kubeletOf, laterLook, observedAt, secondsAfter } from '../../../support/observations.ts';
 import { assertUndoAsTold } from '../../../support/undo.ts';
 
-/** Each is the incident on master-1, changed in what decides, and the steps that follow. */
+/** Each case is a variation of the incident on master-1, with the expected fault class, strategy and steps. */
 const climbs: [string, string, KubeletStrategy, string[], Change][] = [
   [
-    'its one request waits for approval',
+    'its only CSR is pending approval',
     'C1',
     'R0',
     ['backup', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
@@ -33,7 +33,7 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
     },
   ],
   [
-    'it has filed a second request while it waited',
+    'it submitted a second CSR while waiting',
     'C1',
     'R2a',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
@@ -43,14 +43,14 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
     },
   ],
   [
-    'a request waits that it cannot have filed, since its credential is rejected',
+    'a CSR is pending, but the kubelet’s credential is rejected',
     'C1',
     'R2b',
     ['backup', 'bootstrap', 'restart', 'approve-csr', 'verify', 'graduate', 'verify-graduated', 'follow-up'],
     (observation) => (observation.csrs = known([request()], '')),
   ],
   [
-    'its request was approved long ago and never issued',
+    'its CSR was approved long ago and never issued',
     'C2',
     'R2a',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
@@ -64,21 +64,21 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
     },
   ],
   [
-    'a valid certificate still lies beside the missing one',
+    'a valid certificate is still in the same directory',
     'C3',
     'R1',
     ['backup', 'relink', 'restart', 'verify', 'graduate', 'verify-graduated'],
     (_, kubelet) => (kubelet.clientFiles = [older]),
   ],
   [
-    'the bootstrap credential is good',
+    'the bootstrap credential is valid',
     'C4',
     'R2a',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
     (_, kubelet) => goodBootstrap(kubelet),
   ],
   [
-    'the bootstrap credential is a good client certificate, as an installation of today has it',
+    'the bootstrap credential is a valid client certificate, as in current installations',
     'C4',
     'R2a',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
@@ -96,7 +96,7 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
     },
   ],
   [
-    'there is no kubeconfig, and the bootstrap file names the server',
+    'there is no kubeconfig, and the bootstrap kubeconfig names the server',
     'C5',
     'R2b',
     ['backup', 'bootstrap', 'restart', 'approve-csr', 'verify', 'graduate', 'verify-graduated', 'follow-up'],
@@ -110,7 +110,7 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
     (_, kubelet) => (kubelet.clientCertificate = { state: 'corrupt', detail: 'no private key in it' }),
   ],
   [
-    'the certificate is of an authority that the API server does not know',
+    'the certificate is signed by a CA that the API server does not trust',
     'C6',
     'R2b',
     ['backup', 'bootstrap', 'restart', 'approve-csr', 'verify', 'graduate', 'verify-graduated', 'follow-up'],
@@ -121,7 +121,7 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
     },
   ],
   [
-    'the certificate is that of another node',
+    'the certificate belongs to another node',
     'C7',
     'R2a',
     ['backup', 'restart', 'approve-csr', 'verify', 'verify-graduated', 'follow-up'],
@@ -132,7 +132,7 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
     },
   ],
   [
-    'the bootstrap secret is gone, and we may file a request for the node',
+    'the bootstrap secret is gone, and cpr can create a CSR for the node',
     'C5',
     'R3',
     [
@@ -149,7 +149,7 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
     (observation) => noSecret(observation),
   ],
   [
-    'we may approve nothing, and break-glass was asked for',
+    'cpr cannot approve CSRs, and break-glass was requested',
     'C5',
     'R4a',
     ['backup', 'admin-bootstrap', 'restart', 'verify', 'graduate', 'verify-graduated', 'follow-up'],
@@ -160,7 +160,7 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
     },
   ],
   [
-    'nobody can sign, and break-glass was asked for',
+    'the signer is down, and break-glass was requested',
     'C5',
     'R4b',
     ['backup', 'follow-up', 'admin-kubeconfig', 'restart', 'verify-serving'],
@@ -172,14 +172,14 @@ const climbs: [string, string, KubeletStrategy, string[], Change][] = [
   ],
 ];
 
-/** What an hour changes: the request that the plan was about is that of a kubelet that has left since. */
+/** In these cases the planned CSR belongs to a kubelet process that has exited an hour later. */
 const asksAnew: Record<string, KubeletStrategy> = {
-  'a request waits that it cannot have filed, since its credential is rejected': 'R2b',
-  'its request was approved long ago and never issued': 'R0',
+  'a CSR is pending, but the kubelet’s credential is rejected': 'R2b',
+  'its CSR was approved long ago and never issued': 'R0',
 };
 
 for (const [what, kind, rung, steps, change] of climbs) {
-  test(`${kind}, ${what}: rung ${rung}`, () => {
+  test(`${kind}, ${what}: strategy ${rung}`, () => {
     const plan = planFor(change);
     assert.equal(plan.pins.rung, rung);
     assert.deepEqual(
@@ -188,13 +188,13 @@ for (const [what, kind, rung, steps, change] of climbs) {
     );
     assert.match(plan.because, new RegExp(String.raw`\(class ${kind}\)\. Rung ${rung}: `));
     const points = plan.steps.filter(({ pointOfNoReturn }) => pointOfNoReturn);
-    // Approving a request takes nothing away that an abort would have to bring back.
+    // Approving a CSR removes nothing that an abort would have to restore.
     assert.equal(points.length, rung === 'R0' ? 0 : 1);
     assertUndoAsTold(plan);
   });
 
   const { [what]: anew } = asksAnew;
-  test(`${kind}, ${what}: a vote an hour late ${anew ? 'is asked for anew' : 'still finds its plan'}`, () => {
+  test(`${kind}, ${what}: an approval an hour later ${anew ? 'is requested again' : 'is still valid'}`, () => {
     const verdict = decideChanged((observation, kubelet, decision) => {
       change(observation, kubelet, decision);
       hourLater(decision);
@@ -205,7 +205,7 @@ for (const [what, kind, rung, steps, change] of climbs) {
   });
 }
 
-/** The kubelet has left by itself meanwhile, and with a credential that is accepted has filed anew what it had filed. */
+/** The kubelet has exited and restarted and, if its credential is accepted, has resubmitted its CSRs. */
 function hourLater(decision: KubeletDecision): void {
   const before = decision.observation;
   const { unit, bootstrap } = kubeletOf(before, 'master-1');
@@ -217,7 +217,7 @@ function hourLater(decision: KubeletDecision): void {
     );
     for (const { uid } of own) later.csrs.value.push(request({ uid: `${uid}-anew`, createdAt }));
   }
-  // The worker has renewed its own token meanwhile.
+  // The worker has renewed its own token in the meantime.
   later.ownToken = {
     account: 'control-plane-recovery/cpr',
     from: before.at,
@@ -226,7 +226,7 @@ function hourLater(decision: KubeletDecision): void {
   Object.assign(decision, { observation: later, now: later.at });
 }
 
-test('R4a takes the CA from the admin kubeconfig if it replaces the file that was the source', () => {
+test('R4a takes the CA from the admin kubeconfig if it replaces the source file', () => {
   const { pins } = planFor((observation, kubelet, decision) => {
     if (observation.powers.known) observation.powers.value.approveRequests = false;
     kubelet.kubeconfig = { state: 'missing' };

@@ -15,7 +15,7 @@ async function stepsOf(...asked: Parameters<typeof judgeStalled>): Promise<strin
   assertUndoAsTold(plan);
   assert.ok(
     plan.steps.every(({ script }) => script !== undefined),
-    'each step pins its code',
+    'each step is bound to its script',
   );
   return plan.steps.map(({ id }) => id);
 }
@@ -40,12 +40,12 @@ function aMinuteLater({ on }: Asked): void {
   seen.traces = ['another line'];
 }
 
-describe('the plan of KubeletRestart', () => {
-  it('keeps the traces of a kubelet that hangs, restarts it and proves that it serves', async () => {
+describe('the KubeletRestart plan', () => {
+  it('saves diagnostics of a hung kubelet, restarts it and verifies that it is serving', async () => {
     assert.deepEqual(await stepsOf({ 'master-1': hangs }), ['keep-traces', 'restart', 'verify']);
   });
 
-  it('restarts only the runtime if only that hangs', async () => {
+  it('restarts only the runtime if only the runtime is hung', async () => {
     assert.deepEqual(await stepsOf({ 'master-1': { hangs: 'runtime' } }), [
       'keep-traces',
       'restart-runtime',
@@ -53,7 +53,7 @@ describe('the plan of KubeletRestart', () => {
     ]);
   });
 
-  it('restarts the runtime before the kubelet if both hang', async () => {
+  it('restarts the runtime before the kubelet if both are hung', async () => {
     assert.deepEqual(await stepsOf({ 'worker-1': hangs }, runtimeHangsToo), [
       'keep-traces',
       'restart-runtime',
@@ -62,14 +62,14 @@ describe('the plan of KubeletRestart', () => {
     ]);
   });
 
-  it('starts a kubelet that is stopped, and does not say that it hung', async () => {
+  it('starts a stopped kubelet without calling it hung', async () => {
     const verdict = await judgeStalled({ 'worker-1': { kubeletActive: false } });
     const plan = restartPlanIn(verdict);
-    assert.equal(plan.because, 'The kubelet on worker-1 does not run.');
+    assert.equal(plan.because, 'The kubelet on worker-1 is not running.');
     assert.match(plan.steps.find(({ id }) => id === 'restart')?.sentence ?? '', /^Start the kubelet/);
   });
 
-  it('has the same digest at the next look, and what changed is in the evidence', async () => {
+  it('keeps its digest across observations, with the differences in the evidence', async () => {
     const [first, second] = [
       await judgeStalled({ 'master-1': hangs }),
       await judgeStalled({ 'master-1': hangs }, aMinuteLater),
@@ -80,16 +80,16 @@ describe('the plan of KubeletRestart', () => {
   });
 });
 
-describe('of several nodes KubeletRestart takes', () => {
-  it('a master before a worker', async () => {
+describe('of several nodes, KubeletRestart chooses', () => {
+  it('a master before a worker node', async () => {
     assert.equal(await targetOf({ 'worker-1': hangs, 'master-2': hangs }), 'master-2');
   });
 
-  it('the first that can be mended', async () => {
+  it('the first that can be recovered', async () => {
     assert.equal(await targetOf({ 'master-0': hangs, 'master-2': hangs }, isMasked), 'master-2');
   });
 
-  it('the one that is named, also if it is cordoned', async () => {
+  it('the named node, even if it is cordoned', async () => {
     assert.equal(
       await targetOf({ 'worker-1': hangs, 'master-2': hangs }, isCordoned, 'worker-1'),
       'worker-1',
@@ -97,7 +97,7 @@ describe('of several nodes KubeletRestart takes', () => {
   });
 });
 
-it('KubeletRestart waits for an API server that was only just started on another master', async () => {
+it('KubeletRestart waits for an API server that has just started on another master', async () => {
   const verdict = await judgeStalled({ 'master-1': hangs }, ({ observation }) => {
     const other = masterOf(observation, 'master-2');
     other.apiServer = known({ healthy: false, detail: '500' }, 'ssh');
@@ -107,13 +107,13 @@ it('KubeletRestart waits for an API server that was only just started on another
   assert.deepEqual([verdict.kind, verdict.kind === 'wait' && verdict.reason], ['wait', 'ApiServerStarting']);
 });
 
-describe('KubeletRestart leaves alone what only looks like its fault', () => {
-  it('a connection that is only frozen: the Node is Unknown, and the kubelet answers', async () => {
+describe('KubeletRestart refuses faults that only resemble a hung kubelet', () => {
+  it('a frozen connection: the Node is Unknown but the kubelet responds', async () => {
     assert.equal(await answerTo({}, isFrozen), 'NodeHealthy');
     assert.equal(await answerTo({}, isFrozen, 'master-1'), 'NodeHealthy');
   });
 
-  it('a kubelet whose health port is closed on purpose', async () => {
+  it('a kubelet whose health port is intentionally closed', async () => {
     assert.equal(await answerTo({}, ({ on }) => (on('master-1').healthz = 'refused')), 'NodeHealthy');
   });
 });

@@ -6,24 +6,24 @@ import { apiUnreachable, kubeletOf, masterOf, secondsAfter } from '../../../supp
 import { ownRefusals } from '../../../support/refusals.ts';
 import { type Asked, judgeStalled } from '../../../support/stalls.ts';
 
-/** Each is a kubelet that hangs on master-1, and one thing more. */
+/** Each case is a hung kubelet on master-1 plus one change. */
 const onMaster: [string, string, (asked: Asked) => unknown][] = [
   [
-    'the look is eleven minutes old',
+    'the observation is eleven minutes old',
     'EvidenceIncomplete',
     ({ decision }) => (decision.now = secondsAfter(decision.now, 660)),
   ],
-  ['the API does not answer', 'ApiUnreachable', ({ observation }) => apiUnreachable(observation)],
-  ['nobody has examined the kubelets', 'EvidenceIncomplete', ({ decision }) => delete decision.closer],
+  ['the API is unreachable', 'ApiUnreachable', ({ observation }) => apiUnreachable(observation)],
+  ['the kubelets were not inspected', 'EvidenceIncomplete', ({ decision }) => delete decision.closer],
   ['it is cordoned', 'NodeCordoned', ({ node }) => (node('master-1').cordoned = true)],
   ['its unit is masked', 'KubeletMasked', ({ on }) => (on('master-1').unit.loadState = 'masked')],
   [
-    'its kubelet is no unit of systemd',
+    'its kubelet is not a systemd unit',
     'KubeletNotInstalled',
     ({ on }) => (on('master-1').unit.loadState = 'not-found'),
   ],
   [
-    'it is starting again by itself',
+    'it is already restarting',
     'KubeletStarting',
     ({ on }) => {
       Object.assign(on('master-1').unit, { activeState: 'activating', subState: 'auto-restart' });
@@ -41,14 +41,14 @@ const onMaster: [string, string, (asked: Asked) => unknown][] = [
     ({ on }) => (on('master-1').api = { accepted: 'rejected' }),
   ],
   [
-    'the API server does not answer it, and nobody knows why',
+    'it cannot reach the API server for an unknown reason',
     'NodeCutOff',
     ({ on }) => (on('master-1').api = { accepted: 'unknown', detail: 'exit code 35' }),
   ],
   ['its disk is full', 'NoRoomForBackup', ({ on }) => (on('master-1').disk.freeBytes = 4096)],
-  ['its disk cannot be written', 'DiskReadOnly', ({ on }) => (on('master-1').disk.writable = false)],
+  ['its disk is read-only', 'DiskReadOnly', ({ on }) => (on('master-1').disk.writable = false)],
   [
-    'it waits in the kernel',
+    'it is in uninterruptible sleep',
     'StuckInKernel',
     ({ on }) => (on('master-1').process!.stuckIn = ['nfs_wait_bit_killable']),
   ],
@@ -59,12 +59,12 @@ const onMaster: [string, string, (asked: Asked) => unknown][] = [
       (masterOf(observation, 'master-2').etcd = known({ healthy: false, detail: '503' }, '')),
   ],
   [
-    'nobody knows what else might reboot a master',
+    'the remediators cannot be read',
     'EvidenceIncomplete',
     ({ observation }) => (observation.platform.remediators = unknown('Forbidden', '')),
   ],
   [
-    'a manifest was moved away meanwhile',
+    'a manifest has been moved away',
     'ManifestChanged',
     ({ observation }) =>
       kubeletOf(observation, 'master-1').orphanPods.push({ namespace: 'openshift-etcd', name: 'etcd' }),
@@ -75,7 +75,7 @@ const onMaster: [string, string, (asked: Asked) => unknown][] = [
     ({ observation }) => (masterOf(observation, 'master-1').kubelet = unknown('no result', 'ssh')),
   ],
   [
-    'its runtime hangs too, and a mirror pod has no manifest',
+    'its runtime is also hung and a mirror pod has no manifest',
     'ManifestChanged',
     ({ observation, on }) => {
       kubeletOf(observation, 'master-1').manifests.pop();
@@ -84,20 +84,16 @@ const onMaster: [string, string, (asked: Asked) => unknown][] = [
     },
   ],
   [
-    'nobody knows which unit its runtime is',
+    'its runtime unit is unknown',
     'EvidenceIncomplete',
     ({ on }) => (on('master-1').runtime = { unit: '', state: 'silent' }),
   ],
   [
-    'the inventory does not name this master',
+    'this master is not in the inventory',
     'UnknownNode',
     ({ observation }) => (masterOf(observation, 'master-1').name = 'master-9'),
   ],
-  [
-    'the worker does not say what it would run',
-    'EvidenceIncomplete',
-    ({ decision }) => (decision.scripts = {}),
-  ],
+  ['the worker reports no script hashes', 'EvidenceIncomplete', ({ decision }) => (decision.scripts = {})],
 ];
 
 const sentNothing = ({ node }: Asked) =>
@@ -106,7 +102,7 @@ const sentNothing = ({ node }: Asked) =>
 const reached = new Set<string>();
 
 for (const [what, reason, change] of onMaster) {
-  test(`a kubelet that hangs is not restarted if ${what}: ${reason}`, async () => {
+  test(`a hung kubelet is not restarted if ${what}: ${reason}`, async () => {
     const verdict = await judgeStalled({ 'master-1': { hangs: 'kubelet' } }, change);
     assert.ok(verdict.kind === 'refuse', verdict.kind);
     assert.equal(verdict.reason, reason, verdict.because);
@@ -122,7 +118,7 @@ for (const [fault, said] of Object.entries({
   unroutable: /no route/,
   certificate: /does not trust/,
 })) {
-  test(`what is between the node and the API is named: ${fault}`, async () => {
+  test(`the network fault between the node and the API is named: ${fault}`, async () => {
     const verdict = await judgeStalled({ 'worker-1': { kubeletActive: false } }, ({ on }) => {
       on('worker-1').api = { accepted: 'unknown', fault: fault as 'dns', detail: 'curl: no answer' };
     });
@@ -131,7 +127,7 @@ for (const [fault, said] of Object.entries({
   });
 }
 
-test('a master whose runtime and kubelet are both stopped gets both started', async () => {
+test('a stopped runtime and a stopped kubelet on a master are both started', async () => {
   const verdict = await judgeStalled({ 'master-1': { kubeletActive: false } }, ({ observation, on }) => {
     kubeletOf(observation, 'master-1').runtime = 'silent';
     on('master-1').runtime.state = 'stopped';
@@ -140,12 +136,12 @@ test('a master whose runtime and kubelet are both stopped gets both started', as
   assert.match(verdict.plan.steps.map(({ id }) => id).join(), /restart-runtime,restart,/);
 });
 
-test('a node that nobody knows is refused by its name', async () => {
+test('an unknown node name is refused', async () => {
   const verdict = await judgeStalled({ 'master-1': { hangs: 'kubelet' } }, undefined, 'worker-7');
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'UnknownNode');
 });
 
-test('so is one that the API does not know, or a master that the inventory lacks', async () => {
+test('a node that is missing from the API or the inventory is refused', async () => {
   const verdict = await judgeStalled(
     {},
     ({ node }) => (node('master-1').kubelet = unknown('add it to the inventory', 'ssh', 'UnknownNode')),
@@ -154,7 +150,7 @@ test('so is one that the API does not know, or a master that the inventory lacks
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'UnknownNode');
 });
 
-test('with ssh closed a silent node is not called healthy, named or not', async () => {
+test('an unresponsive node that is unreachable over SSH is not reported as healthy, named or not', async () => {
   const closed = { 'worker-1': { kubeletActive: false, sshReachable: false } };
   for (const named of [undefined, 'worker-1']) {
     const verdict = await judgeStalled(closed, undefined, named);
@@ -162,25 +158,25 @@ test('with ssh closed a silent node is not called healthy, named or not', async 
   }
 });
 
-test('a script that sent no result is not taken for closed ssh', async () => {
+test('a script that returned no result is not mistaken for an SSH failure', async () => {
   const verdict = await judgeStalled({ 'worker-1': { kubeletActive: false } }, sentNothing, 'worker-1');
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EvidenceIncomplete');
 });
 
-test('while silent workers were not examined, nothing is called healthy', async () => {
+test('the cluster is not reported as healthy while unresponsive worker nodes were not inspected', async () => {
   const verdict = await judgeStalled({}, ({ closer }) => (closer.notExamined = 40));
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EvidenceIncomplete');
   assert.match(verdict.because, /^40 workers .*--node/);
 });
 
-test('a manifest that went while only the runtime hangs is noticed by its mirror pod', async () => {
+test('a manifest removed while only the runtime is hung is detected from its mirror pod', async () => {
   const verdict = await judgeStalled({ 'master-1': { hangs: 'runtime' } }, ({ observation }) =>
     kubeletOf(observation, 'master-1').manifests.shift(),
   );
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'ManifestChanged', verdict.because);
 });
 
-test('while only the runtime hangs and the mirror pods are not known, nobody knows what would be stopped', async () => {
+test('a hung runtime is not restarted if the mirror pods are unknown, because the impact is unknown', async () => {
   const verdict = await judgeStalled(
     { 'master-1': { hangs: 'runtime' } },
     ({ observation }) => (masterOf(observation, 'master-1').mirrorPods = unknown('HTTP 500', 'GET pods')),
@@ -188,10 +184,10 @@ test('while only the runtime hangs and the mirror pods are not known, nobody kno
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EvidenceIncomplete', verdict.because);
 });
 
-test('every refusal of KubeletRestart is reached above', () => {
+test('every refusal of KubeletRestart is covered by a case above', () => {
   assert.deepEqual(
     ownRefusals(kubeletRestartRefusals).filter((reason) => !reached.has(reason)),
     ['NodeHealthy'],
-    'and NodeHealthy by the look-alikes, in decide.test.ts',
+    'NodeHealthy is covered in decide.test.ts',
   );
 });

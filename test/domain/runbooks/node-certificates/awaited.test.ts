@@ -29,7 +29,7 @@ const serving = (minutes: number, change: Partial<ClientCsr> = {}): KubeletCsr =
 const pendingOf = (requests: KubeletCsr[], name: string) =>
   summarizePendingCsrs(nodes, requests, now).nodes.find((node) => node.name === name)?.pending;
 
-test('every Node is listed, masters first, also those that wait for nothing', () => {
+test('every Node is listed, masters first, including those without pending CSRs', () => {
   assert.deepEqual(
     summarizePendingCsrs(nodes, [], now).nodes.map(({ name, pending }) => [
       name,
@@ -39,22 +39,22 @@ test('every Node is listed, masters first, also those that wait for nothing', ()
   );
 });
 
-test('a kubelet that has asked four times waits with four requests, of which it has forgotten three', () => {
+test('all four CSRs of a kubelet are counted, although it only waits for the newest', () => {
   const requests = [1, 16, 31, 46].map((minutes) => client(minutes));
   assert.deepEqual(pendingOf(requests, 'master-1'), { client: 4, serving: 0 });
 });
 
-test('what is older than an hour is a remnant, since a kubelet that waits asks again every 15 minutes', () => {
+test('CSRs older than an hour are ignored, because a waiting kubelet resubmits every 15 minutes', () => {
   assert.deepEqual(pendingOf([client(61), client(600)], 'master-1'), { client: 0, serving: 0 });
 });
 
-test('once the newest is approved, the older ones mean nothing', () => {
+test('older CSRs are ignored once the newest is approved', () => {
   const approved = serving(5, { state: 'Approved', issued: true });
   assert.deepEqual(pendingOf([serving(20), approved], 'worker-0'), { client: 0, serving: 0 });
   assert.deepEqual(pendingOf([serving(20), approved, serving(1)], 'worker-0'), { client: 0, serving: 1 });
 });
 
-test('of thousands of requests that fit nothing there are a few lines', () => {
+test('thousands of unmatched CSRs are summarized in a few lines', () => {
   const unknownNodes = Array.from({ length: 2000 }, (_, index) =>
     client(1, { name: `csr-${index}`, commonName: `system:node:stranger-${index}` }),
   );
@@ -67,7 +67,7 @@ test('of thousands of requests that fit nothing there are a few lines', () => {
   );
   assert.ok(waiting.every(({ pending }) => pending.client === 0));
   assert.deepEqual(strangers[0], {
-    because: 'for no Node of this cluster',
+    because: 'for a Node that is not in this cluster',
     count: 2000,
     examples: ['csr-0', 'csr-1', 'csr-2'],
   });

@@ -20,19 +20,23 @@ const isYounger = ({ createdAt }: ClientCsr) => Date.parse(createdAt) >= started
 const said = (found: CsrChoice) => (found.choice === 'one' ? found.request.uid : found.choice);
 
 const cases: [string, string, ClientCsr[]][] = [
-  ['none there', 'none', []],
-  ['the only one since the start', 'new', [request('old', 10), request('new', 101)]],
-  ['only older ones, also if they came in numbers', 'none', [request('a', 10), request('b', 99)]],
-  ['a rival beside it, however young', 'several', [request('new', 101), request('rival', 5000)]],
+  ['no CSRs', 'none', []],
+  ['the only CSR since the start', 'new', [request('old', 10), request('new', 101)]],
+  ['only CSRs from before the start', 'none', [request('a', 10), request('b', 99)]],
+  ['a competing CSR, however recent', 'several', [request('new', 101), request('rival', 5000)]],
   [
-    'a rival that was approved',
+    'a competing CSR that was approved',
     'several',
     [request('new', 101), request('rival', 102, { state: 'Approved' })],
   ],
-  ['a rival that was denied', 'new', [request('new', 101), request('rival', 102, { state: 'Denied' })]],
-  ['the node’s own, whoever else asks', 'own', [request('own', 101, own), request('rival', 200)]],
-  ['the newest of its own', 'b', [request('a', 101, own), request('b', 102, own)]],
-  ['its own from before the start', 'new', [request('own', 10, own), request('new', 101)]],
+  [
+    'a competing CSR that was denied',
+    'new',
+    [request('new', 101), request('rival', 102, { state: 'Denied' })],
+  ],
+  ['the node’s own CSR and a competing CSR', 'own', [request('own', 101, own), request('rival', 200)]],
+  ['several of the node’s own CSRs', 'b', [request('a', 101, own), request('b', 102, own)]],
+  ['the node’s own CSR from before the start', 'new', [request('own', 10, own), request('new', 101)]],
 ];
 
 for (const [name, expected, requests] of cases) {
@@ -55,7 +59,7 @@ test('whatever a rival files with the bootstrap credential, it is approved only 
   }
 });
 
-test('for a serving certificate the newest, which is approved already if its answer was lost', () => {
+test('for a serving certificate the newest CSR is chosen, even if it is already approved', () => {
   const [first, second, third] = [request('a', 1, own), request('b', 2, own), request('c', 3, own)];
   assert.equal(said(chooseServingCsr([first, third, second])), 'c');
   assert.equal(said(chooseServingCsr([first, { ...third, state: 'Failed' }, second])), 'b');

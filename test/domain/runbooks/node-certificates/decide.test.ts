@@ -14,7 +14,7 @@ import { startedAgain } from '../../../support/certificates.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
 import { ownRefusals } from '../../../support/refusals.ts';
 
-/** All kubelets of a cluster wait that was off for weeks, and one thing is changed. */
+/** Decides for a cluster that was off for weeks, in which every kubelet is waiting, after one change. */
 async function ask(change: (question: CertificateQuestion, nodes: NodeCsrStatus[]) => unknown = () => {}) {
   const cluster = startedAgain('lab');
   const looks = activitiesOn(cluster);
@@ -44,18 +44,14 @@ const nobody = (nodes: NodeCsrStatus[]) => {
 };
 
 const refusals: [string, string, Parameters<typeof ask>[0]][] = [
-  ['EvidenceIncomplete', 'the look is old', (asked) => (asked.now = '2030-01-01T00:00:00Z')],
-  [
-    'ApiUnreachable',
-    'the API does not answer',
-    ({ observation }) => (observation.api = unknown('no', 'GET')),
-  ],
-  ['EvidenceIncomplete', 'the requests were not read', ({ closer }) => (closer.nodes = unknown('no', 'GET'))],
+  ['EvidenceIncomplete', 'the observation is stale', (asked) => (asked.now = '2030-01-01T00:00:00Z')],
+  ['ApiUnreachable', 'the API is unreachable', ({ observation }) => (observation.api = unknown('no', 'GET'))],
+  ['EvidenceIncomplete', 'the CSRs could not be read', ({ closer }) => (closer.nodes = unknown('no', 'GET'))],
   ['UnknownNode', 'no Node has that name', ({ request }) => (request.node = 'worker-9')],
-  ['NothingAwaited', 'nobody waits', (_, nodes) => nobody(nodes)],
+  ['NothingAwaited', 'no node is waiting', (_, nodes) => nobody(nodes)],
   [
     'NothingAwaited',
-    'others wait, and not the one that was named',
+    'other nodes are waiting, but not the named node',
     ({ request }, nodes) => {
       request.node = 'worker-0';
       nobody(nodes.filter(({ name }) => name === 'worker-0'));
@@ -63,17 +59,17 @@ const refusals: [string, string, Parameters<typeof ask>[0]][] = [
   ],
   [
     'SignerDown',
-    'nobody can sign',
+    'the signer is down',
     ({ observation: { signer } }) => signer.known && (signer.value.alive = false),
   ],
   [
     'PowersMissing',
-    'we may approve client certificates only',
+    'cpr can only approve client certificates',
     ({ closer: { powers } }) => powers.known && (powers.value.approveServing = false),
   ],
   [
     'EvidenceIncomplete',
-    'nobody says what we may approve',
+    'the permissions of cpr are unknown',
     ({ closer }) => (closer.powers = unknown('no', 'GET')),
   ],
   [
@@ -85,17 +81,17 @@ const refusals: [string, string, Parameters<typeof ask>[0]][] = [
   ],
   [
     'OtherMasterUnknown',
-    'most members of etcd were not asked',
+    'most etcd members could not be queried',
     ({ observation: { masters } }) => {
       for (const master of masters.slice(1)) master.etcd = unknown('no', 'ssh');
     },
   ],
   [
     'OtherMasterUnknown',
-    'the inventory names one master of three',
+    'the inventory lists one of three masters',
     ({ observation }) => (observation.masters = observation.masters.slice(1, 2)),
   ],
-  ['EvidenceIncomplete', 'the worker does not name its code', (asked) => (asked.scripts = {})],
+  ['EvidenceIncomplete', 'the worker reports no script hashes', (asked) => (asked.scripts = {})],
 ];
 
 for (const [reason, when, change] of refusals) {
@@ -105,7 +101,7 @@ for (const [reason, when, change] of refusals) {
   });
 }
 
-test('each refusal of its own is reached above', () => {
+test('every refusal specific to NodeCertificates is covered by a case above', () => {
   for (const reason of ownRefusals(certificateRefusals))
     assert.ok(
       refusals.some(([one]) => one === reason),
@@ -113,7 +109,7 @@ test('each refusal of its own is reached above', () => {
     );
 });
 
-test('one plan is for all nodes, masters first', async () => {
+test('one plan covers all nodes, masters first', async () => {
   const { plan: made, evidence } = await plan();
   assert.deepEqual(
     made.steps.map(({ id, risk }) => [id, risk]),
@@ -128,10 +124,10 @@ test('one plan is for all nodes, masters first', async () => {
     masters: ['master-0', 'master-1', 'master-2'],
     workers: ['worker-0', 'worker-1'],
   });
-  assert.equal(evidence.filter(({ fact }) => fact.includes('waits for a client certificate')).length, 5);
+  assert.equal(evidence.filter(({ fact }) => fact.includes('is waiting for a client certificate')).length, 5);
 });
 
-test('for one named node the plan is for that one', async () => {
+test('the plan for a named node covers only that node', async () => {
   const { plan: made } = await plan(({ request }) => (request.node = 'worker-1'));
   assert.equal(made.target, 'worker-1');
   assert.deepEqual(made.pins, { ...made.pins, masters: [], workers: ['worker-1'] });
@@ -141,22 +137,22 @@ test('for one named node the plan is for that one', async () => {
   );
 });
 
-test('the plan stays the same while nodes come up, ask again, and are helped by others', async () => {
+test('the plan stays the same while nodes come up, resubmit CSRs or are approved externally', async () => {
   const { digest } = await plan();
   const later = await plan(({ closer }, nodes) => {
     nobody(nodes.slice(0, 2));
     Object.assign(nodes[0]!, { ready: 'True' });
     nodes[3]!.pending = { client: 3, serving: 1 };
-    closer.strangers = [{ because: 'for no Node of this cluster', count: 7, examples: ['csr-1'] }];
+    closer.strangers = [{ because: 'for a Node that is not in this cluster', count: 7, examples: ['csr-1'] }];
   });
   assert.equal(later.digest, digest);
 });
 
-test('one broken member of etcd does not keep the others waiting', async () => {
+test('one unhealthy etcd member does not block the plan', async () => {
   await plan(({ observation: { masters } }) => (masters[2]!.etcd = unknown('no', 'ssh')));
 });
 
-test('requests that no kubelet has made are shown, and start nothing', async () => {
+test('CSRs that no kubelet submitted are reported but do not lead to a plan', async () => {
   const cluster = startedAgain('lab');
   for (const node of Object.values({ ...cluster.nodes, ...cluster.workers })) node.certificate = 'present';
   cluster.csrs.push(kubeletCsr('worker-9', { name: 'csr-strange', createdAt: new Date().toISOString() }));
@@ -165,11 +161,11 @@ test('requests that no kubelet has made are shown, and start nothing', async () 
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'NothingAwaited');
   assert.match(
     JSON.stringify(verdict.evidence),
-    /left alone: 1 request for no Node of this cluster \(csr-strange\)/,
+    /ignored: 1 CSR for a Node that is not in this cluster \(csr-strange\)/,
   );
 });
 
-test('it waits while the Nodes of kubelets without a certificate still show Ready', async () => {
+test('the run waits while the Nodes of kubelets without a certificate are still Ready', async () => {
   const verdict = await ask(({ observation }, nodes) => {
     nobody(nodes);
     for (const { node } of observation.masters) if (node.known) node.value.ready = 'True';
@@ -177,7 +173,7 @@ test('it waits while the Nodes of kubelets without a certificate still show Read
   assert.equal(verdict.kind === 'wait' && verdict.reason, 'NodeStatusStale', verdict.because);
 });
 
-test('the plan counts the workers without a host key', async () => {
+test('the plan counts the worker nodes without a host key', async () => {
   const verdict = await plan(({ closer }) => (closer.withoutHostKey = ['worker-1']));
   assert.match(verdict.plan.residualRisk[0]!, /1 of 2 workers \(worker-1\)/);
 });

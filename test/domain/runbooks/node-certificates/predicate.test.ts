@@ -34,7 +34,7 @@ const serving: KubeletCsr = {
 const named = (names: Partial<KubeletCsr['names']>) => ({ names: { ...serving.names, ...names } });
 
 const fitting: [string, KubeletCsr][] = [
-  ['a silent kubelet’s with the bootstrap credential', client],
+  ['from an unresponsive kubelet, with the bootstrap credential', client],
   ['with key encipherment', { ...client, usages: [...client.usages, 'key encipherment'] }],
   ['a node’s own renewal', renewalOf('master-0')],
   ['for a serving certificate', serving],
@@ -42,8 +42,11 @@ const fitting: [string, KubeletCsr][] = [
     'for a serving certificate, with key encipherment',
     { ...serving, usages: [...serving.usages, 'key encipherment'] },
   ],
-  ['with its long name too', { ...serving, ...named({ dnsNames: ['worker-0', 'worker-0.example.org'] }) }],
-  ['with its name alone', { ...serving, ...named({ addresses: [] }) }],
+  [
+    'with both its short and its full name',
+    { ...serving, ...named({ dnsNames: ['worker-0', 'worker-0.example.org'] }) },
+  ],
+  ['with only its name', { ...serving, ...named({ addresses: [] }) }],
   [
     'with an IPv6 address in its long form',
     { ...servingCsr('worker-6', new Date(0)), names: { ...noNames, addresses: ['FD00:0:0:0:0:0:0:6'] } },
@@ -56,7 +59,7 @@ function renewalOf(name: string): KubeletCsr {
 }
 
 for (const [name, request] of fitting) {
-  test(`a request fits: ${name}`, () => {
+  test(`a CSR matches: ${name}`, () => {
     const judgement = createCsrMatcher(nodes)(request);
     assert.ok(judgement.fits, judgement.fits ? '' : judgement.because);
     assert.equal(`system:node:${judgement.node}`, request.commonName);
@@ -64,56 +67,92 @@ for (const [name, request] of fitting) {
   });
 }
 
-const another = 'for what no kubelet asks for';
-const notOwn = 'with names or addresses that are not the node’s own';
+const another = 'with attributes that no kubelet requests';
+const notOwn = 'with names or addresses that do not belong to the node';
 
 const strange: [string, RegExp | string, KubeletCsr][] = [
-  ['for no Node', /no Node/, { ...client, commonName: 'system:node:master-9' }],
-  ['for a name in capitals', /no Node/, { ...client, commonName: 'system:node:MASTER-1' }],
-  ['for a name with an invisible letter', /no Node/, { ...client, commonName: 'system:node:master-1\u200B' }],
-  ['for a name in look-alike letters', /no Node/, { ...client, commonName: 'system:node:mаster-1' }],
-  ['for what every object has', /no Node/, { ...client, commonName: 'system:node:__proto__' }],
-  ['that could not be read', /no Node/, { ...client, commonName: '', names: { ...noNames, others: 1 } }],
-  ['of another signer', /signer/, { ...client, signerName: 'kubernetes.io/kube-apiserver-client' }],
-  ['by an admin', 'made by "system:admin"', { ...client, requester: 'system:admin' }],
-  ['by another node', /made by "system:node:worker-0"/, { ...client, requester: 'system:node:worker-0' }],
   [
-    'by somebody who is only called like the node',
-    /made by/,
+    'for an unknown Node',
+    /a Node that is not in this cluster/,
+    { ...client, commonName: 'system:node:master-9' },
+  ],
+  [
+    'for an uppercase name',
+    /a Node that is not in this cluster/,
+    { ...client, commonName: 'system:node:MASTER-1' },
+  ],
+  [
+    'for a name with an invisible character',
+    /a Node that is not in this cluster/,
+    { ...client, commonName: 'system:node:master-1\u200B' },
+  ],
+  [
+    'for a name with homoglyphs',
+    /a Node that is not in this cluster/,
+    { ...client, commonName: 'system:node:mаster-1' },
+  ],
+  [
+    'for a built-in property name',
+    /a Node that is not in this cluster/,
+    { ...client, commonName: 'system:node:__proto__' },
+  ],
+  [
+    'that could not be parsed',
+    /a Node that is not in this cluster/,
+    { ...client, commonName: '', names: { ...noNames, others: 1 } },
+  ],
+  ['for another signer', /signer/, { ...client, signerName: 'kubernetes.io/kube-apiserver-client' }],
+  ['by an admin', 'submitted by "system:admin"', { ...client, requester: 'system:admin' }],
+  [
+    'by another node',
+    /submitted by "system:node:worker-0"/,
+    { ...client, requester: 'system:node:worker-0' },
+  ],
+  [
+    'by a user who only has the node’s name',
+    /submitted by/,
     { ...renewalOf('master-0'), requesterGroups: ['system:authenticated'] },
   ],
   [
-    'with the bootstrap credential for a node that speaks for itself',
+    'with the bootstrap credential, for a node that is already authenticated',
     /does not need/,
     { ...client, ...kubeletCsr('master-0') },
   ],
   ['for cluster-admin', another, { ...client, organizations: ['system:masters'] }],
-  ['for a client with names', another, { ...client, names: { ...noNames, dnsNames: ['master-1'] } }],
-  ['to serve and to ask', another, { ...serving, usages: [...serving.usages, 'client auth'] }],
-  ['to serve without server auth', another, { ...serving, usages: ['digital signature'] }],
-  ['to serve as cluster-admin', another, { ...serving, organizations: ['system:nodes', 'system:masters'] }],
-  ['to serve without a name', another, { ...serving, names: noNames }],
-  ['to serve with an e-mail address', another, { ...serving, ...named({ others: 1 }) }],
-  ['to serve another node’s name', notOwn, { ...serving, ...named({ dnsNames: ['master-0'] }) }],
-  ['to serve another node’s address', notOwn, { ...serving, ...named({ addresses: ['10.0.0.10'] }) }],
-  ['to serve any name', notOwn, { ...serving, ...named({ dnsNames: ['*'] }) }],
-  ['to serve its address as a name', notOwn, { ...serving, ...named({ dnsNames: ['10.0.0.20'] }) }],
   [
-    'to serve, made with the bootstrap credential',
-    /made by/,
+    'for a client certificate with alternative names',
+    another,
+    { ...client, names: { ...noNames, dnsNames: ['master-1'] } },
+  ],
+  ['for both server and client auth', another, { ...serving, usages: [...serving.usages, 'client auth'] }],
+  ['for serving, without server auth', another, { ...serving, usages: ['digital signature'] }],
+  [
+    'for serving, with system:masters',
+    another,
+    { ...serving, organizations: ['system:nodes', 'system:masters'] },
+  ],
+  ['for serving, without a name', another, { ...serving, names: noNames }],
+  ['for serving, with an email address', another, { ...serving, ...named({ others: 1 }) }],
+  ['for serving another node’s name', notOwn, { ...serving, ...named({ dnsNames: ['master-0'] }) }],
+  ['for serving another node’s address', notOwn, { ...serving, ...named({ addresses: ['10.0.0.10'] }) }],
+  ['for serving a wildcard name', notOwn, { ...serving, ...named({ dnsNames: ['*'] }) }],
+  ['for serving its address as a DNS name', notOwn, { ...serving, ...named({ dnsNames: ['10.0.0.20'] }) }],
+  [
+    'for serving, submitted with the bootstrap credential',
+    /submitted by/,
     { ...serving, requester: client.requester, requesterGroups: client.requesterGroups },
   ],
 ];
 
 for (const [name, because, request] of strange) {
-  test(`a request does not fit: ${name}`, () => {
+  test(`a CSR does not match: ${name}`, () => {
     const judgement = createCsrMatcher(nodes)(request);
     assert.ok(!judgement.fits);
     assert.match(judgement.because, typeof because === 'string' ? new RegExp(`^${because}$`) : because);
   });
 }
 
-test('of two Nodes that claim one address neither gets a certificate for it, and each still gets one for its name', () => {
+test('two Nodes that claim one address get no certificate for it, but each still gets one for its name', () => {
   const thief = node('worker-9', '10.0.0.20', { isMaster: false });
   const judge = createCsrMatcher([...nodes, thief]);
   const stolen = { ...servingCsr('worker-9', new Date(0)), names: { ...serving.names, dnsNames: [] } };

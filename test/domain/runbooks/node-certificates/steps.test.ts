@@ -7,7 +7,7 @@ import {
 } from '../../../../domain/runbooks/node-certificates/context.ts';
 import { certificateSteps } from '../../../../domain/runbooks/node-certificates/steps/index.ts';
 
-/** One master, which waits until an act has helped it, and then fails. */
+/** One master that waits until an activity approves its CSR. The activity then fails. */
 function waitingMaster() {
   const on = { waits: true, proved: [] as string[] };
   const stage = {
@@ -24,14 +24,14 @@ function waitingMaster() {
       }),
       approveNodes: async () => {
         on.waits = false;
-        throw new Error('the API refuses us');
+        throw new Error('the API rejected the request');
       },
       proveNodesServe: async ({ nodes }: { nodes: string[] }) => {
         on.proved = nodes;
         return { changed: false, sentence: '' };
       },
     },
-    // Steps that verify, or approve, use nothing else of a stage.
+    // The verify and approve steps use no other part of the step context.
   } as unknown as NodeCertificateContext;
   const act = (id: string) => {
     const step = certificateSteps.find((one) => one.id === id) ?? assert.fail(`no step ${id}`);
@@ -40,17 +40,17 @@ function waitingMaster() {
   return { on, act };
 }
 
-describe('the proof of NodeCertificates', () => {
-  it('does not hold while nodes wait whose steps were skipped', async () => {
+describe('the NodeCertificates verification', () => {
+  it('fails while nodes whose steps were skipped are still waiting', async () => {
     const { on, act } = waitingMaster();
     await assert.rejects(act('verify'), /still waiting for certificates: master-0/);
     on.waits = false;
-    assert.match((await act('verify')).sentence, /somebody else has approved/);
+    assert.match((await act('verify')).sentence, /approved outside this run/);
   });
 
-  it('covers nodes that were helped by an act which failed afterwards', async () => {
+  it('covers nodes that were approved by an activity that then failed', async () => {
     const { on, act } = waitingMaster();
-    await assert.rejects(act('masters'), /refuses us/);
+    await assert.rejects(act('masters'), /rejected the request/);
     await act('masters');
     await act('verify');
     assert.deepEqual(on.proved, ['master-0']);
