@@ -10,14 +10,14 @@ import { spaceScripts } from '../../domain/runbooks/etcd-space/scripts.ts';
 import { knownValue } from './etcd/observations.ts';
 import { healthyObservation, masterOf, masters } from './observations.ts';
 
-/** As the worker would name them. */
+/** The script hashes that the worker would report. */
 export const spaceScriptHashes = Object.fromEntries(
   Object.values(spaceScripts).map((name, index) => [name, index.toString(16).repeat(64)]),
 );
 
 const mebibyte = 1024 ** 2;
 
-/** A cluster whose database is full of history. A test's fixture is this, minus one thing. */
+/** A cluster whose database is full of history. Tests change one thing in it. */
 export interface FullCluster {
   observation: Observation;
   closer: SpaceMeasured;

@@ -1,9 +1,9 @@
 import type { ApprovalRequest, ApprovalResponse, RecordedResponse } from '../../domain/approvals/approval.ts';
 
-/** When the votes of these tests arrive. */
+/** The time at which responses arrive in these tests. */
 export const now = '2026-11-22T12:00:00.000Z';
 
-/** Gate `plan-2`, open, with no vote yet. */
+/** The open approval request `plan-2`, without responses. */
 export function gate(change: Partial<ApprovalRequest> = {}): ApprovalRequest {
   return {
     id: 'plan-2',

@@ -10,7 +10,7 @@ import type { KubeletPlan } from '../../domain/runbooks/kubelet-auth-recovery/pl
 import { type Change, decideChanged } from './decisions.ts';
 import { clientFile, kubeletCsr, observedAt, secondsAfter, server } from './observations.ts';
 
-/** What the rungs of the ladder are told apart by, one thing each. */
+/** Fixtures for the conditions that select a KubeletAuthRecovery strategy. */
 
 export const adminSubject = { commonName: 'system:admin', organizations: ['system:masters'] };
 
@@ -41,7 +41,7 @@ export function noSigner(observation: Observation): void {
   if (observation.signer.known) observation.signer.value.alive = false;
 }
 
-/** As the API server knows whose certificate is in that file. */
+/** The node's own certificate as a present, symlinked file. */
 export function present(
   change: Partial<ClientFile['certificate']> = {},
 ): KubeletEvidence['clientCertificate'] {

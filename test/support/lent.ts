@@ -11,8 +11,8 @@ export const leftLease: Override = {
   deadline: secondsAfter(observedAt, 600),
 };
 
-/** The override is lent; whether a watchdog is open is for the test to say. */
-export function lend(observation: Observation, back = 'the key is removed, and its field with it'): void {
+/** Adds a temporary override. Each test decides whether its watchdog is running. */
+export function lend(observation: Observation, back = 'the key is removed, along with its field'): void {
   leaseReads(observation, { state: 'held', lease: leftLease, back });
 }
 
@@ -20,7 +20,7 @@ export function leaseReads(observation: Observation, reading: OverrideReading): 
   observation.lentSettings = [{ target: leftLease.target, lease: known(reading, 'GET etcds/cluster') }];
 }
 
-/** A health check of masters, paused by these runs of ours. */
+/** Adds a health check for masters that the given runs have paused. */
 export function leavePaused({ platform }: Observation, ...pausedBy: string[]): void {
   const check = {
     kind: 'MachineHealthCheck',

@@ -1,10 +1,10 @@
 import type { NodeStatus, Observation, RunOnNode } from '../../domain/cluster/observation.ts';
 import { masterOf, secondsAfter } from '../../simulator/observations/control-plane.ts';
 
-/** The simulator's look at three healthy masters. A test's fixture is this, minus one thing. */
+/** The simulator's observation of three healthy masters. Tests change one thing in it. */
 export * from '../../simulator/observations/control-plane.ts';
 
-/** As `readPolicy` gives them: name of a node script, SHA-256 of its text. */
+/** The SHA-256 of each node script by name, as `readPolicy` returns them. */
 export const scripts: Record<string, string> = Object.fromEntries(
   [
     'observe-kubelet',
@@ -22,7 +22,7 @@ export const scripts: Record<string, string> = Object.fromEntries(
   ].map((name, index) => [`${name}.sh`, index.toString(16).repeat(64)]),
 );
 
-/** The same incident seen again later: the kubelet has exited and restarted meanwhile, and only counters and times differ. */
+/** The same incident observed later: the kubelet has restarted, and only counters and times differ. */
 export function laterLook(observation: Observation, seconds: number): Observation {
   const later = structuredClone(observation);
   later.at = secondsAfter(observation.at, seconds);
@@ -52,7 +52,7 @@ export function nodeOf(observation: Observation, node: string): NodeStatus {
   return reading.value;
 }
 
-/** What a run leaves on a node that is terminated after it has made its backup. */
+/** What a run leaves on a node if it is terminated after making its backup. */
 export function leftRun(change: Partial<RunOnNode> = {}): RunOnNode {
   return {
     runId: '0b1c2d3e4f50',

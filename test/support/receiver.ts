@@ -1,9 +1,9 @@
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** Stands in for Slack and its like: a server on this machine that keeps what it is sent. */
+/** A fake webhook receiver on localhost that records every request. */
 export interface Receiver {
-  /** With a secret in its path and query. */
+  /** Has a secret in its path and in its query. */
   address: string;
   got: { path: string; body: Received }[];
   close(): void;

@@ -8,15 +8,15 @@ export const released = 'a11d06fd';
 
 const here = join(import.meta.dirname, '../..');
 
-/** Why there is no release to upgrade from. */
+/** Returns the reason to skip upgrade tests, if the release commit is unavailable. */
 export async function noRelease(): Promise<string | undefined> {
   const { code } = await run(['git', 'cat-file', '-e', released], { cwd: here });
   return code === 0
     ? undefined
-    : `This checkout has no commit ${released}: \`git fetch --unshallow\` brings it.`;
+    : `This checkout does not have commit ${released}. Run \`git fetch --unshallow\`.`;
 }
 
-/** The sources of the release in a new directory, with this checkout's packages. */
+/** Extracts the release's sources into a new directory that uses this checkout's packages. */
 export async function checkOutRelease(directory: string): Promise<string> {
   await mkdir(directory);
   const archive = join(directory, 'release.tar');

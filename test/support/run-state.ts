@@ -3,7 +3,7 @@ import type { BlockedStep, RunState, StepState } from '../../domain/run/run.ts';
 import { decide } from './decisions.ts';
 import { incidentOn, observedAt, secondsAfter } from './observations.ts';
 
-/** A run that has just begun, on the lab's incident. */
+/** A run that has just started on the lab's incident. */
 export function runState(change: Partial<RunState> = {}): RunState {
   return {
     runbook: 'KubeletAuthRecovery',
@@ -23,7 +23,7 @@ export function runState(change: Partial<RunState> = {}): RunState {
   };
 }
 
-/** It has decided and waits at its gate. */
+/** A run that has a plan and is waiting for approval. */
 export function waitingRun(change: Partial<RunState> = {}): RunState {
   const verdict = decide(incidentOn('master-1'));
   if (verdict.kind !== 'proceed') throw new Error(verdict.because);
@@ -61,7 +61,7 @@ export function waitingRun(change: Partial<RunState> = {}): RunState {
   });
 }
 
-/** A step failed, `bootstrap` unless another is named; those before it are done. */
+/** A run with a failed step (`bootstrap` by default). The earlier steps are done. */
 export function blockedRun(change: Partial<BlockedStep> = {}): RunState {
   const state = waitingRun({ phase: 'blocked' });
   state.blocked = {
@@ -71,7 +71,7 @@ export function blockedRun(change: Partial<BlockedStep> = {}): RunState {
     since: secondsAfter(observedAt, 90),
     nonce: '9b1f2c3d-7a55-4e0e-b0a4-3a1c5d7e9f02',
     choices: ['retry', 'abort'],
-    advice: 'Mend what the error names, then `retry`.',
+    advice: 'Fix the reported error, then `retry`.',
     ...change,
   };
   const failed = state.steps.findIndex(({ id }) => id === state.blocked?.stepId);
@@ -81,7 +81,7 @@ export function blockedRun(change: Partial<BlockedStep> = {}): RunState {
   return state;
 }
 
-/** It has healed the node. */
+/** A run that has recovered the node. */
 export function healedRun(): RunState {
   const state = waitingRun({
     phase: 'closed',
@@ -107,8 +107,8 @@ export function healedRun(): RunState {
   });
   state.outcome = {
     status: 'healed',
-    sentence: 'The kubelet on master-1 speaks for its node again and can renew itself.',
-    evidence: [{ fact: 'its Node is Ready', source: 'observed on master-1 after the last step' }],
+    sentence: 'The kubelet on master-1 is authenticated and can rotate its certificate.',
+    evidence: [{ fact: 'the Node is Ready', source: 'observed on master-1 after the last step' }],
     votes: [vote],
     endedAt: secondsAfter(observedAt, 68),
   };

@@ -1,7 +1,7 @@
 import { createHash, generateKeyPairSync, sign } from 'node:crypto';
 import { signatureNamespace } from '../../domain/approvals/signed-fields.ts';
 
-/** A FIDO key in software: what `ssh-keygen -t ed25519-sk` makes in hardware, signing as the hardware would. */
+/** A software FIDO key that signs like a hardware key created by `ssh-keygen -t ed25519-sk`. */
 export function softwareSecurityKey(): {
   publicKey: string;
   sign: (text: string, touched?: boolean) => string;
@@ -37,7 +37,7 @@ export function softwareSecurityKey(): {
   };
 }
 
-/** Namespace, reserved, name of the hash. */
+/** The namespace, the reserved field and the hash algorithm. */
 function wrapping(): Buffer[] {
   return [text(signatureNamespace), text(''), text('sha512')];
 }

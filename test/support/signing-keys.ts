@@ -13,11 +13,11 @@ import { join } from 'node:path';
 import canonicalize from 'canonicalize';
 import { signatureNamespace, type Statement } from '../../domain/approvals/signed-fields.ts';
 
-/** Real keys in a directory of their own, made and used by the system's ssh-keygen. */
+/** Real keys in a temporary directory, created and used by the system's ssh-keygen. */
 export interface KeyRing {
   directory: string;
   path: (name: string) => string;
-  /** Makes a key; its private half is `path(name)`. */
+  /** Creates a key pair. The private key is at `path(name)`. */
   make: (name: string, type?: 'ed25519' | 'ecdsa' | 'rsa') => void;
   publicKey: (name: string) => string;
   fingerprint: (name: string) => string;
@@ -25,7 +25,7 @@ export interface KeyRing {
   keygen: (...args: string[]) => string;
   sign: (name: string, statement: Statement, namespace?: string) => string;
   addTo: (agent: NodeJS.ProcessEnv, name: string) => void;
-  /** By an ssh-agent that holds the key; on the disk lies only its public half. */
+  /** Signs through an ssh-agent, with only the public key next to the signer. */
   signWithAgent: (name: string, statement: Statement) => string;
   remove: () => void;
 }
@@ -51,7 +51,7 @@ export function keyRing(): KeyRing {
       return path(name);
     },
     sign: (name, statement, namespace = signatureNamespace) => {
-      // Many tests need the same signature; each costs a process.
+      // Many tests need the same signature, and each one spawns a process.
       const id = JSON.stringify([name, statement, namespace]);
       const made = signatures.get(id) ?? signWith(path(name), statement, namespace);
       signatures.set(id, made);
@@ -74,7 +74,7 @@ export function keyRing(): KeyRing {
   };
 }
 
-/** Ends by `stop`; never the agent of whoever runs the tests. */
+/** Starts a private ssh-agent, so that tests never use the developer's. Call `stop` when done. */
 export function startAgent(socket: string): { env: NodeJS.ProcessEnv; stop: () => void } {
   const said = execFileSync('ssh-agent', ['-s', '-a', socket], { encoding: 'utf8' });
   const pid = Number(/SSH_AGENT_PID=(\d+)/.exec(said)?.[1]);

@@ -27,12 +27,12 @@ const ownScripts = [
   'restart-stalled-kubelet.sh',
 ].map((name, index) => [name, `a${index}`.repeat(32)]);
 
-/** Three masters and two workers, all healthy. */
+/** Three masters and two worker nodes, all healthy. */
 export function clusterWithWorkers(name = 'lab'): TestCluster {
   const cluster = healthyCluster(name);
   const worker = nodeIn(cluster, 'master-0');
   cluster.workers = { 'worker-0': structuredClone(worker), 'worker-1': structuredClone(worker) };
-  // Not in the common list: the digests of other runbooks' plans cover all of that.
+  // Not in the shared list, because other runbooks' plan digests cover that entire list.
   cluster.scripts = { ...cluster.scripts, ...Object.fromEntries(ownScripts) };
   return cluster;
 }
@@ -43,12 +43,12 @@ export interface Asked {
   observation: Observation;
   closer: KubeletsInspection;
   decision: KubeletRestartDecision;
-  /** What was examined on this node; for a healthy worker only if it was named. */
+  /** The inspection result for this node. A healthy worker node has one only if it was named. */
   on: (node: string) => InspectedKubelet;
   node: (node: string) => InspectedNode;
 }
 
-/** What KubeletRestart decides about a cluster whose nodes are broken so, after one change of what was seen or asked. */
+/** Runs the KubeletRestart decision on a cluster with these faults, after one change to its input. */
 export async function judgeStalled(
   broken: Record<string, Partial<SimulatedNode>>,
   change: (asked: Asked) => unknown = () => {},
@@ -71,7 +71,7 @@ export async function judgeStalled(
   const node = (name: string) => closer.nodes.find((one) => one.name === name) ?? assert.fail(`no ${name}`);
   const on = (name: string) => {
     const { kubelet } = node(name);
-    return kubelet.known ? kubelet.value : assert.fail(`${name} was not examined`);
+    return kubelet.known ? kubelet.value : assert.fail(`${name} was not inspected`);
   };
   change({ observation, closer, decision, on, node });
   return decideKubeletRestart(decision, digestOf);

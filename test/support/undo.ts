@@ -3,9 +3,9 @@ import type { Plan } from '../../domain/run/plan.ts';
 import { findStep } from '../../domain/run/step.ts';
 import { runbookNamed } from '../../domain/runbooks/index.ts';
 
-const nothingIsUndone = /^(not needed|nothing to undo|it is left)/;
+const nothingIsUndone = /^(not needed|the CSR is left unapproved)/;
 
-/** What people read about a step's undo, and what an abort does, are the same. */
+/** Asserts that the rollback described for each step matches what an abort does. */
 export function assertUndoAsTold({ runbook, steps }: Plan): void {
   const pointOfNoReturn = steps.findIndex((step) => step.pointOfNoReturn);
   for (const [at, { id, undo }] of steps.entries()) {

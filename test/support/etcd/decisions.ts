@@ -30,7 +30,7 @@ export function etcdDecisionOn(observation: EtcdObservation): EtcdDecision {
   };
 }
 
-/** As the workflow asks: with what the looks before this one saw, which was the same for `seconds`. */
+/** Decides as the workflow does, after the same fault has been observed for `seconds`. */
 export function decideAfter(
   observation: EtcdObservation,
   seconds: number,
@@ -45,7 +45,7 @@ export function seenFor(observation: EtcdObservation, seconds: number): EtcdObse
   return { ...observation, before: { ...sighting, last: secondsAfter(observation.at, -1) } };
 }
 
-/** Long enough for every wait but those that end in a refusal. */
+/** Outlasts every wait except those that end in a refusal. */
 const longEnough = 600;
 
 export function decideEtcd(observation: EtcdObservation, change: Partial<EtcdDecision> = {}): EtcdVerdict {
@@ -62,7 +62,7 @@ export function idsOf({ steps }: EtcdPlan): string[] {
   return steps.map(({ id }) => id);
 }
 
-/** The reason, or `proceed`. */
+/** The verdict's kind and reason, or `proceed`. */
 export function answerOf(verdict: EtcdVerdict): string {
   return verdict.kind === 'proceed' ? 'proceed' : `${verdict.kind} ${verdict.reason}`;
 }

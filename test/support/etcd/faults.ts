@@ -13,9 +13,9 @@ import {
 
 export { crashLooping } from './observations.ts';
 
-/** What is taken away from a healthy cluster. Each changes the observation that it is given, and returns it. */
+/** Faults to apply to a healthy cluster. Each function modifies the given observation and returns it. */
 
-/** Its member does not answer, and nobody reaches it. */
+/** The member does not respond, and no other member can reach it. */
 export function memberDown(observation: EtcdObservation, name: string): EtcdObservation {
   const master = etcdMaster(observation, name);
   const id = knownValue(master.view.self).memberId;
@@ -39,7 +39,7 @@ export function memberDown(observation: EtcdObservation, name: string): EtcdObse
   return observation;
 }
 
-/** As the operator of 4.18 and later shows it. */
+/** The condition as operators 4.18 and later report it. */
 function closeGate(observation: EtcdObservation): void {
   const operator = knownValue(observation.operator);
   const message =
@@ -47,7 +47,7 @@ function closeGate(observation: EtcdObservation): void {
   replaceCondition(operator, condition('RevisionControllerDegraded', 'True', 'SyncError', message));
 }
 
-/** The case of the operating procedure: the node came back with another address, and its Machine follows. */
+/** The node came back with a new address, and its Machine was updated. */
 export function addressChanged(
   name = 'master-2',
   to = '10.78.0.23',
@@ -59,7 +59,7 @@ export function addressChanged(
   const machine = knownValue(master.machine);
   if (machine.state === 'present') machine.addresses = [to];
   podOf(observation, name).podIps = [to];
-  // Without a roll-out the main-like operator has renewed them within 22 s.
+  // Without a rollout, a current operator renews the certificates within 22 s.
   master.certificates = known(
     { secrets: certificatesFor(name, [to]), inAllCerts: certificatesFor(name, [to]) },
     'GET secrets in openshift-etcd',
@@ -67,7 +67,7 @@ export function addressChanged(
   return observation;
 }
 
-/** The same address, no data: etcd gives up at every start. */
+/** The address is unchanged but the data is gone, so etcd exits on every start. */
 export function dataLost(
   name = 'master-2',
   observation: EtcdObservation = healthyCluster(),
@@ -83,7 +83,7 @@ export function dataCorrupt(
   observation: EtcdObservation = healthyCluster(),
 ): EtcdObservation {
   const host = failing(name, observation);
-  host.data.faults = ['the write-ahead log 0000000000000000-0000000000000000.wal fails its check'];
+  host.data.faults = ['the WAL failed its integrity check'];
   host.log.dataCorrupt = 4;
   return observation;
 }
@@ -98,14 +98,14 @@ export function certificateBroken(
   return observation;
 }
 
-/** Down, in a crash loop; what the node shows is to be changed by the caller. */
+/** Makes the member crash-loop, and returns its host so that the caller can add the cause. */
 function failing(name: string, observation: EtcdObservation): EtcdHost {
   memberDown(observation, name);
   crashLooping(observation, name);
   return knownValue(etcdMaster(observation, name).host);
 }
 
-/** The operator, a person or this run has removed it. */
+/** The member was removed by the operator, a person or this run. */
 export function memberRemoved(observation: EtcdObservation, name = 'master-2'): EtcdObservation {
   const index = observation.masters.findIndex((one) => one.name === name);
   for (const { view } of othersOf(observation, name)) {

@@ -7,7 +7,7 @@ import { certificatesFor, etcdMaster, healthyCluster, knownValue, podOf } from '
 
 const newMemberId = 'a3f1c2d4e5b60718';
 
-/** The cluster after a replacement: another member, at the new address, under the old name. */
+/** The cluster after a replacement: a new member with the old name at the new address. */
 export function replaced({ pins }: Pick<EtcdPlan, 'pins'>): EtcdObservation {
   const { node, addresses, member } = pins.target;
   const [address = ''] = addresses;
@@ -28,7 +28,7 @@ export function replaced({ pins }: Pick<EtcdPlan, 'pins'>): EtcdObservation {
   return observation;
 }
 
-/** As `hashkv` answers at one revision when all hold the same. */
+/** The `hashkv` results when all members have the same data at one revision. */
 export function sameHashes(observation: EtcdObservation): DataHash[] {
   return clusterViewOf(observation).members.map(({ id }) => ({
     memberId: id,

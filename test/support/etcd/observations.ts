@@ -1,2 +1,2 @@
-/** The simulator's look at three healthy members. A test's fixture is this, minus one thing. */
+/** The simulator's observation of three healthy members. Tests change one thing in it. */
 export * from '../../../simulator/observations/etcd.ts';

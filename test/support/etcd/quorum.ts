@@ -24,7 +24,7 @@ export const fates = {
 
 export type Fate = keyof typeof fates;
 
-/** A cluster without an API, and what has become of master-0, master-1 and master-2. */
+/** A cluster without an API, with the given states of master-0, master-1 and master-2. */
 export function afterOutage(name: string, ...each: Fate[]) {
   const cluster = healthyEtcd(name);
   for (const [at, fate] of each.entries()) {

@@ -7,17 +7,21 @@ import { etcdMaster, etcdObservedAt, knownValue, memberOf, podOf } from './obser
 
 type Change = (observation: EtcdObservation) => unknown;
 
-/** Each is the address change on master-2 and one thing more. */
+/** Each case is the address change on master-2 plus one more change. */
 export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] = [
-  ['the API answers through nobody', 'ApiUnreachable', (seen) => (seen.api = unknown('ECONNREFUSED', ''))],
   [
-    'the look is eleven minutes old',
+    'the API is unreachable on all routes',
+    'ApiUnreachable',
+    (seen) => (seen.api = unknown('ECONNREFUSED', '')),
+  ],
+  [
+    'the observation is eleven minutes old',
     'EvidenceIncomplete',
     () => {},
     { now: secondsAfter(etcdObservedAt, 660) },
   ],
   [
-    'the look comes from the future',
+    'the observation is from the future',
     'EvidenceIncomplete',
     () => {},
     { now: secondsAfter(etcdObservedAt, -660) },
@@ -30,14 +34,14 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     { request: { cluster: 'lab', node: 'master-9', requester: 'anna', origin: 'cli' } },
   ],
   [
-    'the named node is another one, which is healthy',
+    'a different, healthy node is named',
     'EtcdHealthy',
     () => {},
     { request: { cluster: 'lab', node: 'master-0', requester: 'anna', origin: 'cli' } },
   ],
-  ['a survivor goes down too', 'QuorumLost', (seen) => memberDown(seen, 'master-1')],
+  ['a survivor also goes down', 'QuorumLost', (seen) => memberDown(seen, 'master-1')],
   [
-    'no member answers at all',
+    'no member responds',
     'QuorumLost',
     (seen) => {
       memberDown(seen, 'master-0');
@@ -59,7 +63,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     (seen) => knownValue(etcdMaster(seen, 'master-1').view.members).pop(),
   ],
   [
-    'a survivor is of another cluster',
+    'a survivor belongs to another cluster',
     'SurvivorsDisagree',
     (seen) => (knownValue(etcdMaster(seen, 'master-1').view.self).clusterId = 'deadbeef'),
   ],
@@ -79,7 +83,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     (seen) => listed(seen, memberOf('twin', 'abcdef', '10.78.0.11')),
   ],
   [
-    'no pod knows the member’s address as the master’s',
+    'no pod associates the member’s address with the master',
     'NoMemberMatches',
     (seen) => {
       for (const { name } of seen.masters) {
@@ -89,7 +93,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     },
   ],
   [
-    'its old address was another master’s too',
+    'its old address also belonged to another master',
     'NoMemberMatches',
     (seen) => (podOf(seen, 'master-0').env['NODE_master_1_IP'] = '10.78.0.13'),
   ],
@@ -98,9 +102,9 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     'LearnerInTheWay',
     (seen) => listed(seen, { ...memberOf('', 'abcdef', '10.78.0.23'), learner: true }),
   ],
-  ['NOSPACE is raised', 'EtcdOutOfSpace', (seen) => alarm(seen, 'NOSPACE')],
-  ['CORRUPT is raised', 'EtcdDataCorrupt', (seen) => alarm(seen, 'CORRUPT')],
-  ['an alarm that nobody knows is raised', 'EvidenceIncomplete', (seen) => alarm(seen, 'OTHER')],
+  ['the NOSPACE alarm is active', 'EtcdOutOfSpace', (seen) => alarm(seen, 'NOSPACE')],
+  ['the CORRUPT alarm is active', 'EtcdDataCorrupt', (seen) => alarm(seen, 'CORRUPT')],
+  ['an unknown alarm is active', 'EvidenceIncomplete', (seen) => alarm(seen, 'OTHER')],
   [
     'the database is nearly full',
     'EtcdOutOfSpace',
@@ -117,7 +121,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     (seen) => (knownValue(etcdMaster(seen, 'master-1').view.status).raftTerm = 8),
   ],
   [
-    'the dead member is still called leader',
+    'the dead member is still reported as the leader',
     'LeaderUnclear',
     (seen) =>
       [0, 1].forEach((index) => (knownValue(seen.masters[index]!.view.status).leader = '8e9e05c52164694f')),
@@ -143,13 +147,13 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     (seen) => (knownValue(seen.operator).managementState = 'Unmanaged'),
   ],
   [
-    'somebody else has set the override',
+    'someone else has set the override',
     'ForeignOverride',
     (seen) => (knownValue(seen.operator).lease = { state: 'foreign', evidence: ['it is true'] }),
   ],
   ['another run holds the override', 'ForeignOverride', (seen) => lease(seen, 'another-run')],
   [
-    'it is a single node',
+    'the cluster has a single node',
     'TopologyNotSupported',
     (seen) => {
       knownValue(seen.topology).controlPlane = 'SingleReplica';
@@ -157,7 +161,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     },
   ],
   [
-    'Pacemaker runs etcd on two nodes, outside of the pods that are looked at',
+    'Pacemaker runs etcd on two nodes, outside the observed pods',
     'TopologyNotSupported',
     (seen) => {
       knownValue(seen.topology).controlPlane = 'DualReplica';
@@ -166,7 +170,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     },
   ],
   [
-    'it has an arbiter, which the inventory does not name',
+    'the cluster has an arbiter that is not in the inventory',
     'TopologyNotSupported',
     (seen) => {
       knownValue(seen.topology).controlPlane = 'HighlyAvailableArbiter';
@@ -174,7 +178,7 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     },
   ],
   [
-    'it has an arbiter, and no quorum',
+    'the cluster has an arbiter and no quorum',
     'QuorumLost',
     (seen) => {
       knownValue(seen.topology).controlPlane = 'HighlyAvailableArbiter';
@@ -183,18 +187,18 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
   ],
   ['the release is 4.13', 'UnsupportedRelease', (seen) => (knownValue(seen.version).version = '4.13.3')],
   [
-    'the operator behaves otherwise than its release',
+    'the operator’s behavior does not match its release',
     'UnsupportedRelease',
     (seen) => (knownValue(seen.version).version = '4.16.21'),
   ],
-  ['an upgrade does not end', 'UpgradeInProgress', (seen) => (knownValue(seen.version).state = 'Partial')],
+  ['an upgrade never finishes', 'UpgradeInProgress', (seen) => (knownValue(seen.version).state = 'Partial')],
   [
-    'a machine configuration is rolled out without end',
+    'a machine config rollout never finishes',
     'MachineConfigRollOut',
     (seen) => (knownValue(seen.pools)[0]!.updating = true),
   ],
   [
-    'a roll-out at another master does not end',
+    'a rollout on another master never finishes',
     'RollOutInProgress',
     (seen) =>
       Object.assign(knownValue(seen.operator).nodeStatuses[0]!, { currentRevision: 1, targetRevision: 2 }),
@@ -210,12 +214,12 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
     (seen) => (knownValue(etcdMaster(seen, 'master-2').kubelet).authenticates = false),
   ],
   [
-    'nobody knows whether its kubelet authenticates',
+    'the authentication status of its kubelet is unknown',
     'EvidenceIncomplete',
     (seen) => (etcdMaster(seen, 'master-2').kubelet = unknown('ssh: refused', '')),
   ],
   [
-    'the Machine never follows',
+    'the Machine is never updated',
     'MachineNeverFollowed',
     (seen) => machine(seen, { addresses: ['10.78.0.13'] }),
   ],
@@ -227,26 +231,26 @@ export const refusedChanges: [string, string, Change, Partial<EtcdDecision>?][] 
   ],
   ['the Machine has lost its hook', 'MachineUnfit', (seen) => machine(seen, { quorumHook: false })],
   [
-    'it alone has no Machine',
+    'it is the only master without a Machine',
     'MachineUnfit',
     (seen) => (etcdMaster(seen, 'master-2').machine = known({ state: 'none' }, '')),
   ],
   [
-    'no survivor has room',
+    'no survivor has enough disk space',
     'NoRoomForSnapshot',
     (seen) => seen.masters.forEach(({ room }) => (knownValue(room).freeBytes = 100_000_000)),
   ],
   [
-    'there is no room for the copy',
+    'there is not enough disk space for the copy',
     'NoRoomForSnapshot',
     (seen) => (knownValue(seen.copies).freeBytes = 100_000_000),
   ],
   [
-    'no key for the copy is named',
+    'no encryption key is configured for the copy',
     'SnapshotRecipientMissing',
     (seen) => (knownValue(seen.copies).recipient = ''),
   ],
-  ['the run id would not be safe in a path', 'EvidenceIncomplete', () => {}, { runId: '../etc' }],
+  ['the run ID is not safe to use in a path', 'EvidenceIncomplete', () => {}, { runId: '../etc' }],
 ];
 
 export function listed(observation: EtcdObservation, member: ReturnType<typeof memberOf>): void {
@@ -265,7 +269,7 @@ function machine(observation: EtcdObservation, change: object): void {
   Object.assign(knownValue(etcdMaster(observation, 'master-2').machine), change);
 }
 
-/** The operator's override is lent to this run. */
+/** Marks the operator's override as held by the given run. */
 export function lease(observation: EtcdObservation, run: string): void {
   const owner = { workflow: 'recovery/lab', run };
   const held = {
@@ -276,7 +280,7 @@ export function lease(observation: EtcdObservation, run: string): void {
       owner,
       deadline: secondsAfter(etcdObservedAt, 60),
     },
-    back: 'the key goes',
+    back: 'the key is removed',
   };
   knownValue(observation.operator).lease = held;
 }

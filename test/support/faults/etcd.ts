@@ -13,7 +13,7 @@ import {
 } from '../observations.ts';
 import type { Fault } from './faults.ts';
 
-/** What stops etcd as a whole. */
+/** Faults that affect etcd as a whole. */
 export const etcdFaults: Fault[] = [
   ['etcd is out of space', ['EtcdOutOfSpace'], (observation) => raise(observation, 'NOSPACE')],
   [
@@ -29,7 +29,7 @@ export const etcdFaults: Fault[] = [
     },
   ],
   [
-    'nothing is written, and no alarm says why',
+    'writes fail without an alarm',
     [
       'WritesRefused',
       'SignerDown < WritesRefused',
@@ -38,13 +38,13 @@ export const etcdFaults: Fault[] = [
     nothingIsWritten,
   ],
   [
-    'the members hold different data',
+    'the members have different data',
     ['EtcdDataInconsistent'],
     (observation) => raise(observation, 'CORRUPT'),
   ],
-  ['a member formed a cluster of its own', ['EtcdSplit on master-1'], formsOwnCluster],
+  ['a member formed a separate cluster', ['EtcdSplit on master-1'], formsOwnCluster],
   [
-    'it has the ids of the others, as after two restores',
+    'a separate cluster has the same IDs, as after two restores',
     ['EtcdSplit on master-1'],
     (observation) => {
       const { self } = viewOf(observation, 'master-0');
@@ -75,7 +75,7 @@ export const etcdFaults: Fault[] = [
     },
   ],
   [
-    'two of three members are down, and the API still answers from its memory',
+    'two of three members are down, and the API still responds from its cache',
     [
       'EtcdQuorumLost',
       'WritesRefused < EtcdQuorumLost',
@@ -89,7 +89,7 @@ export const etcdFaults: Fault[] = [
     },
   ],
   [
-    'all members run and none leads',
+    'all members are running but there is no leader',
     [
       'EtcdNoLeader',
       ...masters.map((name) => `EtcdMemberUnhealthy on ${name} < EtcdNoLeader`),
@@ -101,7 +101,7 @@ export const etcdFaults: Fault[] = [
     },
   ],
   [
-    'the operator finds no route to a member',
+    'the operator has no route to a member',
     ['EtcdAddressesUnreached', 'EtcdMemberUnhealthy on master-1 < EtcdAddressesUnreached'],
     (observation) => {
       masterOf(observation, 'master-1').etcd = known({ healthy: false, detail: 'connection refused' }, 'ssh');
@@ -111,7 +111,7 @@ export const etcdFaults: Fault[] = [
   ],
   ['the disk is slow', ['EtcdDiskSlow'], diskSlow],
   [
-    'the database is at 90 % of its quota',
+    'the database is at 90% of its quota',
     ['EtcdDatabaseLarge'],
     (observation) =>
       Object.assign(knownValue(viewOf(observation, 'master-1').status), {
@@ -126,14 +126,14 @@ function raise(observation: Observation, type: EtcdAlarm['type']): void {
   for (const name of masters) knownValue(viewOf(observation, name).alarms).push({ memberId, type });
 }
 
-/** Nodes stay Ready: nobody can write that they are not. */
+/** Nodes stay Ready because their status cannot be updated. */
 function nothingIsWritten(observation: Observation): void {
   const leaseRenewedAt = secondsAfter(observedAt, -600);
   for (const { node } of observation.masters) knownValue(node).leaseRenewedAt = leaseRenewedAt;
   Object.assign(knownValue(observation.signer), { leaseRenewedAt, alive: false });
 }
 
-/** As measured: the survivor answers for itself, and the API goes too. */
+/** As measured: the survivor passes its own health check, but the API is down. */
 function quorumLost(observation: Observation): void {
   apiUnreachable(observation);
   for (const master of observation.masters)
@@ -157,7 +157,7 @@ function stopped(observation: Observation, name: string): void {
   };
 }
 
-/** In the words of the operator. */
+/** The message as the operator writes it, including its typo. */
 function diskSlow({ platform }: Observation): void {
   const message =
     'FSyncControllerDegraded: etcd disk metrics exceeded known tresholds:  fsync duration value: 3.537920';
@@ -188,6 +188,6 @@ function formsOwnCluster(observation: Observation): void {
 
 function viewOf(observation: Observation, name: string) {
   const { member } = masterOf(observation, name);
-  if (!member) throw new Error(`nobody asked the member on ${name}`);
+  if (!member) throw new Error(`the member on ${name} was not queried`);
   return member;
 }

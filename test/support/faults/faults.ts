@@ -1,6 +1,6 @@
 import type { KubeletEvidence, Observation } from '../../../domain/cluster/observation.ts';
 
-/** The healthy control plane changed in one thing, at master-1 if it concerns a node, and all that is found then, in order. */
+/** One change to the healthy control plane (on master-1 if it affects a node) and the expected findings, in order. */
 export type Fault = [
   when: string,
   found: string[],

@@ -16,7 +16,7 @@ import {
 } from '../observations.ts';
 import type { Fault } from './faults.ts';
 
-/** The API, the masters and their kubelets, and what runs have left. */
+/** Faults of the API, the masters and their kubelets, and leftovers of runs. */
 export const nodeFaults: Fault[] = [
   [
     'the kubelet is stopped',
@@ -24,7 +24,7 @@ export const nodeFaults: Fault[] = [
     (_, kubelet) => (kubelet.unit.activeState = 'inactive'),
   ],
   [
-    'the kubelet is stopped, and so nobody starts etcd there again',
+    'the kubelet is stopped, so etcd on its node is not restarted',
     ['KubeletStopped on master-1', 'EtcdMemberUnhealthy on master-1 < KubeletStopped on master-1'],
     (observation, kubelet) => {
       kubelet.unit.activeState = 'inactive';
@@ -32,7 +32,7 @@ export const nodeFaults: Fault[] = [
     },
   ],
   [
-    'the kubelet hangs',
+    'the kubelet is hung',
     ['KubeletHung on master-1'],
     (observation, kubelet) => {
       kubelet.healthz = 'silent';
@@ -40,7 +40,7 @@ export const nodeFaults: Fault[] = [
     },
   ],
   [
-    'the container runtime hangs',
+    'the container runtime is hung',
     ['ContainerRuntimeHung on master-1'],
     (observation, kubelet) => {
       kubelet.runtime = 'silent';
@@ -51,7 +51,7 @@ export const nodeFaults: Fault[] = [
     },
   ],
   ...(['dns', 'timedOut', 'refused', 'unroutable', 'certificate'] as const).map((reason): Fault => [
-    `the kubelet does not reach the API: ${reason}`,
+    `the kubelet cannot reach the API: ${reason}`,
     ['KubeletCutOff on master-1'],
     (observation, kubelet) => {
       kubelet.identity = { accepted: 'unknown', detail: 'Unable to connect to the server' };
@@ -60,7 +60,7 @@ export const nodeFaults: Fault[] = [
     },
   ]),
   [
-    'the kubelet holds on to a dead connection',
+    'the kubelet is stuck on a dead connection',
     ['KubeletCutOff on master-1'],
     (observation, kubelet) => {
       kubelet.apiFaults!.deadConnection = 9;
@@ -68,7 +68,7 @@ export const nodeFaults: Fault[] = [
     },
   ],
   [
-    'the API endpoint is down, and no kubelet gets through',
+    'the API endpoint is down, and no kubelet can connect',
     ['ApiEndpointDown', ...masters.map((name) => `KubeletCutOff on ${name} < ApiEndpointDown`)],
     (observation) => {
       throughMaster(observation);
@@ -81,17 +81,17 @@ export const nodeFaults: Fault[] = [
     },
   ],
   [
-    'no master has reported for a while, and their kubelets are well',
+    'no master has reported recently, although their kubelets are healthy',
     ['NodesLostTogether', ...masters.map((name) => `NodeNotReady on ${name} < NodesLostTogether`)],
     (observation) => masters.forEach((name) => goesSilent(observation, name)),
   ],
   [
-    'ssh is closed',
+    'a master is unreachable over SSH',
     ['NodeUnreachable on master-1'],
     (observation) => unreachableBySsh(observation, 'master-1'),
   ],
   [
-    'the node is dead, and the etcd operator finds no route to it',
+    'the node is down, and the etcd operator has no route to it',
     ['NodeUnreachable on master-1'],
     (observation) => {
       masterOf(unreachableBySsh(observation, 'master-1'), 'master-1').node = known(unresponsiveNode(), '');
@@ -100,29 +100,29 @@ export const nodeFaults: Fault[] = [
     },
   ],
   [
-    'etcd says no',
+    'etcd reports that it is unhealthy',
     ['EtcdMemberUnhealthy on master-1'],
     (observation) => (masterOf(observation, 'master-1').etcd = known({ healthy: false, detail: '503' }, '')),
   ],
   [
-    'etcd cannot be asked',
+    'etcd cannot be checked',
     ['EtcdMemberUnhealthy on master-1'],
     (observation) => (masterOf(observation, 'master-1').etcd = unknown('cut', '')),
   ],
   [
-    'the API server says no',
+    'the API server reports that it is unhealthy',
     ['ApiServerUnhealthy on master-1'],
     (observation) =>
       (masterOf(observation, 'master-1').apiServer = known({ healthy: false, detail: '500' }, '')),
   ],
-  ['the API does not answer', ['ApiUnreachable'], (observation) => apiUnreachable(observation)],
+  ['the API is unreachable', ['ApiUnreachable'], (observation) => apiUnreachable(observation)],
   [
-    'the endpoint does not answer, and a master does',
+    'the endpoint is unreachable, but a master responds',
     ['ApiEndpointDown'],
     (observation) => throughMaster(observation),
   ],
   [
-    'nothing answers at all',
+    'nothing is reachable',
     [
       'ClusterUnreachable',
       'ApiUnreachable < ClusterUnreachable',
@@ -132,17 +132,17 @@ export const nodeFaults: Fault[] = [
       masters.reduce((seen, node) => unreachableBySsh(seen, node), apiUnreachable(observation)),
   ],
   [
-    'nobody signs',
+    'the signer is down',
     ['SignerDown'],
     (observation) => observation.signer.known && (observation.signer.value.alive = false),
   ],
   [
-    'nobody knows who signs',
+    'the signer’s status is unknown',
     ['SignerDown'],
     (observation) => (observation.signer = unknown('Forbidden', '')),
   ],
   [
-    'a mirror pod is missing though the kubelet authenticates',
+    'a mirror pod is missing although the kubelet authenticates',
     ['MirrorPodMissing on master-1'],
     (observation) => (masterOf(observation, 'master-1').mirrorPods = known([], '')),
   ],
@@ -152,22 +152,22 @@ export const nodeFaults: Fault[] = [
     (observation) => (nodeOf(observation, 'master-1').ready = 'False'),
   ],
   [
-    'the Node cannot be read, though the API answers',
+    'the Node cannot be read although the API responds',
     ['NodeNotReady on master-1'],
     (observation) => (masterOf(observation, 'master-1').node = unknown('there is no such Node', 'GET nodes')),
   ],
   [
-    'the certificate is gone from the disk only',
+    'the certificate is missing only from the disk',
     ['KubeletAuthenticationFault on master-1'],
     (_, kubelet) => (kubelet.clientCertificate = { state: 'missing' }),
   ],
   [
-    'an admin certificate lies about',
+    'an admin certificate is stored on the node',
     ['AdminCredentialOnNode on master-1'],
     (_, kubelet) => kubelet.adminCredentials.push('/var/lib/kubelet/pki/x'),
   ],
   [
-    'the kubelet itself runs with one',
+    'the kubelet runs with an admin certificate',
     ['AdminCredentialOnNode on master-1'],
     (_, kubelet) => {
       kubelet.adminCredentials.push('/var/lib/kubelet/kubeconfig');
@@ -176,12 +176,12 @@ export const nodeFaults: Fault[] = [
     },
   ],
   [
-    'a run ended there without saying how',
+    'a run exited without recording its outcome on the node',
     ['UnfinishedRecoveryOnNode on master-1'],
     (_, kubelet) => kubelet.traces.runs.push(leftRun()),
   ],
   [
-    'a script of ours holds its lock and no run is open',
+    'a node script holds the lock but no run is open',
     ['UnfinishedRecoveryOnNode on master-1'],
     (_, kubelet) => (kubelet.traces.lockHeld = true),
   ],
@@ -190,14 +190,14 @@ export const nodeFaults: Fault[] = [
     ['TemporaryCredentialLeft on master-1'],
     (_, kubelet) => (kubelet.bootstrap.tokenExpiresAt = secondsAfter(observedAt, 1_800)),
   ],
-  ['a setting is lent and nobody watches over it', ['OverrideLeaseLeft'], (observation) => lend(observation)],
+  ['a temporary override has no watchdog', ['OverrideLeaseLeft'], (observation) => lend(observation)],
   [
-    'a run that is over has left a health check paused',
+    'a finished run left a health check paused',
     ['RemediatorLeftPaused'],
     (observation) => leavePaused(observation, '0123456789ab'),
   ],
   [
-    'a recovery of etcd has kept a snapshot there',
+    'an etcd recovery kept a snapshot on the node',
     ['EtcdDataKept on master-1'],
     (_, kubelet) => (kubelet.traces.etcd = [keptOfEtcd()]),
   ],

@@ -13,11 +13,11 @@ import {
 } from '../observations.ts';
 import type { Fault } from './faults.ts';
 
-/** What OpenShift does and says, certificates, workers and hosts. */
+/** Faults of OpenShift components, certificates, worker nodes and hosts. */
 export const platformFaults: Fault[] = [
-  ['an update is under way', ['UpdateUnderWay'], (observation) => updating(observation)],
+  ['an update is in progress', ['UpdateUnderWay'], (observation) => updating(observation)],
   [
-    'a master restarts for it',
+    'a master reboots for an update',
     ['UpdateUnderWay', 'MasterUpdating on master-1', 'NodeNotReady on master-1 < MasterUpdating on master-1'],
     (observation) => {
       updating(observation);
@@ -29,7 +29,7 @@ export const platformFaults: Fault[] = [
     },
   ],
   [
-    'it has just gone away for that, and its Node still says Ready',
+    'a master has just gone down for an update and its Node is still Ready',
     ['MasterUpdating on master-1', 'NodeUnreachable on master-1 < MasterUpdating on master-1'],
     (observation) => {
       configures(observation);
@@ -38,7 +38,7 @@ export const platformFaults: Fault[] = [
     },
   ],
   [
-    'it is back, and its static pods are starting',
+    'a master is back after an update and its static pods are starting',
     [
       'MasterUpdating on master-1',
       'EtcdMemberUnhealthy on master-1 < MasterUpdating on master-1',
@@ -51,7 +51,7 @@ export const platformFaults: Fault[] = [
     },
   ],
   [
-    'a new revision of etcd is installed, and its member and the API server are away for a moment',
+    'a new etcd revision is rolling out, and the member and the API server are briefly down',
     [
       'EtcdRollOut on master-1',
       'EtcdMemberUnhealthy on master-1 < EtcdRollOut on master-1',
@@ -63,7 +63,7 @@ export const platformFaults: Fault[] = [
     },
   ],
   [
-    'a new revision of the API server is installed, and etcd is down too',
+    'a new API server revision is rolling out, and etcd is also down',
     [
       'EtcdMemberUnhealthy on master-1',
       'RevisionRollOut on master-1',
@@ -75,12 +75,12 @@ export const platformFaults: Fault[] = [
     },
   ],
   [
-    'an operator is degraded for a reason of its own',
+    'an operator is degraded for an unrelated reason',
     ['OperatorDegraded'],
     (observation) => complains(observation, { name: 'image-registry', message: 'the volume is full' }),
   ],
   [
-    'nodes do not take their configuration, and an operator says so too',
+    'a machine config rollout is stuck and its operator is degraded',
     ['ConfigurationStuck', 'OperatorDegraded < ConfigurationStuck'],
     (observation) => {
       const degraded = '7 nodes are reporting degraded status on sync: failed to drain node worker-3';
@@ -90,7 +90,7 @@ export const platformFaults: Fault[] = [
     },
   ],
   [
-    'a worker is not Ready',
+    'a worker node is not Ready',
     ['WorkersNotReady'],
     (observation) =>
       (observation.workers = known(
@@ -102,7 +102,7 @@ export const platformFaults: Fault[] = [
       )),
   ],
   [
-    'a host hangs in inspection',
+    'a host is stuck in inspection',
     ['BareMetalHostHangs'],
     ({ platform }) =>
       (platform.hosts = known(
@@ -111,7 +111,7 @@ export const platformFaults: Fault[] = [
       )),
   ],
   [
-    'nobody knows how long a host has been in its state',
+    'the time a host has spent in its state is unknown',
     [],
     ({ platform }) =>
       (platform.hosts = known([{ name: 'worker-7', state: 'unmanaged', error: '' }], 'GET hosts')),
@@ -123,12 +123,12 @@ export const platformFaults: Fault[] = [
       (observation.newestSnapshot = known({ takenAt: ago(7 * 86_400), where: 'master-0:/backup' }, 'ssh')),
   ],
   [
-    'a request for a serving certificate waits',
+    'a serving CSR is pending',
     ['CertificateRequestsWaiting'],
     (observation) => waits(observation, { kind: 'serving', requester: 'system:node:worker-0' }),
   ],
   [
-    'a master has no serving certificate, and its request has just been made',
+    'a master has no serving certificate and has just submitted its CSR',
     ['CertificateRequestsWaiting'],
     (observation, kubelet) => {
       kubelet.servingCertificate = { state: 'missing' };
@@ -136,12 +136,12 @@ export const platformFaults: Fault[] = [
     },
   ],
   [
-    'requests have just been made elsewhere',
+    'another node has just submitted a CSR',
     [],
     (observation) => waits(observation, { kind: 'serving', requester: 'system:node:worker-0' }, 5),
   ],
   [
-    'a serving certificate has ended',
+    'a serving certificate has expired',
     ['KubeletCertificateEnding on master-1'],
     (_, kubelet) =>
       Object.assign(kubelet.servingCertificate!, { notBefore: ago(40 * 86_400), notAfter: ago(86_400) }),
@@ -170,7 +170,7 @@ function updating({ platform }: Observation): void {
   );
 }
 
-/** The masters get a new configuration. */
+/** A machine config is rolling out to the masters. */
 function configures({ platform }: Observation): void {
   platform.pools = known([{ name: 'master', updating: true, since: ago(1200) }], 'GET pools');
 }
@@ -214,7 +214,7 @@ function waits(
   );
 }
 
-/** The bootstrap credential is good, and the node has been back for a few minutes. */
+/** The bootstrap credential is valid, and the node has been up for a few minutes. */
 function ended(observation: Observation, name: string): void {
   const kubelet = kubeletOf(observation, name);
   Object.assign(kubelet.clientCertificate, { notBefore: ago(47 * 86_400), notAfter: ago(17 * 86_400) });

@@ -3,21 +3,21 @@ import { known } from '../../../domain/cluster/reading.ts';
 import { kubeletOf, masterOf } from '../observations.ts';
 import type { Fault } from './faults.ts';
 
-/** What only the log of a kubelet tells, in a must-gather. */
+/** Faults that are only visible in the kubelet log of a must-gather. */
 export const podFaults: Fault[] = [
   [
-    'a static pod stays silent',
+    'a static pod stays unresponsive',
     ['StaticPodSilent on master-1'],
     (observation) => logs(observation, { ...silentGuard, goesOn: true }),
   ],
   [
-    'a pod is started again and again',
+    'a pod is crash-looping',
     ['PodsCrashLooping on master-1'],
     (observation) => logs(observation, crashing('openshift-x/a')),
   ],
 ];
 
-/** etcd was restarted, and has answered since. */
+/** etcd was restarted and has responded since. */
 export const silentGuard: FailingPod = {
   fault: 'health check',
   pod: 'openshift-etcd/etcd-guard-master-1',

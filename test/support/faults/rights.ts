@@ -6,21 +6,21 @@ import type { Fault } from './faults.ts';
 
 const forbidden = unknown('GET /api/v1/nodes: 403 nodes is forbidden', 'GET nodes', 'ApiForbidden');
 
-/** Made for 30 days. */
+/** A token that was issued for 30 days. */
 function tokenFor({ at }: Observation, daysLeft: number): OwnToken {
   const inDays = (days: number) => secondsAfter(at, days * 86_400);
   return { account: 'control-plane-recovery/cpr', from: inDays(daysLeft - 30), until: inDays(daysLeft) };
 }
 
-/** What the roles of cpr do not allow. */
+/** Problems with the token and RBAC permissions of cpr. */
 export const rightsFaults: Fault[] = [
   [
-    'nobody has renewed the token of cpr, and six days of its month are left',
+    'the cpr token was not renewed and expires in six days',
     ['OwnTokenEnding'],
     (observation) => (observation.ownToken = tokenFor(observation, 6)),
   ],
   [
-    'the token of cpr has ended, and the API refuses it',
+    'the cpr token has expired and the API rejects it',
     ['OwnTokenEnding'],
     (observation) => {
       observation.ownToken = tokenFor(observation, 0);
@@ -28,12 +28,12 @@ export const rightsFaults: Fault[] = [
     },
   ],
   [
-    'the role of an earlier release does not allow to list Nodes',
+    'the role from an earlier release does not allow listing Nodes',
     ['RightsMissing'],
     (observation) => (observation.workers = forbidden),
   ],
   [
-    'the role for the platform is of an earlier release',
+    'the platform role is from an earlier release',
     ['RightsMissing'],
     ({ platform }) => Object.assign(platform, { version: forbidden, pools: forbidden }),
   ],
