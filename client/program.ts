@@ -2,6 +2,7 @@ import { Command, Option } from 'commander';
 import { declareAbort } from './commands/abort.ts';
 import { declareApprove } from './commands/approve/approve.ts';
 import { declareClean } from './commands/clean.ts';
+import { declareCompletion } from './commands/completion/completion.ts';
 import { declareDemo } from './commands/demo/demo.ts';
 import { declareDev } from './commands/dev/dev.ts';
 import { declareDiagnose } from './commands/diagnose/diagnose.ts';
@@ -66,6 +67,7 @@ const groups: [string, Declare[]][] = [
       declareSchedule,
       declareSnapshots,
       declareDev,
+      declareCompletion,
     ],
   ],
   ['Demo and lab commands:', [declareDemo, declareLab]],
