@@ -101,7 +101,7 @@ async function verifySameHash(
     if (isComparable || tries === HASH_TRIES)
       throw failure(
         'NotYetHealthy',
-        `the members' data differs at revision ${revision}: ${hashes.map(({ memberId, hash }) => `${memberId} has ${hash}`).join(', ')}`,
+        `${isComparable ? "the members' data differs" : 'the members are compacted to different revisions, so their hashes cannot be compared'} at revision ${revision}: ${hashes.map(({ memberId, hash }) => `${memberId} has ${hash}`).join(', ')}`,
       );
   }
 }

@@ -4,7 +4,7 @@
 # the recovery is refused.
 #
 # RBAC cannot restrict this permission to one name or signer, but a CSR has no effect until it is approved. This account
-# can approve only kubelet client CSRs (20-kubelet-auth-recovery.yaml), so its token could create and approve a CSR for
+# can approve kubelet client CSRs (20-kubelet-auth-recovery.yaml), so its token could create and approve a CSR for
 # any node. With a node-bootstrapper token, that is possible even without this file.
 # Never add certificatesigningrequests/nodeclient: see README.md.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -71,7 +71,7 @@ function ownIdentity({ kubelet, master }: ObservedKubelet): string | undefined {
 
 function healthyHost(observed: ObservedKubelet): string | undefined {
   return isHostHealthy(observed)
-    ? "the node's clock matches the cpr worker's, its disk is writable, and the API server responded to it"
+    ? "the node's disk is writable, and the API server responded to it"
     : undefined;
 }
 

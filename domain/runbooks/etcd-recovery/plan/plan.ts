@@ -1,6 +1,6 @@
 import type { Assessment } from '../../../cluster/etcd/assessment/assess.ts';
 import { toleranceOf } from '../../../cluster/etcd/assessment/quorum.ts';
-import { snapshotDirectory } from '../../../cluster/etcd/names.ts';
+import { etcdScripts, snapshotDirectory } from '../../../cluster/etcd/names.ts';
 import { isUnreviewedRelease } from '../../../cluster/etcd/operator-kind.ts';
 import { quarantineDirectory, vendorRestoreWarning } from '../../../cluster/etcd/quarantine.ts';
 import { valueOf } from '../../../cluster/reading.ts';
@@ -56,7 +56,7 @@ function successCriteriaFor({ target, survivors, certificates, strategy }: EtcdP
 }
 
 function residualRisk(pins: EtcdParameters, { clusterView, observation }: Assessment): string[] {
-  const { target, executor, runId, cause, strategy } = pins;
+  const { target, executor, runId, strategy } = pins;
   const quarantine = quarantineDirectory(pins, target.node);
   const voters = observation.masters.length;
   const left = strategy === 'replace' ? voters - 1 : voters;
@@ -67,7 +67,7 @@ function residualRisk(pins: EtcdParameters, { clusterView, observation }: Assess
       ? `Until ${target.node} is a healthy voter again, one more failure causes an outage.`
       : `Until ${target.node} is a healthy voter again, ${tolerance} more can fail.`,
     `The snapshot in ${snapshotDirectory(runId)} on ${executor.node} contains every Secret in the cluster and remains until you delete it. Its encrypted copy follows the retention setting in the inventory.`,
-    ...(cause === 'data-corrupt'
+    ...(etcdScripts.quarantine in pins.scripts
       ? [
           `The old data stays in ${quarantine} on ${target.node} until you delete it.${vendorRestoreWarning(quarantine)}`,
         ]
