@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { labelOf } from '../../domain/pages/labels.ts';
 import { shortRunId } from '../../domain/run/archived-report.ts';
 import type { Context } from '../context.ts';
 import { type Declare, examples } from '../declare-command.ts';
@@ -9,7 +10,6 @@ import { connectFor } from '../inventory/require-known.ts';
 import { printable } from '../render/text.ts';
 import { formatTime } from '../render/time.ts';
 import { requireRun, requireRunById } from '../runs/find-run.ts';
-import { outcomeLabel } from '../runs/run-outcome.ts';
 import { isText, printNote, printResult } from '../terminal/output.ts';
 
 export const declareReport: Declare = (parent, withContext) => {
@@ -118,7 +118,7 @@ async function listEarlierRuns(
   for (const { runId, incident, startedAt, where } of earlier)
     printNote(
       context,
-      `Earlier run: ${outcomeLabel(incident)}, started ${formatTime(startedAt, context.io.now())}${where}: \`cpr report ${cluster} --run ${shortRunId(runId)}\``,
+      `Earlier run: ${labelOf(incident)}, started ${formatTime(startedAt, context.io.now())}${where}: \`cpr report ${cluster} --run ${shortRunId(runId)}\``,
     );
 }
 

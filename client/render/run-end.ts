@@ -1,6 +1,6 @@
+import { labelOf } from '../../domain/pages/labels.ts';
 import { commandOf } from '../../domain/pages/next-steps.ts';
 import type { OutcomeStatus, RunState } from '../../domain/run/run.ts';
-import { outcomeLabel } from '../runs/run-outcome.ts';
 import { renderPlanOf } from './plan.ts';
 import { renderRun, renderWait } from './run.ts';
 import type { View } from './view.ts';
@@ -23,5 +23,5 @@ export function renderEnd(state: RunState, view: View): string {
 
 function headOf({ cluster }: RunState, status: OutcomeStatus, { style }: View): string {
   const paint = status === 'healed' || status === 'resolved' ? style.green : style.yellow;
-  return `${style.bold(cluster)}: ${paint(outcomeLabel(status))}`;
+  return `${style.bold(cluster)}: ${paint(labelOf(status))}`;
 }

@@ -1,7 +1,7 @@
+import { labelOf } from '../../domain/pages/labels.ts';
 import { doneOf, endOf } from '../../domain/pages/run-summary.ts';
 import { headingOf } from '../../domain/pages/summaries.ts';
 import type { Outcome, RunState, StepState } from '../../domain/run/run.ts';
-import { outcomeLabel } from '../runs/run-outcome.ts';
 import { renderApprovalRequest } from './approval-request.ts';
 import { labeled } from './labeled.ts';
 import { renderPaused } from './pause.ts';
@@ -54,7 +54,7 @@ function statusOf({ outcome, paused, blocked, phase, steps }: RunState, now: num
   const spent = formatDuration(
     (outcome ? Date.parse(outcome.endedAt) : now) - Date.parse(firstStepStartedAt ?? ''),
   );
-  if (outcome) return outcome.status === 'healed' ? `recovered in ${spent}` : outcomeLabel(outcome.status);
+  if (outcome) return outcome.status === 'healed' ? `recovered in ${spent}` : labelOf(outcome.status);
   return firstStepStartedAt === undefined ? phase : `running ${spent}`;
 }
 
@@ -62,7 +62,7 @@ function renderStepTable({ steps }: RunState): string {
   if (steps.length === 0) return '';
   const rows = steps.map((step) => {
     const what = step.note ? `${step.sentence}: ${step.note}` : step.sentence;
-    return [step.id, step.state, took(step), [what, ...waitingLines(step)].join('. ')];
+    return [step.id, labelOf(step.state), took(step), [what, ...waitingLines(step)].join('. ')];
   });
   return table(['STEP', 'STATE', 'DURATION', 'DESCRIPTION'], rows, WIDE);
 }

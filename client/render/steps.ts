@@ -1,3 +1,4 @@
+import { labelOf } from '../../domain/pages/labels.ts';
 import { isDangerous, summaryOf } from '../../domain/pages/summaries.ts';
 import type { BlockedStep, RunState, StepState } from '../../domain/run/run.ts';
 import { oneLine, PAGE_WIDTH, type Style, wrap } from './text.ts';
@@ -83,9 +84,7 @@ function paintOf(mark: string, style: Style): (text: string) => string {
 
 /** How long the step took or has been running, or why it did not run. */
 function duration({ state, startedAt, endedAt }: StepState, now: number): string {
-  if (state === 'skipped') return state;
-  if (state === 'undone') return 'rolled back';
-  if (state === 'already-so') return 'no change';
+  if (state === 'skipped' || state === 'undone' || state === 'already-so') return labelOf(state);
   if (startedAt === undefined || state === 'pending') return '';
   const ms = (endedAt === undefined ? now : Date.parse(endedAt)) - Date.parse(startedAt);
   return ms < 1_000 ? '<1 s' : formatDuration(ms);

@@ -10,12 +10,6 @@ export function waitsForPerson({ phase }: RunState): boolean {
   return phase === 'waiting-for-approval' || phase === 'blocked';
 }
 
-/** Display text for an outcome. The stored values also appear in JSON output and cannot change. */
-export function outcomeLabel(status: string): string {
-  if (status === 'healed') return 'recovered';
-  return status === 'owed' ? 'follow-up required' : status;
-}
-
 export function outcomeExitCode({ status, owed }: Outcome): ExitCode {
   switch (status) {
     case 'healed':

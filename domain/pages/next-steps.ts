@@ -1,6 +1,7 @@
 import { mayHaveMadeChanges, stepEffectsOf } from '../run/run-effects.ts';
 import type { RunState } from '../run/run.ts';
 import { runbookNamed } from '../runbooks/index.ts';
+import { titleOf } from './summaries.ts';
 
 /** The next steps after an unsuccessful run. */
 export function nextSteps(state: RunState): string {
@@ -15,10 +16,10 @@ export function nextSteps(state: RunState): string {
 }
 
 /** After the point of no return, the remaining steps must still be completed. */
-function stillToDo({ steps, pastPointOfNoReturn }: RunState): string {
+function stillToDo({ plan, steps, pastPointOfNoReturn }: RunState): string {
   const left = steps.filter(({ state }) => ['pending', 'running', 'blocked'].includes(state));
-  if (!pastPointOfNoReturn || left.length === 0) return '';
-  return `Still to do: ${left.map(({ sentence }) => sentence).join('; ')}. `;
+  if (!plan || !pastPointOfNoReturn || left.length === 0) return '';
+  return `Still to do: ${left.map(({ id }) => titleOf(plan, id)).join('; ')}. `;
 }
 
 /** The command that starts a run of this runbook. */

@@ -1,6 +1,7 @@
 import type { ApprovalRequest } from '../approvals/approval.ts';
 import { changesBeforeReset } from '../run/run-effects.ts';
 import type { RunState, TimelineEntry } from '../run/run.ts';
+import { labelOf } from './labels.ts';
 import { code, duration, list, paragraphs, safe, span, table } from './markdown.ts';
 import { driftBlock, evidenceTable, modeSentence, pausedText, responsesTable } from './parts.ts';
 import { planNotes, planTable } from './plan-text.ts';
@@ -62,7 +63,9 @@ function facts(state: RunState): string {
   const rows = [
     [
       'outcome',
-      outcome ? [outcome.status, ...(outcome.reason ? [code(outcome.reason)] : [])].join(', ') : state.phase,
+      outcome
+        ? [labelOf(outcome.status), ...(outcome.reason ? [code(outcome.reason)] : [])].join(', ')
+        : state.phase,
     ],
     ...(state.node === undefined ? [] : [['node', safe(state.node)]]),
     ['requested by', safe(state.requester)],
@@ -117,7 +120,7 @@ function done(state: RunState): string {
   if (started.length === 0) return '';
   const rows = started.map((step) => [
     code(step.id),
-    step.state,
+    labelOf(step.state),
     safe(step.startedAt ?? ''),
     span(step.startedAt, step.endedAt),
     safe(step.note ?? step.sentence, 800),

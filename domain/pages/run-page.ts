@@ -1,6 +1,7 @@
 import { abortPayload, mustSign } from '../approvals/validate-command.ts';
 import type { ApprovalMode } from '../run/policy.ts';
 import { isAbortable, type Outcome, type RunState, type StepState } from '../run/run.ts';
+import { labelOf } from './labels.ts';
 import { clock, code, list, paragraphs, safe, span, table } from './markdown.ts';
 import { evidenceTable, refusedMessages } from './parts.ts';
 import { planNotes, planTable } from './plan-text.ts';
@@ -34,7 +35,7 @@ const modes: Record<ApprovalMode, string> = {
 };
 
 function statusOf({ outcome, phase, paused, actedBefore }: RunState): string {
-  if (outcome) return outcome.status === 'owed' ? 'follow-up required' : outcome.status;
+  if (outcome) return labelOf(outcome.status);
   if (paused) return '**paused**';
   if (phase === 'blocked') return `**${phases.blocked}**`;
   if (phase !== 'waiting-for-approval') return phases[phase];
@@ -115,7 +116,7 @@ function abortLine(state: RunState): string {
 }
 
 function stateCell({ state }: StepState): string {
-  return state === 'running' || state === 'blocked' ? `**${state}**` : state;
+  return state === 'running' || state === 'blocked' ? `**${state}**` : labelOf(state);
 }
 
 function plan(state: RunState): string {

@@ -1,13 +1,13 @@
 import type { Plan, PlanStep } from '../run/plan.ts';
 import type { PlanSummary } from '../run/runbook.ts';
-import { findStep, type Step } from '../run/step.ts';
+import { findStep } from '../run/step.ts';
 import { runbookNamed } from '../runbooks/index.ts';
 
 /** For a runbook unknown to this version, falls back to the plan's own text. */
 export function summaryOf(plan: Plan): PlanSummary {
   const runbook = runbookNamed(plan.runbook);
   const { because, proof, target } = plan;
-  const summary = runbook?.summary(plan as never) ?? {
+  const summary = runbook?.summary(plan) ?? {
     title: `${plan.runbook} on ${target}`,
     problem: because,
     plan: 'Run the steps in the plan.',
@@ -16,16 +16,15 @@ export function summaryOf(plan: Plan): PlanSummary {
     success: `Success criteria: ${proof.join('; ')}.`,
     afterwards: '',
   };
-  return { ...summary, steps: titlesOf(plan, runbook?.steps ?? []) };
+  return { ...summary, steps: Object.fromEntries(plan.steps.map(({ id }) => [id, titleOf(plan, id)])) };
 }
 
-function titlesOf(plan: Plan, steps: readonly Step<never, never>[]): PlanSummary['steps'] {
-  const titles = plan.steps.map(({ id, sentence }) => {
-    const { step, name = '' } = findStep(steps, id) ?? {};
-    const title = typeof step?.title === 'function' ? step.title(plan as never, name) : step?.title;
-    return [id, title ?? sentence];
-  });
-  return Object.fromEntries(titles);
+/** The name of a step on every screen. For a step unknown to this version, it is the plan's description. */
+export function titleOf(plan: Plan, stepId: string): string {
+  const found = findStep(runbookNamed(plan.runbook)?.steps ?? [], stepId);
+  if (!found) return plan.steps.find(({ id }) => id === stepId)?.sentence ?? stepId;
+  const { title } = found.step;
+  return typeof title === 'string' ? title : title(plan as never, found.name);
 }
 
 /** True if an abort cannot roll back the step, or if the step temporarily grants cluster-admin. */

@@ -1,21 +1,21 @@
 import type { Plan } from './plan.ts';
 
 /** The operations available to a step. The run itself handles approvals, pauses, failures and Resets. */
-export interface StepContext<P extends Plan, Acts> {
+export interface StepContext<P extends Plan, Activities> {
   plan: P;
   /** How long the postconditions must hold. */
   soakMs: number;
   /** An integer that differs for each attempt at a step, even after a Reset. Activity retries keep the same value. */
   attempt: number;
   /** The runbook's activities, by name. */
-  activities: ActivityCalls<Acts>;
+  activities: ActivityCalls<Activities>;
   /**
    * The only way to run an irreversible activity. `abortMeans` is what an abort still does afterwards; if absent, an
    * abort is refused.
    */
-  pastPointOfNoReturn<T>(act: () => Promise<T>, abortMeans?: string): Promise<T>;
+  pastPointOfNoReturn<T>(change: () => Promise<T>, abortMeans?: string): Promise<T>;
   /** Returns the callback's result. If recoveries were paused in the meantime, calls it again first. */
-  recheckAfterPause<T>(look: () => Promise<T>): Promise<T>;
+  recheckAfterPause<T>(check: () => Promise<T>): Promise<T>;
   /** Adds a line to the run's timeline, for steps with several phases. */
   log(sentence: string): void;
   /** Shows on the run's page what the run intentionally leaves behind, keyed by `what`. Undefined clears the entry. */
@@ -29,8 +29,8 @@ export interface StepContext<P extends Plan, Acts> {
 /** The members that a runbook adds to `StepContext`. */
 export type RunbookContext<S> = Omit<S, keyof StepContext<Plan, unknown>>;
 
-type ActivityCalls<Acts> = {
-  [Name in keyof Acts]: Acts[Name] extends (input: infer Input) => infer Result
+type ActivityCalls<Activities> = {
+  [Name in keyof Activities]: Activities[Name] extends (input: infer Input) => infer Result
     ? (input: Input, timeouts?: StepTimeouts) => Result
     : never;
 };

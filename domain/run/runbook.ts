@@ -10,9 +10,9 @@ import type { Step } from './step.ts';
 import type { Verdict } from './verdict.ts';
 
 /** The complete definition of a runbook. Code that runs, displays or proposes runbooks uses only this interface. */
-export interface Runbook {
+export interface Runbook<P extends Plan = Plan> {
   /** The workflow type, and the heading of the runbook's page in docs/runbooks/. */
-  name: string;
+  name: P['runbook'];
   /** The command that starts the runbook. `recover` inspects the cluster to choose one. */
   command: 'recover' | 'clean';
   /** Shown in the Web UI for a run of this runbook. */
@@ -23,33 +23,31 @@ export interface Runbook {
   /** The refusal that means "nothing to repair". After a run has observed the fault, it means the fault is gone. */
   healthyRefusal: string;
   /** Never throws; `digestOf` is SHA-256 of the canonical JSON. Runs as the activity `decide<name>`. */
-  decide: (question: never, digestOf: (plan: Plan) => string) => Verdict;
+  decide: (input: never, digestOf: (plan: Plan) => string) => Verdict;
   /** In the order of the operating procedure. */
   steps: readonly Step<never, never>[];
-  /** Creates the state that steps share as `context.memory`. Called each time a plan is executed. */
-  newMemory?: () => object;
   /** Advice for resolving any failed step, by error type. */
   advice?: Record<string, string>;
-  summary: (plan: never) => Omit<PlanSummary, 'steps'>;
+  summary(plan: P): Omit<PlanSummary, 'steps'>;
   /** `kept`: what the run leaves behind, one sentence each. */
-  achieved: (plan: never, kept: readonly string[]) => PlanResult;
+  achieved(plan: P, kept: readonly string[]): PlanResult;
   /** What to check after an abort that rolled everything back. */
   afterRollback?: string;
   /** Why an abort is refused after the point of no return. */
   abortRefusal?: (target: string) => string;
   /** Describes how the parameters of two plans differ. */
-  changedParameters?: (before: never, after: never) => string[];
+  changedParameters?(before: P, after: P): string[];
   /** An activity that collects a detailed observation for this runbook, passed to `decide` as `closer`. */
   detailActivity?: string;
   /** Builds the health check's input to `decide`, if that needs more than the standard input. */
-  healthCheckInput?: (asked: DecisionInput, more: ExtraObservations) => object;
+  healthCheckInput?: (input: DecisionInput, extra: ExtraObservations) => object;
   /** Whether this runbook's refusal best explains why no runbook repairs the findings. */
   explainsRefusal?: (found: { findings: Finding[]; etcd?: unknown }) => boolean;
   /** The health check does not propose the runbook while any of these findings is present. */
   blockedBy?: readonly string[];
   /** The runbook also repairs worker nodes, which the inventory does not list. */
   includesWorkers?: true;
-  /** If several nodes are affected, the runbook starts with the first. Other runbooks refuse. */
+  /** The run is not tied to one node: it covers the whole cluster, or the affected nodes in turn. */
   oneAfterAnother?: true;
 }
 
@@ -63,8 +61,8 @@ export interface PlanResult {
 }
 
 /** The input to a runbook's decision. */
-export interface DecisionInput<Look = Observation, Limits = Policy> {
-  observation: Look;
+export interface DecisionInput<Observed = Observation, Limits = Policy> {
+  observation: Observed;
   /** The runbook's detailed observation, if it has one. */
   closer?: unknown;
   request: RecoveryRequest;

@@ -3,29 +3,29 @@ import type { Change, Plan, PlanStep, RunParameters } from './plan.ts';
 
 /**
  * One step of a runbook: when it is needed, the text that users approve, how it runs and rolls back, and advice for
- * when it fails. `Found` is the plan input; `S` is the step context.
+ * when it fails. `Input` is the plan input; `S` is the step context.
  */
-export interface Step<Found extends { pins: RunParameters }, S> {
+export interface Step<Input extends { pins: RunParameters }, S> {
   /** Never changes: approved plans and recorded histories contain it. */
   id: string;
   /** Plans the step once per name, with the name appended to the step ID: `conclude-0b1c2d3e4f50`. */
-  each?: (input: Found) => string[];
+  each?: (input: Input) => string[];
   /** Defaults to always. */
-  when?: (input: Found) => boolean;
-  /** A short imperative title for lists. The step's description starts with the same verb and object. */
-  title?: string | ((plan: Plan<string, Found['pins']>, name: string) => string);
-  text: (input: Found, name: string) => StepText;
+  when?: (input: Input) => boolean;
+  /** The step's name on every screen. Its description in the plan starts with the same verb and object. */
+  title: string | ((plan: Plan<string, Input['pins']>, name: string) => string);
+  text: (input: Input, name: string) => StepText;
   /** The step's node script. `alsoRuns` lists other scripts that the step or its rollback runs. */
   script?: string;
   alsoRuns?: readonly string[];
   /** A verification step: it only observes, and its findings verify the recovery. */
   verifies?: true;
-  run: (stage: S, name: string) => Promise<ActivityResult>;
-  rollback?: (stage: S) => Promise<RollbackResult>;
+  run: (context: S, name: string) => Promise<ActivityResult>;
+  rollback?: (context: S) => Promise<RollbackResult>;
   /** The step is rolled back even after the point of no return. */
   alwaysRollBack?: true;
   /** Advice for resolving a failure of this step. Defaults to generic advice. */
-  advice?: (plan: Plan<string, Found['pins']>, errorType: string) => string | undefined;
+  advice?: (plan: Plan<string, Input['pins']>, errorType: string) => string | undefined;
   /**
    * After one of the `after` errors (default: any), a retry restarts from the first `from` step in the plan. `patch` is
    * the `patched()` ID if an earlier release lacked this rule, so that runs retried under that release still replay.
@@ -45,9 +45,9 @@ export interface RollbackResult extends ActivityResult {
 }
 
 /** The steps needed for this input, as shown in the plan. */
-export function planSteps<Found extends { pins: RunParameters }>(
-  steps: readonly Step<Found, never>[],
-  input: Found,
+export function planSteps<Input extends { pins: RunParameters }>(
+  steps: readonly Step<Input, never>[],
+  input: Input,
   target: string,
 ): PlanStep[] {
   return steps
@@ -55,9 +55,9 @@ export function planSteps<Found extends { pins: RunParameters }>(
     .flatMap((step) => (step.each?.(input) ?? ['']).map((name) => planStep(step, input, target, name)));
 }
 
-function planStep<Found extends { pins: RunParameters }>(
-  { id, text, script, verifies }: Step<Found, never>,
-  input: Found,
+function planStep<Input extends { pins: RunParameters }>(
+  { id, text, script, verifies }: Step<Input, never>,
+  input: Input,
   target: string,
   name: string,
 ): PlanStep {

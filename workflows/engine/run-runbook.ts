@@ -1,6 +1,7 @@
 import { allHandlersFinished, CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
 import type { ApprovalRequest } from '../../domain/approvals/approval.ts';
 import { renderReport } from '../../domain/pages/report.ts';
+import type { Plan } from '../../domain/run/plan.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
 import { findStep } from '../../domain/run/step.ts';
 import type { Proceed } from '../../domain/run/verdict.ts';
@@ -10,9 +11,10 @@ import { truncateToFit } from '../temporal/payload-limits.ts';
 import { awaitApproval, openApprovalRequest } from './approval/await-approval.ts';
 import { listenForResolvedAlerts } from './approval/resolved-alerts.ts';
 import { copyReport } from './copy-report.ts';
-import type { WorkflowDefinition } from './definition.ts';
+import type { ActivityName, Planner, WorkflowDefinition } from './definition.ts';
 import { approvalsNotConfigured, type AskOrEnd, dryRun, unsettled, unsupportedPlan } from './endings.ts';
 import { executePlan } from './execute/execute-plan.ts';
+import { type StepExecutor, stepExecutor } from './execute/step-executor.ts';
 import { withNextRunbook } from './next-runbook.ts';
 import { notifyEnd } from './notify.ts';
 import { evaluate } from './observe/evaluate.ts';
@@ -28,9 +30,9 @@ const maxApprovalRequests = 10;
  * The run is not cancelable. A cancel request is treated as an abort, which takes effect between steps while that is
  * still possible, so that no node is left in an intermediate state.
  */
-export async function runRunbook(
-  definition: WorkflowDefinition,
+export async function runRunbook<P extends Plan, Name extends ActivityName, Extra>(
   input: RecoveryInput,
+  definition: WorkflowDefinition<P, Name, Extra>,
 ): Promise<RecoveryResult> {
   const request = readRequest(input, workflowInfo().workflowId);
   const run = openRun(definition.runbook.name, request);
@@ -38,7 +40,7 @@ export async function runRunbook(
   listenForResolvedAlerts(run);
   CancellationScope.current().cancelRequested.catch(() => receiveCancel(run));
   return await CancellationScope.nonCancellable(async () => {
-    const reached = await recover(definition, run);
+    const reached = await recover(definition, (plan) => stepExecutor(definition, run, plan), run);
     // Close first, so that an abort whose signature is still being verified is not acknowledged.
     run.state.phase = 'closed';
     const ending = await withNextRunbook(run, reached);
@@ -50,7 +52,11 @@ export async function runRunbook(
   });
 }
 
-async function recover(definition: WorkflowDefinition, run: Run): Promise<Ending> {
+async function recover(
+  planner: Planner,
+  executorFor: (plan: Plan) => StepExecutor,
+  run: Run,
+): Promise<Ending> {
   const { request } = run;
   enterPhase(
     run,
@@ -58,14 +64,20 @@ async function recover(definition: WorkflowDefinition, run: Run): Promise<Ending
     `${request.requester} requested recovery of ${request.node ?? request.cluster}${request.reason === undefined ? '' : `: ${request.reason}`}`,
   );
 
-  let judged = await evaluate(definition, run);
+  let judged = await evaluate(planner, run);
   for (let count = 1; count <= maxApprovalRequests; count++) {
     if (judged.next === 'end') return judged.ending;
     const { proposal } = judged;
     showPlan(run, proposal);
-    const early = endBeforeApproval(definition.runbook, run, proposal);
+    const early = endBeforeApproval(planner.runbook, run, proposal);
     if (early) return early;
-    judged = await approveAndAct(definition, run, proposal, openApprovalRequest(run, proposal, count));
+    judged = await approveAndAct(
+      planner,
+      executorFor,
+      run,
+      proposal,
+      openApprovalRequest(run, proposal, count),
+    );
   }
   return unsettled(maxApprovalRequests);
 }
@@ -81,21 +93,27 @@ function endBeforeApproval({ name, steps }: Runbook, run: Run, proposal: Proceed
 
 /** Returns when the plan has been executed, or when a new plan needs its own approval. */
 async function approveAndAct(
-  definition: WorkflowDefinition,
+  planner: Planner,
+  executorFor: (plan: Plan) => StepExecutor,
   run: Run,
   proposal: Proceed,
   gate: ApprovalRequest,
 ): Promise<AskOrEnd> {
   for (;;) {
-    const approved = await awaitApproval(definition, run, proposal, gate);
+    const approved = await awaitApproval(planner, run, proposal, gate);
     if (approved.next !== 'act') return approved;
-    const acted = await executePlan(definition, run, approved.proposal);
+    const acted = await executePlan(
+      planner.runbook,
+      executorFor(approved.proposal.plan),
+      run,
+      approved.proposal,
+    );
     if (acted.next === 'end') return acted;
     // The approval request stays open after a withdrawal or a pause before the first action. After that action, only a
     // reset leads here, and the run's record of its actions is then unreliable.
     if (gate.closed === undefined) continue;
     delete run.state.pastPointOfNoReturn;
-    return await evaluate(definition, run);
+    return await evaluate(planner, run);
   }
 }
 

@@ -1,19 +1,40 @@
+import type { EtcdPlan } from '../../domain/runbooks/etcd-recovery/plan/parameters.ts';
 import { etcdRecovery } from '../../domain/runbooks/etcd-recovery/runbook.ts';
+import { etcdSteps } from '../../domain/runbooks/etcd-recovery/steps/index.ts';
 import { runRunbook } from '../engine/run-runbook.ts';
+import type { Run } from '../engine/run.ts';
 import type { RecoveryInput, RecoveryResult } from '../messages.ts';
+import { stepRetryPolicy } from '../temporal/activities.ts';
 import { etcdContext } from './etcd-recovery/context.ts';
 import { type Memory, observeAndDecide, paceOf } from './etcd-recovery/observe.ts';
 
-/** Implemented in `domain/runbooks/etcd-recovery/`; documented in docs/runbooks/etcd-recovery.md. */
+/**
+ * Repairs or replaces one failed etcd member while the others are healthy.
+ *
+ * Signals and updates: `vote`, `resolveStep`, `abort`, `supersede`. Signal: `alertsResolved`.
+ * Queries: `state`, `report`. All are defined in ../messages.ts.
+ */
 export function EtcdRecovery(input: RecoveryInput): Promise<RecoveryResult> {
   const memory: Memory = {};
-  return runRunbook(
-    {
-      runbook: etcdRecovery,
-      observe: (run) => observeAndDecide(run, memory),
-      context: (run, plan) => etcdContext(run, plan, memory),
-      pace: () => paceOf(memory),
-    },
-    input,
-  );
+  return runRunbook(input, {
+    runbook: etcdRecovery,
+    observe: (run) => observeAndDecide(run, memory),
+    pace: () => paceOf(memory),
+    steps: etcdSteps,
+    activities: [
+      'takeSnapshot',
+      'copySnapshot',
+      'pauseRemediators',
+      'quarantineEtcd',
+      'renewCertificates',
+      'updateMember',
+      'removeMember',
+      'forceRedeployment',
+      'resumeRemediators',
+      // For the rollback.
+      'restoreEtcd',
+    ],
+    retryPolicy: stepRetryPolicy,
+    context: (run: Run, plan: EtcdPlan) => etcdContext(run, plan, memory),
+  });
 }

@@ -6,6 +6,7 @@ import {
   proxyLocalActivities,
 } from '@temporalio/workflow';
 import type {
+  Activities,
   DecideActivities,
   DetailedObservations,
   ObserveActivities,
@@ -16,9 +17,6 @@ import type { PauseReading } from '../../domain/approvals/pause.ts';
 import { type ActivityErrorType, type activityErrorTypes } from '../../domain/run/error-types.ts';
 import type { Runbook } from '../../domain/run/runbook.ts';
 import type { Verdict } from '../../domain/run/verdict.ts';
-import type { QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
-import type { EtcdRecoveryActivities } from '../../domain/runbooks/etcd-recovery/activities.ts';
-import type { KubeletActivities } from '../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { clusterQueue } from '../messages.ts';
 
 type NonRetryableErrorType = {
@@ -65,11 +63,11 @@ const observeOptions: ActivityOptions = {
 };
 
 /**
- * An action that keeps failing blocks after about two minutes and waits for a decision. A worker outage uses no
+ * An activity of a step that keeps failing blocks after about two minutes and waits for a decision. A worker outage uses no
  * attempts, so the run continues when the worker returns, unless 30 minutes have passed and the last observation is too
  * old. The longest node script times out after 75 s.
  */
-const act: ActivityOptions = {
+export const stepRetryPolicy: ActivityOptions = {
   startToCloseTimeout: '90s',
   scheduleToCloseTimeout: '30m',
   heartbeatTimeout,
@@ -88,8 +86,8 @@ export function clusterActivities(cluster: string) {
   return {
     observe: proxyActivities<ObserveActivities & DetailedObservations>({ ...observeOptions, taskQueue }),
     etcd: proxyActivities<EtcdObserveActivities>({ ...observeOptions, taskQueue }),
-    change: proxyActivities<KubeletActivities & EtcdRecoveryActivities & QuorumActivities>({
-      ...act,
+    change: proxyActivities<Activities>({
+      ...stepRetryPolicy,
       taskQueue,
     }),
   };
@@ -98,11 +96,11 @@ export function clusterActivities(cluster: string) {
 /** Decisions run as activities so that the history records them and an upgrade cannot change them mid-run. */
 export const decisions = proxyActivities<DecideActivities & EtcdDecideActivities>(decide);
 
-export function decisionOf({ name }: Runbook, label: ActivityOptions, question: object): Promise<Verdict> {
+export function decisionOf({ name }: Runbook, label: ActivityOptions, input: object): Promise<Verdict> {
   type Decide = { executeWithOptions: (options: ActivityOptions, input: [object]) => Promise<Verdict> };
   // The proxy has a property for every activity name.
   const byName = decisions as unknown as Record<string, Decide>;
-  return byName[`decide${name}`]!.executeWithOptions(label, [question]);
+  return byName[`decide${name}`]!.executeWithOptions(label, [input]);
 }
 
 const readHistory = { ...decide, scheduleToCloseTimeout: '30s' } as const;

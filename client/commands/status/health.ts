@@ -1,7 +1,7 @@
 import { headlineOf } from '../../../domain/diagnosis/finding.ts';
 import { type Severity, severityOf } from '../../../domain/diagnosis/since.ts';
+import { labelOf } from '../../../domain/pages/labels.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
-import { outcomeLabel } from '../../runs/run-outcome.ts';
 import type { ClusterStatus } from './fleet.ts';
 
 /** A cluster's health according to its latest health check. */
@@ -48,7 +48,7 @@ function recoveredSinceCheck({ at }: HealthCheckResult, { run, state }: ClusterS
   const { status, endedAt } = state?.outcome ?? {};
   const isRecovered = status === 'healed' || status === 'owed' || status === 'resolved';
   if (!run || !isRecovered || Date.parse(endedAt ?? '') < Date.parse(at)) return undefined;
-  return `${run.runbook} finished (${outcomeLabel(status)}); not checked since`;
+  return `${run.runbook} finished (${labelOf(status)}); not checked since`;
 }
 
 export const worstFirst = ['critical', 'warning', 'unknown', 'healthy'] as const;

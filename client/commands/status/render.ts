@@ -1,11 +1,11 @@
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
+import { labelOf } from '../../../domain/pages/labels.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { currentActivity } from '../../render/new-events.ts';
 import { PAGE_WIDTH, plural, type Style, WIDE, wrapKeepingCode } from '../../render/text.ts';
 import { formatDuration, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
-import { outcomeLabel } from '../../runs/run-outcome.ts';
 import { needsPerson, type StatusRow, worstFirst } from './health.ts';
 
 const NO_CLUSTERS = 'No clusters found: no open recoveries, scheduled checks or inventory entries.';
@@ -93,7 +93,7 @@ function describeOpenRun(cluster: string, state: RunState | undefined, view: Vie
 }
 
 function describeClosedRun({ status }: RunSummary, state: RunState | undefined): string {
-  return `Last recovery: ${outcomeLabel(state?.outcome?.status ?? status.toLowerCase())}`;
+  return `Last recovery: ${labelOf(state?.outcome?.status ?? status.toLowerCase())}`;
 }
 
 /** "50 clusters: 2 critical, 1 unknown, 47 healthy. 1 needs your action." */

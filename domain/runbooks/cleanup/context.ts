@@ -21,7 +21,7 @@ export interface CleanupPlanInput {
 }
 
 /** The operations available to Cleanup steps. */
-export interface CleanupContext extends StepContext<CleanupPlan, KubeletActivities & RemediatorActivities> {
+export interface CleanupContext extends StepContext<CleanupPlan, CleanupActivities> {
   /** Reverts exactly this override. If the setting was modified externally, reports that instead of throwing. */
   restoreLease(lease: Override): Promise<LeaseEnd>;
   /** Checks that every master is still healthy, immediately before health checks are resumed. */
@@ -29,3 +29,8 @@ export interface CleanupContext extends StepContext<CleanupPlan, KubeletActiviti
   /** Checks that no leftovers remain, other than those the user skipped. */
   verifyClean(): Promise<ActivityResult>;
 }
+
+type CleanupActivities = Pick<
+  KubeletActivities & RemediatorActivities,
+  'concludeRun' | 'installDurableBootstrap' | 'restoreKubeletBackup' | 'resumeRemediators'
+>;

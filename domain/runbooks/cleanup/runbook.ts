@@ -21,7 +21,7 @@ export const cleanup = {
     LeaseForeign:
       'The setting was modified after approval, so it was not overwritten. Find out who changed it, then either revert it manually (see `cpr explain lease`) and retry, or skip this step.',
   },
-  summary: ({ target, because, steps }: CleanupPlan) => ({
+  summary: ({ target, because, steps }) => ({
     title: `leftovers from terminated runs on ${target}`,
     problem: because,
     plan: 'Revert or remove the leftovers, one per step. Backups are kept.',
@@ -30,7 +30,7 @@ export const cleanup = {
     success: 'Done when a recheck finds no leftovers from those runs.',
     afterwards: 'Nothing.',
   }),
-  achieved: ({ cluster, target }: CleanupPlan) => ({
+  achieved: ({ cluster, target }) => ({
     sentence:
       target === cluster
         ? `All overrides and pauses that terminated runs left on ${target} are reverted.`
@@ -42,4 +42,4 @@ export const cleanup = {
     open: [],
   }),
   oneAfterAnother: true,
-} satisfies Runbook;
+} satisfies Runbook<CleanupPlan>;

@@ -12,7 +12,10 @@ export interface QuorumPlanInput {
 }
 
 /** The operations available to an EtcdQuorumRestore step. */
-export interface QuorumContext extends StepContext<QuorumPlan, QuorumActivities> {
+export interface QuorumContext extends StepContext<
+  QuorumPlan,
+  Omit<QuorumActivities, 'awaitOldMembers' | 'fenceOldMember'>
+> {
   /** `changes`: the lost changes, once listed. `askedForRevision`: a run requests a revision only once. */
   memory: { changes?: string[]; askedForRevision?: true; proofs?: string[] };
   /** Starts the workflow that fences unreachable masters when they return. */

@@ -2,6 +2,7 @@ import type { Finding } from '../../diagnosis/finding.ts';
 import type { DecisionInput, ExtraObservations, Runbook } from '../../run/runbook.ts';
 import { checkQuorum } from '../etcd-recovery/preflight/cluster.ts';
 import { decideQuorumRestore } from './decide.ts';
+import type { QuorumPlan } from './plan/parameters.ts';
 import { achievedBy, summaryOfQuorumPlan } from './plan/summary.ts';
 import { quorumRefusals } from './refusals.ts';
 import { quorumSteps } from './steps/index.ts';
@@ -19,8 +20,7 @@ export const etcdQuorumRestore = {
   healthyRefusal: 'EtcdHasQuorum',
   decide: decideQuorumRestore,
   steps: quorumSteps,
-  newMemory: () => ({}),
-  detailActivity: 'surveyEtcd',
+  detailActivity: 'surveyEtcd' as const,
   healthCheckInput: ({ closer, ...question }: DecisionInput, { etcd, etcdPolicy }: ExtraObservations) => ({
     ...question,
     observation: closer,
@@ -34,7 +34,7 @@ export const etcdQuorumRestore = {
   achieved: achievedBy,
   // Applies to the whole cluster.
   oneAfterAnother: true,
-} satisfies Runbook;
+} satisfies Runbook<QuorumPlan>;
 
 /** No finding is conclusive while the last leases are still valid, or the only reachable member is unresponsive. */
 function mayHaveLostQuorum(findings: Finding[]): boolean {

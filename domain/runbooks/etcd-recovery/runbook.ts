@@ -35,7 +35,7 @@ export const etcdRecovery = {
       'The surviving members disagree about the member list, so the change is not repeated until they agree. Check that they can reach each other, then retry: the step first queries them for the status of the member.',
   },
   summary: summaryOfEtcdPlan,
-  achieved: ({ cluster, target }: EtcdPlan) => ({
+  achieved: ({ cluster, target }) => ({
     sentence: `Every etcd member in ${cluster} is a healthy voter again, including ${target}, and all have the same data.`,
   }),
   healthCheckInput: (question: DecisionInput, { etcd, etcdPolicy }: ExtraObservations) => ({
@@ -49,4 +49,4 @@ export const etcdRecovery = {
     ),
   // No member is changed while a temporary override has not been reverted.
   blockedBy: ['OverrideLeaseLeft'],
-} satisfies Runbook;
+} satisfies Runbook<EtcdPlan>;

@@ -18,7 +18,7 @@ export const etcdSpace = {
   healthyRefusal: 'EtcdHasRoom',
   decide: decideEtcdSpace,
   steps: spaceSteps,
-  detailActivity: 'measureEtcdSpace',
+  detailActivity: 'measureEtcdSpace' as const,
   summary: () => ({
     title: 'etcd was out of space',
     problem: 'The etcd database is full, so nothing in the cluster can be created or changed.',
@@ -29,9 +29,9 @@ export const etcdSpace = {
     success: 'Recovered when the API accepts writes and the alarm stays clear.',
     afterwards: 'Find out what filled etcd, or it will fill up again.',
   }),
-  achieved: ({ cluster }: EtcdSpacePlan) => ({
+  achieved: ({ cluster }) => ({
     sentence: `etcd in ${cluster} accepts writes again. This run did not delete any objects.`,
   }),
   // Applies to the whole cluster, regardless of the requested node.
   oneAfterAnother: true,
-} satisfies Runbook;
+} satisfies Runbook<EtcdSpacePlan>;

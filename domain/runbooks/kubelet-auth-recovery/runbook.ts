@@ -30,7 +30,7 @@ export const kubeletAuthRecovery = {
   changedParameters,
   // CSRs cannot be created while etcd rejects writes.
   blockedBy: ['EtcdOutOfSpace'],
-} satisfies Runbook;
+} satisfies Runbook<KubeletPlan>;
 
 function achieved({ cluster, target, pins }: KubeletPlan): PlanResult {
   if (pins.rung === 'R4b') return servingOnly(cluster, target);

@@ -13,14 +13,14 @@ export const kubeletRestart = {
   purpose: 'restarts the kubelet or container runtime on one node. Running containers are not affected',
   refusals: kubeletRestartRefusals,
   healthyRefusal: 'NodeHealthy',
-  detailActivity: 'examineKubelets',
+  detailActivity: 'examineKubelets' as const,
   decide: decideKubeletRestart,
   steps: kubeletRestartSteps,
   summary: summaryOfRestart,
-  achieved: ({ target }: KubeletRestartPlan) => ({
+  achieved: ({ target }) => ({
     sentence: `The kubelet on ${target} is responding again, and its Node is Ready.`,
   }),
   includesWorkers: true,
   // While etcd is out of space, no kubelet can post its status, so a restart would not help.
   blockedBy: ['EtcdOutOfSpace'],
-} satisfies Runbook;
+} satisfies Runbook<KubeletRestartPlan>;

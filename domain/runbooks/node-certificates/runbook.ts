@@ -1,5 +1,4 @@
 import type { PlanResult, Runbook } from '../../run/runbook.ts';
-import { newMemory } from './context.ts';
 import { decideNodeCertificates } from './decide.ts';
 import type { NodeCertificatePlan } from './parameters.ts';
 import { hostKeyWarning } from './plan.ts';
@@ -17,12 +16,11 @@ export const nodeCertificates = {
   purpose: 'approves only the CSRs that kubelets are waiting for. Running containers are not affected',
   refusals: certificateRefusals,
   healthyRefusal: 'NothingAwaited',
-  detailActivity: 'readAwaitedCertificates',
+  detailActivity: 'readAwaitedCertificates' as const,
   decide: decideNodeCertificates,
   steps: certificateSteps,
-  newMemory,
   includesWorkers: true,
-  summary: ({ cluster, target, because, pins }: NodeCertificatePlan) => ({
+  summary: ({ cluster, target, because, pins }) => ({
     title:
       target === cluster
         ? 'kubelets were waiting for certificates'
@@ -43,7 +41,7 @@ export const nodeCertificates = {
   achieved,
   // A full etcd rejects approvals, which is why the CSRs pile up.
   blockedBy: ['EtcdOutOfSpace'],
-} satisfies Runbook;
+} satisfies Runbook<NodeCertificatePlan>;
 
 function achieved({ cluster, target }: NodeCertificatePlan, kept: readonly string[]): PlanResult {
   const [left] = kept;

@@ -11,7 +11,7 @@ import { riskOf } from '../../../domain/run/plan.ts';
 import type { Drift } from '../../../domain/run/run.ts';
 import type { Proceed } from '../../../domain/run/verdict.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
-import type { WorkflowDefinition } from '../definition.ts';
+import type { Planner } from '../definition.ts';
 import { end, expired, type Next, stopped } from '../endings.ts';
 import { sendNotification } from '../notify.ts';
 import { evaluateUnpaused } from '../observe/evaluate.ts';
@@ -26,7 +26,7 @@ import { monitorCluster } from './monitor.ts';
  * is withdrawn in the meantime.
  */
 export async function awaitApproval(
-  definition: WorkflowDefinition,
+  planner: Planner,
   run: Run,
   proposal: Proceed,
   gate: ApprovalRequest,
@@ -41,12 +41,12 @@ export async function awaitApproval(
       );
       if (!isApproved) sendNotification(run, 'approval-needed', true);
     }
-    const answer = await awaitResponse(definition, run, proposal, gate);
+    const answer = await awaitResponse(planner, run, proposal, gate);
     if (answer.next === 'end') return answer;
     if (answer.next === 'ask') return invalidateApprovals(run, gate, proposal, answer.proposal);
     // The plan may be hours old, so confirm that it still applies.
     enterPhase(run, 'deciding', 'Approved: rechecking the cluster before the first action');
-    const seen = await evaluateUnpaused(definition, run);
+    const seen = await evaluateUnpaused(planner, run);
     handleReset(run);
     if (seen.next === 'end') return seen;
     const changed = rulesChanged(run.policy, seen.proposal.plan, gate);
@@ -61,14 +61,14 @@ export async function awaitApproval(
  * abort, the deadline, or the fault clearing. Only people can approve.
  */
 async function awaitResponse(
-  definition: WorkflowDefinition,
+  planner: Planner,
   run: Run,
   proposal: Proceed,
   gate: ApprovalRequest,
 ): Promise<Next> {
   const deadline = Date.parse(gate.deadline);
   const summary = `Waiting for approval of ${gate.id}: ${proposal.plan.target}`;
-  const monitor = monitorCluster(definition, run, proposal, gate);
+  const monitor = monitorCluster(planner, run, proposal, gate);
   let remindAt = Date.now() + throttledInterval(run.policy.remindEveryMs);
   for (;;) {
     const wakeIn = Math.min(deadline, remindAt, monitor.dueAt()) - Date.now();

@@ -4,7 +4,7 @@ import type { Policy } from '../../../domain/run/policy.ts';
 import type { Proceed, Verdict } from '../../../domain/run/verdict.ts';
 import { type BackgroundTask, startInBackground } from '../../temporal/background-task.ts';
 import { describeFailure } from '../../temporal/failures.ts';
-import type { WorkflowDefinition } from '../definition.ts';
+import type { Planner } from '../definition.ts';
 import { type AskOrEnd, end, resolved } from '../endings.ts';
 import { logEvent, type Run } from '../run.ts';
 
@@ -22,7 +22,7 @@ interface ClusterMonitor {
  * cluster delays neither an approval nor the deadline.
  */
 export function monitorCluster(
-  definition: WorkflowDefinition,
+  planner: Planner,
   run: Run,
   { digest }: Proceed,
   gate: ApprovalRequest,
@@ -40,13 +40,13 @@ export function monitorCluster(
     poll: () => {
       if (!observation && (Date.now() >= dueAt || isRecheckRequested())) {
         delete run.recheckNow;
-        observation = startInBackground(() => definition.observe(run));
+        observation = startInBackground(() => planner.observe(run));
       }
       if (!observation?.result) return undefined;
       const { overtaken, text } = interpretResult(
         observation.result,
         isPlanCurrent,
-        definition.runbook.healthyRefusal,
+        planner.runbook.healthyRefusal,
       );
       // Log only changes, to keep the timeline readable.
       if (!overtaken && text !== lastLogged)

@@ -1,4 +1,5 @@
 import { patched } from '@temporalio/workflow';
+import { titleOf } from '../../../domain/pages/summaries.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
 import type { ResolveAction } from '../../../domain/run/run.ts';
@@ -8,7 +9,6 @@ import type { Proceed } from '../../../domain/run/verdict.ts';
 import { labelled } from '../../temporal/activities.ts';
 import { describeFailure, type Failure } from '../../temporal/failures.ts';
 import { mayAct, reopenApprovalRequest } from '../approval/approval.ts';
-import type { WorkflowDefinition } from '../definition.ts';
 import { type AskOrEnd, end, healed } from '../endings.ts';
 import { enterPhase, logEvent, type Run } from '../run.ts';
 import { mustStop, requestStop } from '../stop.ts';
@@ -16,7 +16,7 @@ import { awaitDecision, type Decision } from './blocked.ts';
 import { holdWhilePaused } from './hold.ts';
 import { isPostponed, maxPostponements } from './point-of-no-return.ts';
 import { rollBack } from './rollback.ts';
-import { type StepExecutor, stepExecutor } from './step-executor.ts';
+import type { StepExecutor } from './step-executor.ts';
 import { mark, markNotStarted, markRunning, stateOf } from './step-states.ts';
 
 /**
@@ -24,12 +24,12 @@ import { mark, markNotStarted, markRunning, stateOf } from './step-states.ts';
  * for approval if the approvals no longer permit the next action.
  */
 export async function executePlan(
-  definition: WorkflowDefinition,
+  runbook: Runbook,
+  executor: StepExecutor,
   run: Run,
   proposal: Proceed,
 ): Promise<AskOrEnd> {
   const { plan } = proposal;
-  const executor = stepExecutor(definition, run, plan);
   let next = 0;
   let postponed = 0;
   while (next < plan.steps.length) {
@@ -46,14 +46,14 @@ export async function executePlan(
     postponed += 1;
     if (continuesAutomatically(run, failure, postponed)) continue;
     postponed = 0;
-    const decision = await decide(run, step, failure, adviceOn(definition.runbook, plan, step, failure.type));
+    const decision = await decide(run, step, failure, adviceOn(runbook, plan, step, failure.type));
     if (mustStop(run)) return end(await rollBack(run, executor, plan));
     if (decision === 'skip') next += 1;
-    else next = retryFrom(definition.runbook, plan, step, failure.type);
+    else next = retryIndex(runbook, plan, step, failure.type);
   }
   const source = `observed on ${plan.target} after the last step`;
   const evidence = run.proofs.map((fact) => ({ fact, source }));
-  const achieved = definition.runbook.achieved(plan as never, run.state.kept ?? []);
+  const achieved = runbook.achieved(plan, run.state.kept ?? []);
   return end(healed(run, plan, { ...achieved, ...(run.next && { handOver: run.next }) }, evidence));
 }
 
@@ -66,7 +66,7 @@ function adviceOn({ advice, steps }: Runbook, plan: Plan, { id }: PlanStep, erro
 }
 
 /** Usually the failed step, or an earlier one if only that step can produce what the failed step is waiting for. */
-function retryFrom({ steps }: Runbook, plan: Plan, { id }: PlanStep, errorType: string): number {
+function retryIndex({ steps }: Runbook, plan: Plan, { id }: PlanStep, errorType: string): number {
   const { retryFrom } = findStep(steps, id)!.step;
   const isEarlier = retryFrom && (retryFrom.after?.includes(errorType) ?? true);
   const from = isEarlier ? retryFrom.from.find((one) => indexOf(plan, one) >= 0) : undefined;
@@ -107,19 +107,19 @@ async function attempt(
   plan: Plan,
   step: PlanStep,
 ): Promise<Failure | undefined> {
-  const { step: own, name, contextFor } = executor(step);
-  const { verifies } = own;
+  const { verifies, run: execute } = executor(step);
+  const title = titleOf(plan, step.id);
   const position = `${indexOf(plan, step.id) + 1} of ${plan.steps.length}`;
   const before = stateOf(run, step.id)?.startedAt;
   const state = markRunning(run, step.id);
-  enterPhase(run, verifies ? 'verifying' : 'acting', `Step ${position}: ${step.sentence}`);
+  enterPhase(run, verifies ? 'verifying' : 'acting', `Step ${position}: ${title}`);
   try {
-    const report = await own.run(contextFor(labelled(`${position}: ${step.sentence}`)), name);
+    const report = await execute(labelled(`${position}: ${title}`));
     // A retry may find the work done by an earlier attempt whose response was lost.
     const isDone = report.changed || verifies || before !== undefined;
     remember(run, report);
     mark(state, isDone ? 'done' : 'already-so', report.sentence);
-    logEvent(run, verifies ? verificationSummary(step, report) : report.sentence);
+    logEvent(run, verifies ? verificationSummary(title, report) : report.sentence);
     return undefined;
   } catch (error) {
     const failure = describeFailure(error);
@@ -137,8 +137,8 @@ function remember(run: Run, { proofs, next, lost }: ActivityResult): void {
 }
 
 /** Long verification results appear only in the step's note. */
-function verificationSummary({ sentence }: PlanStep, report: ActivityResult): string {
-  return report.sentence.length <= 160 ? report.sentence : `${sentence}: all checks passed`;
+function verificationSummary(title: string, report: ActivityResult): string {
+  return report.sentence.length <= 160 ? report.sentence : `${title}: all checks passed`;
 }
 
 async function decide(run: Run, step: PlanStep, failure: Failure, advice: string): Promise<ResolveAction> {

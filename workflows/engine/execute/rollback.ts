@@ -1,4 +1,5 @@
 import type { ActivityOptions } from '@temporalio/workflow';
+import { titleOf } from '../../../domain/pages/summaries.ts';
 import type { Plan, PlanStep } from '../../../domain/run/plan.ts';
 import type { StepState } from '../../../domain/run/run.ts';
 import type { RollbackResult } from '../../../domain/run/step.ts';
@@ -20,10 +21,9 @@ export async function rollBack(run: Run, executor: StepExecutor, plan: Plan): Pr
   const { stop, withdrawn, state } = run;
   const started = plan.steps.filter((step) => stateOf(run, step.id)?.startedAt !== undefined);
   for (const step of started.toReversed()) {
-    const { step: own, contextFor } = executor(step);
-    const { rollback, alwaysRollBack } = own;
+    const { rollback, alwaysRollBack } = executor(step);
     if (rollback && (alwaysRollBack || !state.pastPointOfNoReturn))
-      await rollBackStep(run, step, (label) => rollback(contextFor(label)));
+      await rollBackStep(run, step, titleOf(plan, step.id), rollback);
   }
   return withdrawn ? withdrew(state, withdrawn) : stopped(state, stop!);
 }
@@ -31,14 +31,15 @@ export async function rollBack(run: Run, executor: StepExecutor, plan: Plan): Pr
 async function rollBackStep(
   run: Run,
   step: PlanStep,
-  undo: (label: ActivityOptions) => Promise<RollbackResult>,
+  title: string,
+  rollback: (label: ActivityOptions) => Promise<RollbackResult>,
 ): Promise<void> {
   for (let postponed = 0; ;) {
     await holdRollbackWhilePaused(run);
-    enterPhase(run, 'acting', `Rolling back: ${step.undo ?? step.sentence}`);
+    enterPhase(run, 'acting', `Rolling back: ${title}`);
     const state = markRunning(run, step.id);
     try {
-      const report = await undo(labelled(`Roll back: ${step.sentence}`));
+      const report = await rollback(labelled(`Roll back: ${title}`));
       mark(state, report.kept ? 'done' : 'undone', report.sentence);
       logEvent(run, report.sentence);
       return;

@@ -3,7 +3,7 @@ import type { Proceed, Refuse, Verdict } from '../../../domain/run/verdict.ts';
 import { unlessAborted } from '../../temporal/background-task.ts';
 import { describeFailure } from '../../temporal/failures.ts';
 import { throttledInterval } from '../../temporal/history-limits.ts';
-import type { Pace, WorkflowDefinition } from '../definition.ts';
+import type { Pace, Planner } from '../definition.ts';
 import {
   type AskOrEnd,
   end,
@@ -32,7 +32,7 @@ interface Waiting {
 }
 
 /** Observes and decides until there is a proposal or a reason to end. */
-export async function evaluate(definition: WorkflowDefinition, run: Run): Promise<AskOrEnd> {
+export async function evaluate(planner: Planner, run: Run): Promise<AskOrEnd> {
   const waiting: Waiting = {
     since: Date.now(),
     lastLogged: '',
@@ -41,16 +41,21 @@ export async function evaluate(definition: WorkflowDefinition, run: Run): Promis
     pace: defaultPace,
   };
   for (;;) {
-    const seen = await observeOnce(definition, run);
+    const seen = await observeOnce(planner, run);
     if ('ending' in seen) return end(seen.ending);
     const { verdict } = seen;
     run.state.verdict = verdict;
     if (verdict.kind === 'proceed') return { next: 'ask', proposal: verdict };
-    if (verdict.kind === 'refuse' && !mayBeTransient(definition, run, verdict, waiting))
-      return end(endingFor(definition, run, verdict, waiting.hasSeenFault));
+    if (verdict.kind === 'refuse' && !mayBeTransient(planner, run, verdict, waiting))
+      return end(endingFor(planner, run, verdict, waiting.hasSeenFault));
     if (verdict.kind === 'refuse') waiting.transientRefusals += 1;
     // An intermittent refusal must not shorten an hour-long wait to minutes.
-    else Object.assign(waiting, { hasSeenFault: true, blips: 0, pace: definition.pace?.() ?? defaultPace });
+    else
+      Object.assign(waiting, {
+        hasSeenFault: true,
+        transientRefusals: 0,
+        pace: planner.pace?.() ?? defaultPace,
+      });
     if (Date.now() > waiting.since + waiting.pace.atMostMs) return end(waitTimedOut(verdict));
     logOnce(run, waiting, verdict);
     await waitBeforeRecheck(run, waiting.pace.everyMs);
@@ -63,12 +68,9 @@ function logOnce(run: Run, waiting: Waiting, verdict: Exclude<Verdict, Proceed>)
   waiting.lastLogged = reason;
 }
 
-async function observeOnce(
-  definition: WorkflowDefinition,
-  run: Run,
-): Promise<{ verdict: Verdict } | { ending: Ending }> {
+async function observeOnce(planner: Planner, run: Run): Promise<{ verdict: Verdict } | { ending: Ending }> {
   try {
-    const seen = await unlessAborted(run, () => definition.observe(run));
+    const seen = await unlessAborted(run, () => planner.observe(run));
     return isAborted(run) || !seen ? { ending: stopped(run.state, run.stop!) } : { verdict: seen.value };
   } catch (error) {
     return { ending: observationFailed(run.request.cluster, describeFailure(error).message) };
@@ -76,9 +78,9 @@ async function observeOnce(
 }
 
 /** Observes again after a pause, because the last observation may be hours old. */
-export async function evaluateUnpaused(definition: WorkflowDefinition, run: Run): Promise<AskOrEnd> {
+export async function evaluateUnpaused(planner: Planner, run: Run): Promise<AskOrEnd> {
   for (;;) {
-    const judged = await evaluate(definition, run);
+    const judged = await evaluate(planner, run);
     if (judged.next === 'end') return judged;
     const held = await holdWhilePaused(run);
     if (held === 'not' || (held === 'not-needed' && !isAborted(run))) return judged;
@@ -90,7 +92,7 @@ export async function evaluateUnpaused(definition: WorkflowDefinition, run: Run)
  * server restart) must not end the run. It observes up to three times, also if the first observation was incomplete.
  */
 function mayBeTransient(
-  { runbook }: WorkflowDefinition,
+  { runbook }: Planner,
   run: Run,
   { reason }: Refuse,
   { hasSeenFault, transientRefusals }: Waiting,
@@ -102,12 +104,7 @@ function mayBeTransient(
 }
 
 /** If the run observed the fault earlier, a "healthy" refusal means that the fault has cleared. */
-function endingFor(
-  { runbook }: WorkflowDefinition,
-  run: Run,
-  verdict: Refuse,
-  hasSeenFault: boolean,
-): Ending {
+function endingFor({ runbook }: Planner, run: Run, verdict: Refuse, hasSeenFault: boolean): Ending {
   const isGone = verdict.reason === runbook.healthyRefusal && (run.state.gate !== undefined || hasSeenFault);
   return isGone ? resolved(verdict) : refused(verdict);
 }

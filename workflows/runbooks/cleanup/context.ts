@@ -3,7 +3,6 @@ import { describeOverride } from '../../../domain/overrides/leftovers.ts';
 import type { OverrideTargetName } from '../../../domain/overrides/override.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { RunbookContext } from '../../../domain/run/context.ts';
-import { type Plan, planOf } from '../../../domain/run/plan.ts';
 import { describePause, findLeftoverPauses } from '../../../domain/run/remediators/leftovers.ts';
 import type { CleanupContext } from '../../../domain/runbooks/cleanup/context.ts';
 import type { CleanupPlan } from '../../../domain/runbooks/cleanup/parameters.ts';
@@ -17,9 +16,8 @@ import { observeLeftovers } from './observe.ts';
 /** The Cleanup-specific part of the step context. */
 export function cleanupContext(
   run: Run,
-  basePlan: Plan,
+  plan: CleanupPlan,
 ): (label: ActivityOptions) => RunbookContext<CleanupContext> {
-  const plan = planOf<CleanupPlan>('Cleanup', basePlan);
   const { cluster } = plan;
   return (label) => ({
     restoreLease: (lease) =>

@@ -1,6 +1,6 @@
 import { type ActivityOptions, ApplicationFailure, sleep } from '@temporalio/workflow';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
-import { type Plan, planOf } from '../../../domain/run/plan.ts';
+import type { RunbookContext } from '../../../domain/run/context.ts';
 import type { QuorumContext } from '../../../domain/runbooks/etcd-quorum-restore/context.ts';
 import {
   guardWorkflowId,
@@ -20,10 +20,11 @@ const holdMs = 5 * 60_000;
 /** The EtcdQuorumRestore-specific part of the step context. */
 export function quorumContext(
   run: Run,
-  basePlan: Plan,
-): (label: ActivityOptions) => Pick<QuorumContext, 'startOldMemberGuard' | 'bringRevision'> {
-  const plan = planOf<QuorumPlan>('EtcdQuorumRestore', basePlan);
+  plan: QuorumPlan,
+): (label: ActivityOptions) => RunbookContext<QuorumContext> {
+  const memory = {};
   return ({ summary = '' }) => ({
+    memory,
     startOldMemberGuard: () => startOldMemberGuard(plan),
     bringRevision: () => ensureNewRevision(run, plan, summary),
   });

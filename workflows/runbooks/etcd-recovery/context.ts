@@ -1,7 +1,6 @@
 import { type ActivityOptions, ApplicationFailure } from '@temporalio/workflow';
 import { assess } from '../../../domain/cluster/etcd/assessment/assess.ts';
 import type { RunbookContext } from '../../../domain/run/context.ts';
-import { type Plan, planOf } from '../../../domain/run/plan.ts';
 import type { RollbackResult } from '../../../domain/run/step.ts';
 import type { EtcdContext } from '../../../domain/runbooks/etcd-recovery/context.ts';
 import type { EtcdPlan } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
@@ -17,10 +16,9 @@ import { recheckPreconditions } from './recheck-preconditions.ts';
 /** The EtcdRecovery-specific part of the step context. */
 export function etcdContext(
   run: Run,
-  basePlan: Plan,
+  plan: EtcdPlan,
   memory: Memory,
 ): (label: ActivityOptions) => RunbookContext<EtcdContext> {
-  const plan = planOf<EtcdPlan>('EtcdRecovery', basePlan);
   const etcdRun: EtcdRun = { run, plan, memory };
   const stepMemory: EtcdContext['memory'] = {};
   return (label) => {

@@ -2,7 +2,6 @@ import type { ActivityOptions } from '@temporalio/workflow';
 import type { VerifyInput } from '../../../activities/contract.ts';
 import type { ActivityResult } from '../../../domain/run/activities.ts';
 import type { RunbookContext } from '../../../domain/run/context.ts';
-import { type Plan, planOf } from '../../../domain/run/plan.ts';
 import { type KubeletContext, newMemory } from '../../../domain/runbooks/kubelet-auth-recovery/context.ts';
 import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import { postpone } from '../../engine/execute/point-of-no-return.ts';
@@ -27,9 +26,8 @@ const workerOutageMs = 30 * 60_000;
 /** The KubeletAuthRecovery-specific part of the step context. */
 export function kubeletContext(
   run: Run,
-  basePlan: Plan,
+  plan: KubeletPlan,
 ): (label: ActivityOptions) => RunbookContext<KubeletContext> {
-  const plan = planOf<KubeletPlan>('KubeletAuthRecovery', basePlan);
   const { cluster, target: node, pins } = plan;
   const { change, observe } = clusterActivities(cluster);
   const memory = newMemory();

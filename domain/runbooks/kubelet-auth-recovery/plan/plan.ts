@@ -1,8 +1,8 @@
 import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
 import { planSteps } from '../../../run/step.ts';
-import { kubeletSteps } from '../steps/index.ts';
-import type { KubeletPlanInput } from './input.ts';
+import { stepsByStrategy } from '../steps/index.ts';
+import { type KubeletPlanInput, strategyOf } from './input.ts';
 import type { KubeletPlan } from './parameters.ts';
 
 export function planRecovery(input: KubeletPlanInput): KubeletPlan {
@@ -12,7 +12,7 @@ export function planRecovery(input: KubeletPlanInput): KubeletPlan {
     cluster,
     target: node,
     because,
-    steps: planSteps(kubeletSteps, input, node),
+    steps: planSteps(stepsByStrategy[strategyOf(input)], input, node),
     proof: successCriteria(input),
     residualRisk: residualRiskOf(input),
     pins,

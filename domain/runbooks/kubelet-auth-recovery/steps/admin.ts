@@ -2,7 +2,7 @@ import { mastersGroup } from '../../../cluster/kubelet/identity.ts';
 import { bootstrapPath, isRemovable, kubeconfigPath } from '../../../cluster/kubelet/names.ts';
 import type { StepText } from '../../../run/step.ts';
 import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
-import { type KubeletPlanInput, removesAdmin, strategyOf } from '../plan/input.ts';
+import { type KubeletPlanInput, removesAdmin } from '../plan/input.ts';
 import { nextCredentialOf } from '../strategies/strategy.ts';
 import { restoreBackup, runRefOf } from './backup.ts';
 import { describeBootstrap } from './bootstrap.ts';
@@ -42,7 +42,6 @@ export const withdrawAdmin: KubeletStep = {
 export const adminBootstrap: KubeletStep = {
   id: 'admin-bootstrap',
   title: 'Bootstrap the kubelet as cluster-admin',
-  when: (input) => strategyOf(input) === 'R4a',
   text: (input) => ({
     ...temporaryAdminText(
       input,
@@ -61,7 +60,6 @@ export const adminBootstrap: KubeletStep = {
 export const adminKubeconfig: KubeletStep = {
   id: 'admin-kubeconfig',
   title: 'Run the kubelet as cluster-admin',
-  when: (input) => strategyOf(input) === 'R4b',
   text: (input) => ({
     ...temporaryAdminText(
       input,

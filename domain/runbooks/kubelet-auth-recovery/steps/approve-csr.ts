@@ -1,13 +1,11 @@
 import { clientSigner } from '../../../cluster/kubelet/names.ts';
 import type { KubeletContext, KubeletStep } from '../context.ts';
-import { strategyOf } from '../plan/input.ts';
 import { fewerRetries } from './certificate.ts';
 import { retryFromCredential } from './restart.ts';
 
 export const approveCsr: KubeletStep = {
   id: 'approve-csr',
   title: 'Approve the kubelet CSR',
-  when: (found) => ['R0', 'R2a', 'R2b'].includes(strategyOf(found)),
   text: ({ node, pins: { csr, rung } }) => {
     const isWaiting = rung === 'R0';
     const which = isWaiting

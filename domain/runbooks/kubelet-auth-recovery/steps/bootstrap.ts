@@ -18,7 +18,6 @@ import { restoreBackup, runRefOf } from './backup.ts';
 export const bootstrap: KubeletStep = {
   id: 'bootstrap',
   title: 'Install a one-hour bootstrap credential',
-  when: (input) => strategyOf(input) === 'R2b',
   text: ({ node, pins }) => ({
     sentence: `Install a one-hour bootstrap credential on ${node}`,
     changes: {

@@ -5,12 +5,9 @@ import {
   manualCsrName,
 } from '../../../cluster/kubelet/names.ts';
 import { type KubeletContext, type KubeletStep, requiredParameter } from '../context.ts';
-import { type KubeletPlanInput, strategyOf } from '../plan/input.ts';
 import { restoreBackup, runRefOf } from './backup.ts';
 
 /** Steps that relink an existing certificate (R1), or request one for a new key generated on the node (R3). */
-
-const isManualCsr = (input: KubeletPlanInput) => strategyOf(input) === 'R3';
 
 /**
  * Kubernetes deletes a pending CSR after a day, and any other after an hour. A step may be blocked for longer, so a
@@ -29,7 +26,6 @@ const noRollbackNeeded =
 export const relink: KubeletStep = {
   id: 'relink',
   title: 'Relink the valid certificate',
-  when: (input) => strategyOf(input) === 'R1',
   text: ({ node, pins }) => ({
     sentence: `Relink the valid certificate that is still on ${node}`,
     changes: {
@@ -52,7 +48,6 @@ export const relink: KubeletStep = {
 export const generateKey: KubeletStep = {
   id: 'make-key',
   title: 'Generate a private key',
-  when: isManualCsr,
   text: ({ node, pins }) => ({
     sentence: `Generate a private key on ${node}; the key never leaves the node`,
     changes: {
@@ -75,7 +70,6 @@ export const generateKey: KubeletStep = {
 export const submitCsr: KubeletStep = {
   id: 'file-request',
   title: 'Submit a CSR',
-  when: isManualCsr,
   text: ({ node, pins: { csr, runId } }) => ({
     sentence: `Submit a CSR for ${node}, using the key generated there`,
     changes: {
@@ -96,7 +90,6 @@ export const submitCsr: KubeletStep = {
 export const approveManualCsr: KubeletStep = {
   id: 'approve-request',
   title: 'Approve the CSR',
-  when: isManualCsr,
   text: ({ node, pins: { csr, runId } }) => ({
     sentence: `Approve the CSR that matches the key on ${node}`,
     changes: {
@@ -115,7 +108,6 @@ export const approveManualCsr: KubeletStep = {
 export const installCertificate: KubeletStep = {
   id: 'install-certificate',
   title: 'Install the certificate',
-  when: isManualCsr,
   text: ({ node, pins }) => ({
     sentence: `Install the certificate and its key for the kubelet on ${node}`,
     changes: {

@@ -1,5 +1,4 @@
 import type { KubeletContext, KubeletStep } from '../context.ts';
-import { strategyOf } from '../plan/input.ts';
 
 /** Starts before cluster-admin is installed, so that the credential is tracked even if the run is killed. */
 export const watchTemporaryAdmin: KubeletStep = {
@@ -8,7 +7,6 @@ export const watchTemporaryAdmin: KubeletStep = {
     pins.rung === 'R4b'
       ? 'Start a follow-up to remove cluster-admin'
       : 'Start a follow-up to watch certificate rotation',
-  when: (input) => strategyOf(input) === 'R4b',
   text: ({ node }) => ({
     sentence: `Start a follow-up to remove cluster-admin from ${node} as soon as certificates can be signed`,
     changes: {
@@ -25,7 +23,6 @@ export const watchTemporaryAdmin: KubeletStep = {
 /** Only for a new certificate: the kubelet has not yet shown that it can rotate it. */
 export const watchRenewal: KubeletStep = {
   ...watchTemporaryAdmin,
-  when: (input) => ['R0', 'R2a', 'R2b', 'R3', 'R4a'].includes(strategyOf(input)),
   text: ({ node }) => ({
     sentence: `Start a follow-up to watch certificate rotation on ${node}, until the kubelet has rotated once`,
     changes: {

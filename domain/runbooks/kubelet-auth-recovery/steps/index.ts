@@ -1,6 +1,7 @@
 import { pausingSteps } from '../../../run/remediators/steps.ts';
 import type { KubeletStep } from '../context.ts';
 import type { KubeletPlanInput } from '../plan/input.ts';
+import type { KubeletStrategy } from '../strategies/strategy.ts';
 import { adminBootstrap, adminKubeconfig, withdrawAdmin } from './admin.ts';
 import { approveCsr } from './approve-csr.ts';
 import { backup } from './backup.ts';
@@ -25,28 +26,40 @@ const { pauseRemediators, resumeRemediators } = pausingSteps<KubeletPlanInput>({
   }),
 });
 
-/** All KubeletAuthRecovery steps, in order. Each strategy uses a subset. */
-export const kubeletSteps: readonly KubeletStep[] = [
-  backup,
-  pauseRemediators,
-  finalizeCredentialsFirst,
-  watchTemporaryAdmin,
-  adminKubeconfig,
-  relink,
-  bootstrap,
-  generateKey,
-  submitCsr,
-  approveManualCsr,
-  installCertificate,
-  adminBootstrap,
-  withdrawAdmin,
-  restart,
-  approveCsr,
-  verify,
-  verifyServing,
-  finalizeCredentials,
-  verifyCredentialsFinalized,
-  watchRenewal,
-  resumeRemediators,
-  verifyPlatform,
-];
+const prepare = [backup, pauseRemediators];
+const confirm = [verify, finalizeCredentials, verifyCredentialsFinalized];
+const finish = [resumeRemediators, verifyPlatform];
+
+/** The steps of each strategy, in order. A step with a `when` condition is planned only if it is needed. */
+export const stepsByStrategy: Record<KubeletStrategy, readonly KubeletStep[]> = {
+  // Approve the pending CSR.
+  R0: [...prepare, withdrawAdmin, approveCsr, ...confirm, watchRenewal, ...finish],
+  // Relink the certificate.
+  R1: [...prepare, finalizeCredentialsFirst, relink, withdrawAdmin, restart, ...confirm, ...finish],
+  // Remove cluster-admin.
+  G: [...prepare, finalizeCredentialsFirst, withdrawAdmin, restart, ...confirm, ...finish],
+  // Reuse the bootstrap token.
+  R2a: [...prepare, withdrawAdmin, restart, approveCsr, ...confirm, watchRenewal, ...finish],
+  // New bootstrap token.
+  R2b: [...prepare, bootstrap, withdrawAdmin, restart, approveCsr, ...confirm, watchRenewal, ...finish],
+  // Manual CSR.
+  R3: [
+    ...prepare,
+    finalizeCredentialsFirst,
+    generateKey,
+    submitCsr,
+    approveManualCsr,
+    installCertificate,
+    withdrawAdmin,
+    restart,
+    ...confirm,
+    watchRenewal,
+    ...finish,
+  ],
+  // Admin bootstrap (break-glass).
+  R4a: [...prepare, adminBootstrap, withdrawAdmin, restart, ...confirm, watchRenewal, ...finish],
+  // Admin kubeconfig (break-glass). The kubelet gets its own identity in a later run.
+  R4b: [...prepare, watchTemporaryAdmin, adminKubeconfig, restart, verifyServing, resumeRemediators],
+};
+
+export const kubeletSteps: readonly KubeletStep[] = [...new Set(Object.values(stepsByStrategy).flat())];

@@ -1,17 +1,13 @@
 import { backupDirectory } from '../../../cluster/kubelet/names.ts';
 import { listOf } from '../../../text.ts';
 import type { KubeletStep } from '../context.ts';
-import { type KubeletPlanInput, strategyOf } from '../plan/input.ts';
 import { retryFromCredential } from './restart.ts';
-
-const restoresIdentity = (input: KubeletPlanInput) => strategyOf(input) !== 'R4b';
 
 const onlyRecordsOutcome = 'not needed: the step only records the outcome in the run directory';
 
 export const verify: KubeletStep = {
   id: 'verify',
   title: 'Verify that the node is healthy',
-  when: restoresIdentity,
   text: ({ node, pins }) => ({
     sentence: `Verify that the node is healthy: ${node} has its own identity again and stays healthy`,
     proof: `identity, kubeconfig, Lease, Ready, every mirror pod${pins.etcdWasUnhealthy ? '' : ', etcd'} and API server, all stable for the soak time`,
@@ -29,7 +25,6 @@ export const verify: KubeletStep = {
 export const verifyServing: KubeletStep = {
   id: 'verify-serving',
   title: 'Verify that the node is serving',
-  when: (input) => !restoresIdentity(input),
   text: ({ node, pins }) => ({
     sentence: `Verify that the node is serving: ${node} works again, although not yet with its own identity`,
     changes: {
@@ -52,7 +47,6 @@ export const verifyServing: KubeletStep = {
 export const verifyCredentialsFinalized: KubeletStep = {
   id: 'verify-graduated',
   title: 'Verify that no temporary credentials remain',
-  when: restoresIdentity,
   text: ({ node, pins }) => ({
     sentence: `Verify that no temporary credentials remain on ${node}, and no admin credentials`,
     changes: {
@@ -75,7 +69,7 @@ export const verifyCredentialsFinalized: KubeletStep = {
 export const verifyPlatform: KubeletStep = {
   id: 'verify-platform',
   title: 'Verify that the operators are healthy',
-  when: (input) => restoresIdentity(input) && input.pins.platform === true,
+  when: ({ pins }) => pins.platform === true,
   text: ({ node, pins: { unwellBefore } }) => ({
     sentence: `Verify that the operators are healthy after the recovery of ${node}`,
     proof: `guard pods ready, no installer pod unacknowledged, revisions equal, no operator degraded${unwellBefore ? ` (except ${listOf(unwellBefore)}: already unhealthy before ${node} failed)` : ''}, metal3 available`,
