@@ -7,7 +7,7 @@ import { acceptingRun } from '../support/runs.ts';
 import { digest, gate, waiting } from '../support/states.ts';
 
 describe('cpr approve', () => {
-  it('shows every step that cannot be undone in full, and votes after the name of the cluster was typed', async () => {
+  it('shows each irreversible step in full, and approves once the cluster name is typed', async () => {
     const { gateway, votes } = acceptingRun(waiting());
     const { code, out, err } = await cpr("approve lab --reason 'checked with anna'", gateway, {
       answers: ['lab'],
@@ -16,9 +16,9 @@ describe('cpr approve', () => {
     assert.match(err, /, plan 3f9a0b12c4d5\n/);
     assert.match(
       err,
-      /Cannot be undone:\n !  3 {2}Approve the one request [^]* Pending → Approved\n +proof: it is/,
+      /Irreversible:\n !  3 {2}Approve the single CSR [^]* Pending → Approved\n +verify: the certificate is/,
     );
-    assert.match(err, /To approve as anna@bastion, type the cluster's name: /);
+    assert.match(err, /To approve as anna@bastion, type the cluster name: /);
     assert.match(out, /Approved: 1 of 1/);
     assert.deepEqual(votes, [
       {
@@ -39,16 +39,16 @@ describe('cpr approve', () => {
   });
 
   for (const answer of ['', 'y', 'yes', 'prod-eu-1', 'LAB']) {
-    it(`sends nothing when '${answer}' was typed instead of the name`, async () => {
+    it(`sends nothing when '${answer}' is typed instead of the name`, async () => {
       const { gateway, votes } = acceptingRun(waiting());
       const { code, err } = await cpr('approve lab', gateway, { answers: [answer] });
       assert.equal(code, 2);
-      assert.match(err, /Not confirmed; nothing was sent/);
+      assert.match(err, /Not confirmed\. Nothing was sent/);
       assert.deepEqual(votes, []);
     });
   }
 
-  it('asks only for a yes if every step can be undone', async () => {
+  it('asks only for y/N if every step is reversible', async () => {
     for (const [answer, code] of [
       ['y', 0],
       ['n', 2],
@@ -61,7 +61,7 @@ describe('cpr approve', () => {
     }
   });
 
-  it('does not ask without a terminal, but says how a script approves exactly this plan', async () => {
+  it('shows the --digest command instead of prompting when there is no terminal', async () => {
     const { gateway, votes } = acceptingRun(waiting());
     const { code, err } = await cpr('approve lab', gateway);
     assert.equal(code, 2);
@@ -69,18 +69,18 @@ describe('cpr approve', () => {
     assert.deepEqual(votes, []);
   });
 
-  it('approves the plan whose digest is named, without asking', async () => {
+  it('approves the plan that matches --digest without prompting', async () => {
     const { gateway, votes } = acceptingRun(waiting());
     const { code } = await cpr('approve lab --digest 3F9A0B12C4D5', gateway);
     assert.equal(code, 0);
     assert.equal(votes.length, 1);
   });
 
-  it('does not approve any plan but the one that is named', async () => {
+  it('refuses a plan that does not match --digest', async () => {
     const { gateway, votes } = acceptingRun(waiting());
     const { code, err } = await cpr('approve lab --digest 3f9a0b12c4d6', gateway);
     assert.equal(code, 5);
-    assert.match(err, /The gate has another plan/);
+    assert.match(err, /Digest mismatch: the digest of the pending plan starts with/);
     assert.deepEqual(votes, []);
   });
 
@@ -93,7 +93,7 @@ describe('cpr approve', () => {
     });
   }
 
-  it('prints vote and answer as JSON', async () => {
+  it('prints the approval and the response as JSON', async () => {
     const { gateway } = acceptingRun(waiting());
     const { out } = await cpr('approve lab --digest 3f9a0b12c4d5 -o json', gateway);
     const printed = JSON.parse(out) as { vote: ApprovalResponse; answer: { have: number } };
@@ -116,6 +116,6 @@ describe('cpr reject', () => {
 function reversible(): RunState {
   const state = waiting();
   const { plan } = state;
-  if (!plan) throw new Error('the fixture has a plan');
+  if (!plan) throw new Error('the fixture has no plan');
   return { ...state, plan: { ...plan, steps: plan.steps.filter((step) => step.risk === 'reversible') } };
 }

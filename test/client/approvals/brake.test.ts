@@ -16,15 +16,15 @@ const on: PauseReading = { state: 'on', brake };
 const off: PauseReading = { state: 'off' };
 
 describe('cpr pause', () => {
-  it('puts the brake on without asking anything, in the name of whoever types it', async () => {
+  it('pauses recoveries as the current user without prompting', async () => {
     const { gateway, requests } = braked({ pause: async () => 'on' });
     const { code, out } = await cpr("pause lab --reason 'switch is being replaced'", gateway);
     assert.equal(code, 0);
-    assert.match(out, /^lab: on; .*cpr resume lab/);
+    assert.match(out, /^lab: recoveries paused; .*cpr resume lab/);
     assert.deepEqual(requests, [{ cluster: 'lab', by: 'anna@bastion', reason: 'switch is being replaced' }]);
   });
 
-  it('without a cluster does nothing: all of them takes --all', async () => {
+  it('requires either a cluster or --all', async () => {
     const { gateway, requests } = braked({ pause: async () => 'on' });
     const { code, err } = await cpr("pause --reason 'x'", gateway);
     assert.equal(code, 2);
@@ -33,7 +33,7 @@ describe('cpr pause', () => {
     assert.deepEqual(requests, []);
   });
 
-  it('with --all stops every cluster of the inventory, and shows the result of each', async () => {
+  it('pauses every cluster in the inventory with --all, and shows each result', async () => {
     const { gateway, requests } = braked({
       pause: async ({ cluster }) => {
         if (cluster === 'lab') throw failure('RefusedByRun', { what: 'It is not signed.' });
@@ -41,66 +41,69 @@ describe('cpr pause', () => {
       },
     });
     const { code, out } = await cpr("pause --all --reason 'stop'", gateway);
-    assert.equal(code, 5, 'one failed');
+    assert.equal(code, 5, 'one cluster failed');
     assert.match(out, /lab: failed; It is not signed/);
-    assert.match(out, /prod-eu-1: on;/);
+    assert.match(out, /prod-eu-1: recoveries paused;/);
     assert.deepEqual(
       requests.map(({ cluster }) => cluster),
       ['lab', 'prod-eu-1'],
     );
   });
 
-  it('says who had already put it on', async () => {
+  it('shows who already paused recoveries, and since when in local time', async () => {
     const { gateway } = braked({ pause: async () => 'on already', read: async () => on });
     const { code, out } = await cpr("pause lab --reason 'x'", gateway);
     assert.equal(code, 0);
-    assert.match(out, /on already; .*by olga: the switch/);
+    assert.match(out, /recoveries already paused; since 04:01 CET, by olga: the switch/);
   });
 
-  it('does not report a brake as on that was released in the same moment', async () => {
+  it('fails if the existing pause was resumed concurrently', async () => {
     const { gateway } = braked({ pause: async () => 'on already', read: async () => off });
     const { code, out } = await cpr("pause lab --reason 'x'", gateway);
     assert.equal(code, 1);
-    assert.match(out, /released it since; pause\s+again/);
+    assert.match(out, /have since been resumed; pause\s+again/);
   });
 
-  it('does not report a brake as on that no worker has confirmed', async () => {
+  it('fails if no worker has confirmed the pause', async () => {
     const { gateway } = braked({ pause: async () => 'unconfirmed' });
     const { code, out } = await cpr("pause lab --reason 'x'", gateway);
     assert.equal(code, 1);
-    assert.match(out, /no worker has confirmed it yet/);
+    assert.match(out, /pause not yet confirmed; runs wait until a worker confirms/);
   });
 });
 
 describe('cpr resume', () => {
-  it('releases the brake, and says which run continues with which step', async () => {
+  it('resumes recoveries, and shows which run continues with which step', async () => {
     const { gateway, releases } = braked({ read: async () => on });
     const held = { ...acting(), paused: brake };
     const { code, out } = await cpr("resume lab --reason 'it is there'", { ...gateway, ...runThrough(held) });
     assert.equal(code, 0);
-    assert.match(out, /lab: released; KubeletAuthRecovery of master-1 continues with step approve-csr/);
+    assert.match(
+      out,
+      /lab: recoveries resumed; KubeletAuthRecovery on master-1 continues with step\s+approve-csr/,
+    );
     assert.deepEqual(releases, [{ by: 'anna@bastion', reason: 'it is there' }]);
   });
 
-  it('has nothing to do if the brake is off', async () => {
+  it('does nothing if recoveries are not paused', async () => {
     const { gateway, releases } = braked({ read: async () => off });
     const { code, out } = await cpr("resume lab --reason 'x'", gateway);
     assert.equal(code, 0);
-    assert.match(out, /was not on/);
+    assert.match(out, /not paused/);
     assert.deepEqual(releases, []);
   });
 
-  it('says of a terminated brake why it is still on, and what to do', async () => {
+  it('explains that a terminated pause is still in effect, and what to do', async () => {
     const { gateway } = braked({ read: async () => ({ ...on, ended: 'terminated' }) });
     const { code, err } = await cpr("resume lab --reason 'x'", gateway);
     assert.equal(code, 5);
-    assert.match(err, /terminated and not released/);
+    assert.match(err, /pause workflow was terminated\. Recoveries are\s+still paused/);
     assert.match(err, /cpr pause lab/);
   });
 });
 
 describe('cpr status', () => {
-  it('shows a brake that is on, with and without a run', async () => {
+  it('shows an active pause, with and without a run', async () => {
     const { gateway } = braked({ read: async () => on });
     const { out } = await cpr('status lab', { ...gateway, ...runThrough(waiting()) });
     assert.match(out, /Paused by olga since 04:01 CET: the switch is being replaced/);
@@ -109,7 +112,7 @@ describe('cpr status', () => {
     const unanswered = await cpr('status lab', {
       ...gateway,
       ...runThrough(waiting()),
-      state: () => Promise.reject(failure('NoWorker', { what: 'No worker answers.' })),
+      state: () => Promise.reject(failure('NoWorker', { what: 'No worker responded.' })),
     });
     assert.equal(unanswered.code, 1);
     assert.match(unanswered.out, /Paused by olga/);

@@ -36,7 +36,7 @@ function type(line: string, state: RunState, options: ConsoleOptions = {}) {
   return cpr(line, gateway, { allowedSigners, ...options, env }).then((ran) => ({ ...ran, sent }));
 }
 
-/** How the worker judges what the command line has sent or printed. */
+/** Verifies a sent or printed statement as the worker does. */
 function verdictOn(said: object) {
   const { signature = '', ...statement } = { ...said } as Record<string, string>;
   const approvers = { allowedSigners: keys.path('allowed') };
@@ -44,14 +44,14 @@ function verdictOn(said: object) {
 }
 
 async function assertProves(said: object | undefined, name = anna): Promise<void> {
-  assert.ok(said, 'something was sent');
+  assert.ok(said, 'nothing was sent');
   const verdict = await verdictOn(said);
   assert.ok(verdict.valid, JSON.stringify(verdict));
   assert.equal(verdict.proof.principal, name);
 }
 
-describe('where approvals are signed', () => {
-  it('cpr approve shows every field, signs after the name was typed, and sends what the worker accepts', async () => {
+describe('signed approvals', () => {
+  it('cpr approve shows every field, signs after confirmation, and sends a valid signature', async () => {
     const { code, err, sent } = await type("approve lab --reason 'read it'", waiting(), { answers: ['lab'] });
     assert.equal(code, 0, err);
     const [vote] = sent;
@@ -59,14 +59,14 @@ describe('where approvals are signed', () => {
     for (const value of Object.values({ ...vote, signature: anna })) assert.ok(err.includes(value), value);
   });
 
-  it('signs nothing before the plan was confirmed', async () => {
+  it('signs nothing until the plan is confirmed', async () => {
     const { code, err, sent } = await type('approve lab', waiting(), { answers: ['prod-eu-1'] });
     assert.equal(code, 2);
-    assert.doesNotMatch(err, /You sign/);
+    assert.doesNotMatch(err, /Signing "/);
     assert.deepEqual(sent, []);
   });
 
-  it('a script approves the plan whose digest it names', async () => {
+  it('a script can approve with --digest', async () => {
     const { sent } = await type(`approve lab --digest ${digest12}`, waiting());
     await assertProves(sent[0]);
   });
@@ -92,7 +92,7 @@ describe('where approvals are signed', () => {
     ["reject lab --reason 'not now'", waiting, { decision: 'reject' }],
     ["withdraw lab --reason 'it is back'", waiting, { decision: 'withdraw' }],
     ["abort lab --reason 'wrong cluster'", waiting, { kind: 'abort' }],
-    ["resolve lab skip --reason 'did it by hand'", blocked, { action: 'skip', stepId: 'restart' }],
+    ["resolve lab skip --reason 'fixed manually'", blocked, { action: 'skip', stepId: 'restart' }],
     ["resolve lab abort --reason 'is being replaced'", blocked, { action: 'abort', stepId: 'restart' }],
   ] as const) {
     it(`\`cpr ${line}\` is signed`, async () => {
@@ -109,7 +109,7 @@ describe('where approvals are signed', () => {
     assert.deepEqual((sent[0] as ResolveStep).signature, undefined);
   });
 
-  it('the name comes from the allowed-signers file, unless that lists two for the key', async () => {
+  it('takes the name from the allowed-signers file, unless the key has several names', async () => {
     const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('bob') };
     const { code, err } = await type(`approve lab --digest ${digest12}`, waiting(), { env });
     assert.equal(code, 2);
@@ -124,13 +124,13 @@ describe('where approvals are signed', () => {
   });
 });
 
-describe('before anything is signed, an error says what to do about', () => {
+describe('signing errors suggest a fix for', () => {
   it('no key', async () => {
     const { code, err } = await type(`approve lab --by x --digest ${digest12}`, waiting(), {
       env: { CPR_SIGNING_KEY: '' },
     });
     assert.equal(code, 2);
-    assert.match(err, /ssh-agent has none[^]*--key/);
+    assert.match(err, /ssh-agent has no\s+keys[^]*--key/);
   });
 
   it('a missing key', async () => {
@@ -139,24 +139,24 @@ describe('before anything is signed, an error says what to do about', () => {
     assert.match(err, /\/nowhere\/key does not exist/);
   });
 
-  it('a key whose passphrase nobody can type', async () => {
+  it('a key with a passphrase, without a terminal', async () => {
     keys.keygen('-q', '-t', 'ed25519', '-N', 'secret words', '-f', keys.path('locked'));
     const line = `approve lab --by x --key ${keys.path('locked')} --digest ${digest12}`;
     const { code, err, sent } = await type(line, waiting());
     assert.equal(code, 1);
-    assert.match(err, /no signature[^]*ssh-add/);
+    assert.match(err, /ssh-keygen failed to sign[^]*ssh-add/);
     assert.deepEqual(sent, []);
   });
 
-  it('--key although nothing is signed', async () => {
+  it('--key on a cluster without signed approvals', async () => {
     const { code, err } = await cpr(`approve lab --key k --digest ${digest12}`, runThrough(waiting()));
     assert.equal(code, 2);
-    assert.match(err, /Approvals of lab are not signed/);
+    assert.match(err, /lab does not use signed approvals/);
   });
 });
 
 const blanks = { by: '<your name>', reason: '<why>', issued: '<now>', expires: '<until>' };
-/** The JSON on the run's page, with blanks for what only the person knows. */
+/** The JSON from the run's page, with placeholders for the fields that the approver fills in. */
 function copied(more: Statement = {}): Statement {
   const statement = statementOf(gate().subject, { gate: 'plan-1', decision: 'approve' }, blanks);
   return { ...statement, signature: '<…>', ...more };
@@ -180,14 +180,14 @@ describe('cpr approve --print', () => {
     await assertProves(JSON.parse(out) as object);
   });
 
-  it('--from signs what was copied from the Web UI, without Temporal', async () => {
+  it('--from signs JSON copied from the Web UI, without Temporal', async () => {
     const { code, out, err } = await fromPage(copied(), { answers: ['lab'] });
     assert.equal(code, 0, err);
     await assertProves(JSON.parse(out) as object);
     assert.match(err, /plan +3f9a0b12c4d5/);
   });
 
-  it('--from signs what went through other programs on its way, and names curly quotes', async () => {
+  it('--from accepts non-breaking spaces and UTF-16, and reports curly quotes', async () => {
     const spaced = JSON.stringify(copied(), undefined, 1).replaceAll('\n ', '\n\u00A0');
     const env = { CPR_USER: '', CPR_SIGNING_KEY: keys.path('anna'), SSH_AUTH_SOCK: '' };
     const sign = (content: string | Buffer) =>
@@ -201,7 +201,7 @@ describe('cpr approve --print', () => {
       assert.notEqual(out, '', err);
       await assertProves(JSON.parse(out) as object);
     }
-    assert.match((await sign(spaced.replaceAll('"', '”'))).err, /has curly quotes/);
+    assert.match((await sign(spaced.replaceAll('"', '”'))).err, /contains curly quotes/);
   });
 
   it('--from signs a rejection too', async () => {
@@ -211,7 +211,7 @@ describe('cpr approve --print', () => {
     await assertProves(vote);
   });
 
-  it('--from signs nothing when the name of another cluster was typed', async () => {
+  it('--from signs nothing when the wrong cluster name is typed', async () => {
     const { code, out } = await fromPage(copied(), { answers: ['prod-eu-1'] });
     assert.equal(code, 2);
     assert.equal(out, '');
@@ -219,20 +219,16 @@ describe('cpr approve --print', () => {
 
   const { plan: _, ...planless } = copied();
   for (const [what, statement, says] of [
-    [
-      'is for another cluster',
-      copied({ cluster: 'prod-eu-1' }),
-      /is for the cluster "prod-eu-1", not for lab/,
-    ],
-    ['is for another workflow', copied({ workflow: 'recovery/prod-eu-1' }), /no recovery of lab/],
+    ['is for another cluster', copied({ cluster: 'prod-eu-1' }), /is for cluster "prod-eu-1", not lab/],
+    ['is for another workflow', copied({ workflow: 'recovery/prod-eu-1' }), /not a recovery of\s+lab/],
     ['is of another kind', copied({ kind: 'abort' }), /is of kind "abort", not "vote"/],
-    ['has a field that is not known', copied({ alsoDo: 'wipe' }), /has a field "alsoDo"/],
-    ['has no plan', planless, /has no plan/],
-    ['names no digest', copied({ plan: 'the good one' }), /does not have the plan's digest/],
-    ['hides characters', copied({ gate: 'plan-\u202e1' }), /invisible characters in gate/],
-    ['needs no signature', { gate: 'plan-1', nonce: 'n', decision: 'approve' }, /"kind" is missing/],
+    ['has an unknown field', copied({ alsoDo: 'wipe' }), /has the field "alsoDo"/],
+    ['has no plan', planless, /has a missing or non-string plan field/],
+    ['has an invalid digest', copied({ plan: 'the good one' }), /does not have a valid digest/],
+    ['has invisible characters', copied({ gate: 'plan-\u202e1' }), /invisible characters in gate/],
+    ['needs no signature', { gate: 'plan-1', nonce: 'n', decision: 'approve' }, /has no "kind"/],
   ] as const) {
-    it(`--from refuses what ${what}`, async () => {
+    it(`--from refuses JSON that ${what}`, async () => {
       const { code, out, err } = await fromPage(statement, { answers: ['lab'] });
       assert.equal(code, 2);
       assert.equal(out, '');
@@ -241,7 +237,7 @@ describe('cpr approve --print', () => {
     });
   }
 
-  it('--from without a terminal needs the digest of the plan', async () => {
+  it('--from requires --digest without a terminal', async () => {
     const without = await fromPage(copied());
     assert.equal(without.code, 2);
     assert.match(without.err, /--digest 3f9a0b12c4d5/);

@@ -14,32 +14,32 @@ describe('cpr recover starts', () => {
   const kubelet = finding('KubeletClientCredentialLost', 'KubeletAuthRecovery', 'master-2');
   const etcd = finding('EtcdMemberDataLost', 'EtcdRecovery', 'master-2');
 
-  it('EtcdRecovery, if the diagnosis finds a member that it repairs', async () => {
+  it('EtcdRecovery, if the diagnosis finds a repairable etcd member', async () => {
     assert.equal(await startedFor([etcd]), 'EtcdRecovery');
   });
 
-  it('KubeletAuthRecovery first, if the kubelet of the same master is broken too', async () => {
+  it('KubeletAuthRecovery first, if the kubelet on the same master is also broken', async () => {
     assert.equal(await startedFor([etcd, kubelet]), 'KubeletAuthRecovery');
   });
 
-  it('EtcdSpace before any other, since without writes no other can do its work', async () => {
+  it('EtcdSpace first, because the other runbooks need a writable etcd', async () => {
     const space = finding('EtcdOutOfSpace', 'EtcdSpace', 'lab');
     assert.equal(await startedFor([space, kubelet, etcd]), 'EtcdSpace');
   });
 
-  it('the runbook of the named master, whatever is wrong elsewhere', async () => {
+  it('the runbook for the specified master, regardless of other faults', async () => {
     const elsewhere = { ...kubelet, node: 'master-1' };
     assert.equal(await startedFor([elsewhere, etcd], 'recover lab --node master-2'), 'EtcdRecovery');
   });
 
-  it('EtcdRecovery, to say why it refuses, if a member is unhealthy for an unknown reason', async () => {
+  it('EtcdRecovery, to explain its refusal, if a member is unhealthy for an unknown reason', async () => {
     const { remedy: _, ...found } = finding('EtcdMemberUnhealthy', 'EtcdRecovery', 'master-2');
     const unknown: Finding = { ...found, remedy: { page: 'docs/findings.md' } };
     assert.equal(await startedFor([unknown], 'recover lab', { etcd: {} }), 'EtcdRecovery');
     assert.equal(await startedFor([unknown]), 'KubeletAuthRecovery', 'without an etcd operator');
   });
 
-  it('EtcdQuorumRestore if the quorum is lost and the API is gone with it', async () => {
+  it('EtcdQuorumRestore if quorum is lost and the API is unreachable', async () => {
     const seen = apiUnreachable(healthyObservation());
     for (const master of seen.masters)
       master.etcd = master.apiServer = known({ healthy: false, detail: 'connection refused' }, 'ssh');
@@ -48,7 +48,7 @@ describe('cpr recover starts', () => {
     assert.equal(await startedFor(findings), 'EtcdQuorumRestore');
   });
 
-  it('EtcdQuorumRestore in the first seconds after two masters went off, when no finding says so yet', async () => {
+  it('EtcdQuorumRestore right after two masters go down, before quorum loss is diagnosed', async () => {
     const some = { severity: 'critical' as const, sentence: '', evidence: [], remedy: { page: '' } };
     const api = { ...some, code: 'ApiServerUnhealthy' as const, node: 'master-0' };
     const one = { ...some, code: 'NodeUnreachable' as const, node: 'master-1' };
@@ -56,7 +56,7 @@ describe('cpr recover starts', () => {
     assert.notEqual(await startedFor([api, one]), 'EtcdQuorumRestore');
   });
 
-  it('EtcdQuorumRestore, not EtcdRecovery, to say why it refuses when most masters have new addresses', async () => {
+  it('EtcdQuorumRestore, not EtcdRecovery, to explain its refusal when most masters have new addresses', async () => {
     const some = { severity: 'critical' as const, sentence: '', evidence: [], remedy: { page: '' } };
     const findings: Finding[] = [
       { ...some, code: 'MastersMoved' },
@@ -65,27 +65,27 @@ describe('cpr recover starts', () => {
     assert.equal(await startedFor(findings, 'recover lab', { etcd: {} }), 'EtcdQuorumRestore');
   });
 
-  it('nothing for what only follows from another fault', async () => {
+  it('the runbook for the root cause, not for its effects', async () => {
     const cause = { code: 'EtcdOutOfSpace' as const };
     const space = finding('EtcdOutOfSpace', 'EtcdSpace', 'lab');
     assert.equal(await startedFor([{ ...kubelet, cause }, space]), 'EtcdSpace');
   });
 
-  it('the named runbook, without a diagnosis', async () => {
-    const looked = { diagnose: () => Promise.reject(new Error('nobody asked for a look')) };
+  it('the specified runbook, without a diagnosis', async () => {
+    const looked = { diagnose: () => Promise.reject(new Error('unexpected diagnosis')) };
     assert.equal(await started('recover lab --runbook EtcdRecovery', looked), 'EtcdRecovery');
   });
 
   it('the runbook of the open recovery, to join it, without a diagnosis', async () => {
     const open = { newestRun: async () => ({ ...run, runbook: 'EtcdRecovery' }) };
-    const looked = { diagnose: () => Promise.reject(new Error('nobody asked for a look')) };
+    const looked = { diagnose: () => Promise.reject(new Error('unexpected diagnosis')) };
     assert.equal(await started('recover lab', { ...open, ...looked }), 'EtcdRecovery');
   });
 
   it('nothing, if the diagnosis times out or its observation fails', async () => {
     const unreachable: Finding = { ...finding('ApiUnreachable', '', ''), remedy: { page: '' } };
     const failures = [
-      () => Promise.reject(failure('TimedOut', { what: 'No answer about lab within 60 s.' })),
+      () => Promise.reject(failure('TimedOut', { what: 'The diagnosis of lab timed out after 60 s.' })),
       async () => ({ ...healthCheck([unreachable]), cost: { apiCalls: 0, bytes: 0, milliseconds: 0 } }),
     ];
     for (const failing of failures) {
@@ -100,7 +100,7 @@ describe('cpr recover starts', () => {
     }
   });
 
-  it('a runbook that takes workers too on a worker, which no inventory names', async () => {
+  it('a runbook that supports worker nodes on a worker node, which is never in the inventory', async () => {
     for (const runbook of ['KubeletRestart', 'NodeCertificates']) {
       const found = finding('NodeNotReady', runbook, 'worker-0');
       assert.equal(await startedFor([found], 'recover lab --node worker-0'), runbook);
@@ -108,7 +108,7 @@ describe('cpr recover starts', () => {
     }
   });
 
-  it('nothing on a master that the inventory does not know', async () => {
+  it('nothing on a master that is not in the inventory', async () => {
     for (const runbook of ['EtcdRecovery', 'KubeletAuthRecovery']) {
       const { code, err } = await cpr(`recover lab --node mastr-1 --runbook ${runbook}`, {});
       assert.equal(code, 2);
@@ -148,7 +148,7 @@ function finding(code: FindingCode, runbook: string, node: string): Finding {
     severity: 'critical',
     node,
     sentence: `Something is wrong with ${node}.`,
-    evidence: [{ fact: 'seen', source: 'a look' }],
+    evidence: [{ fact: 'observed', source: 'test' }],
     remedy: { runbook, target: node },
   };
 }

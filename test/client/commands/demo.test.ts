@@ -12,33 +12,33 @@ import { fakeConsole, type FakeConsole } from '../support/console.ts';
 import { run, runThrough } from '../support/runs.ts';
 import { acting, waiting } from '../support/states.ts';
 
-describe("the demo's gate", () => {
-  it('opens with the key a, whatever was pressed before', async () => {
+describe('approval in the demo', () => {
+  it('is given by pressing a, ignoring other keys', async () => {
     const { context } = at({ keys: ['x', ' ', '\r', 'a'] });
     assert.equal(await waitForDecision(context, temporal(waiting()), run), 'a key');
   });
 
   for (const keys of [['q'], ['x', 'q'], []]) {
-    it(`is left with ${JSON.stringify(keys)}: nothing is approved`, async () => {
+    it(`is canceled by ${JSON.stringify(keys)}, and nothing is approved`, async () => {
       const { context } = at({ keys });
       await assert.rejects(waitForDecision(context, temporal(waiting()), run), { code: 'Cancelled' });
     });
   }
 
-  it('opens when somebody votes in the browser', async () => {
+  it('can be given in the browser', async () => {
     const { context } = at({ keys: 'never' });
     assert.equal(await waitForDecision(context, temporal(waiting(), waiting(), acting()), run), 'elsewhere');
   });
 
-  it('is left on Ctrl-C', async () => {
+  it('is canceled by Ctrl-C', async () => {
     const { context, terminal } = at({ keys: 'never' });
     setTimeout(terminal.interrupt, 10);
     await assert.rejects(waitForDecision(context, temporal(waiting()), run));
   });
 });
 
-describe("the demo's story", () => {
-  it('goes to stdout for a person, and leaves stdout alone for a program', () => {
+describe('the demo', () => {
+  it('narrates on stdout for text output, and on stderr for JSON output', () => {
     for (const output of ['text', 'json'] as const) {
       const { context, terminal } = at({ keys: [] }, output);
       const narrator = createNarrator(context);

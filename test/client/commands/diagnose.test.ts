@@ -25,7 +25,7 @@ import { brake, healthCheck, incident, now } from '../support/states.ts';
 
 const view: View = { now, wide: false, style: plain };
 
-/** With the texts of the real diagnosis, not of a fixture. */
+/** Renders the findings of the real diagnosis, not a fixture. */
 function screen(observation: Observation, more: Partial<HealthCheckResult> = {}, seen = view): string {
   const findings = diagnose(observation, known({ runs: [], leaseWatched: false }, 'Temporal'));
   return renderHealth({ ...healthCheck(findings), ...more }, seen);
@@ -60,8 +60,8 @@ const screens: Record<string, () => string> = {
   'the incident': () => screen(incidentOfTwelveMinutes()),
   'the incident, wide': () => screen(incidentOfTwelveMinutes(), {}, { ...view, wide: true }),
   'several faults': () => screen(severalFaults()),
-  'a cluster of which nothing answers': () => screen(nothingAnswers()),
-  'a fault that no runbook mends, in a paused cluster': () => screen(etcdDown(), { paused: brake }),
+  'an unreachable cluster': () => screen(nothingAnswers()),
+  'a fault without a runbook, in a paused cluster': () => screen(etcdDown(), { paused: brake }),
 };
 for (const [name, text] of Object.entries(screens)) {
   test(name, (t) => {
@@ -78,44 +78,44 @@ test('a diagnosis fits a terminal of 80 columns and 24 lines', () => {
   }
 });
 
-test('with -o wide every fact of every finding is shown with its source', () => {
-  const findings = diagnose(severalFaults(), unknown('no answer', 'Temporal'));
+test('-o wide shows all evidence with its source', () => {
+  const findings = diagnose(severalFaults(), unknown('no response', 'Temporal'));
   const page = renderHealth(healthCheck(findings), { ...view, wide: true }).replaceAll(/\s+/g, ' ');
   for (const { fact, source } of findings.flatMap(({ evidence }) => evidence))
     assert.ok(page.includes(`${fact} [${source}]`), fact);
 });
 
-test('a diagnosis says why no recovery is proposed, and which one is open', () => {
+test('a diagnosis shows why no recovery is proposed, and which recovery is open', () => {
   assert.match(
     screen(incidentOn('master-1'), { notProposed }),
-    /Held back {2}The same recovery was rejected at/,
+    /On hold {4}The same recovery was rejected at/,
   );
   const recovery = { workflowId: 'recovery/lab', started: false, sentence: 'EtcdRecovery has been open.' };
-  assert.match(screen(incidentOn('master-1'), { recovery }), /Open {7}EtcdRecovery has .*\n +cpr status lab/);
-});
-
-test('without a worker, nothing is said about the control plane', () => {
-  const cost = { apiCalls: 0, bytes: 0, milliseconds: 0 };
-  const page = screen(apiUnreachable(healthyObservation()), { cost });
-  assert.equal(page.split('\n')[0], 'lab could not be looked at');
-});
-
-test('a brake that could not be read is not offered for release', () => {
-  assert.match(screen(healthyObservation(), { paused: brake }), /cpr resume lab/);
-  assert.doesNotMatch(
-    screen(healthyObservation(), { paused: { ...brake, assumed: true } }),
-    /resume|released/,
+  assert.match(
+    screen(incidentOn('master-1'), { recovery }),
+    /Recovery {3}EtcdRecovery has .*\n +cpr status lab/,
   );
 });
 
-test('a command names the node only if there are several to choose from', () => {
+test('without a worker, the diagnosis makes no claim about the control plane', () => {
+  const cost = { apiCalls: 0, bytes: 0, milliseconds: 0 };
+  const page = screen(apiUnreachable(healthyObservation()), { cost });
+  assert.equal(page.split('\n')[0], 'lab could not be inspected');
+});
+
+test('cpr resume is not suggested if the pause state could not be read', () => {
+  assert.match(screen(healthyObservation(), { paused: brake }), /cpr resume lab/);
+  assert.doesNotMatch(screen(healthyObservation(), { paused: { ...brake, assumed: true } }), /resume/);
+});
+
+test('the suggested command includes --node only if several nodes are affected', () => {
   const one = screen(incidentOn('master-1'));
   assert.match(one, /cpr recover lab\n/);
   const two = screen(incidentOn('master-2', incidentOn('master-1')));
   assert.match(two, /cpr recover lab --node master-1\n[^]*cpr recover lab --node master-2/);
 });
 
-test('if kubelet and etcd of one node are broken, the fix is the one that cpr recover starts with', () => {
+test('if both kubelet and etcd are broken on a node, the fix is the runbook that cpr recover starts first', () => {
   const etcd: Finding = {
     ...incident(),
     code: 'EtcdMemberDataLost',
@@ -126,7 +126,7 @@ test('if kubelet and etcd of one node are broken, the fix is the one that cpr re
   assert.match(page, /Fix {8}KubeletAuthRecovery[^]*has lost its data. Next: EtcdRecovery/);
 });
 
-test('a cleanup is started by its own command', () => {
+test('the fix for leftovers is cpr clean', () => {
   const remedy = { runbook: 'Cleanup', target: 'lab' } as const;
   const { node: _, ...finding } = incident();
   assert.match(
@@ -135,18 +135,18 @@ test('a cleanup is started by its own command', () => {
   );
 });
 
-test('a note is not a finding: the cluster is healthy, and the note says how to read more', () => {
+test('a cluster with only a note is healthy, and the note links to its explanation', () => {
   const note: Finding = { ...incident(), code: 'EtcdDataKept', severity: 'info' };
   const page = renderHealth({ ...healthCheck([note]), healthy: true }, view);
   assert.match(page, /^lab: healthy .*\n\nNote [^]*cpr explain EtcdDataKept$/);
 });
 
-test('a finding that only a newer worker knows is shown in its own words', () => {
+test('an unknown finding from a newer worker is shown with its own message', () => {
   const finding = { ...incident(), code: 'NotKnownHere' as Finding['code'], sentence: 'The moon is down.' };
   assert.match(renderHealth(healthCheck([finding]), view), /^lab: The moon is down\./);
 });
 
-test('there is colour only on request, and no yellow, which is invisible on a light terminal', () => {
+test('color is used only on request, and never yellow, which is invisible on a light terminal', () => {
   assert.ok(!screen(severalFaults()).includes('\u001b'));
   const coloured = screen(severalFaults(), {}, { ...view, style: styleFor(true) });
   assert.ok(coloured.includes('\u001b[31m') && !coloured.includes('\u001b[33m'));

@@ -26,9 +26,9 @@ function scheduled(change: Partial<ScheduleView> = {}): ScheduleView {
   };
 }
 
-const unused = () => assert.fail('not asked');
+const unused = () => assert.fail('unexpected call');
 
-/** All is well but for what is given. */
+/** A site that passes every check, except for the given overrides. */
 function site(change: Partial<DoctorGateway> = {}, schedule = scheduled()): Partial<Gateway> {
   const doctor: DoctorGateway = {
     checkTemporal: async () => [good('server', 'Server: temporal.test:7233')],
@@ -42,7 +42,7 @@ function site(change: Partial<DoctorGateway> = {}, schedule = scheduled()): Part
 }
 
 describe('cpr doctor', () => {
-  it('says for each thing that it is in order, and ends with 0', async () => {
+  it('lists each passed check and exits with 0', async () => {
     const { code, out } = await cpr('doctor lab', site());
     assert.equal(code, 0);
     assert.equal(
@@ -57,26 +57,26 @@ Temporal
 lab
   ✓ Served by bastion-1/42
   ✓ API: https://api.test:6443
-  ✓ Health check every 5 min; the last, 3 min ago, found nothing wrong
+  ✓ Health check every 5 min; the last check (3 min ago) found no faults
 
 Ready.
 `,
     );
   });
 
-  it('says under what is wrong how to mend it, and ends with 3', async () => {
-    const remedy = '`cpr setup lab` makes a new credential for the worker.';
+  it('shows the fix below a failed check and exits with 3', async () => {
+    const remedy = '`cpr setup lab` creates a new credential for the worker.';
     const { code, out } = await cpr(
       'doctor lab',
       site({ checkAccess: async () => [wrong('api', 'API: 401 Unauthorized', remedy)] }),
     );
     assert.equal(code, 3);
-    assert.match(out, /^ {2}✗ API: 401 Unauthorized\n {6}`cpr setup lab` makes a new credential/m);
-    assert.match(out, /^Not ready: 1 thing is wrong\./m);
+    assert.match(out, /^ {2}✗ API: 401 Unauthorized\n {6}`cpr setup lab` creates a new credential/m);
+    assert.match(out, /^Not ready: 1 check failed\./m);
     assert.ok(out.split('\n').every((line) => line.length <= 80));
   });
 
-  it('shows a cluster as soon as it has answered, and says on whom it waits', async () => {
+  it('shows a cluster as soon as it responds, and lists the pending clusters', async () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     const terminal = fakeConsole({ io: { live: true } });
     const others = { connect: async () => gateway as Gateway, inventory: async () => known };
@@ -99,34 +99,34 @@ Ready.
     const running = runCommandLine(['doctor'], terminal.io, others);
     while (!terminal.out().includes('API of quick')) await new Promise(setImmediate);
     assert.doesNotMatch(terminal.out(), /API of dead/);
-    assert.match(terminal.err().split('\r').at(-1) ?? '', /… asking dead, /);
+    assert.match(terminal.err().split('\r').at(-1) ?? '', /… checking dead, /);
     resolve();
     assert.equal(await running, 0);
     assert.match(terminal.out(), /API of dead/);
   });
 
-  it('stops at an inventory that is not valid, with its problems', async () => {
+  it('stops at an invalid inventory and lists its problems', async () => {
     const terminal = fakeConsole();
     const problem = inventoryError('clusters.yaml', [], 'clusters.yaml:3: expected an IP address');
     const code = await runCommandLine(['doctor'], terminal.io, {
       inventory: () => Promise.reject(problem),
-      // Its profile is not known.
+      // The Temporal profile is unknown without a valid inventory.
       connect: unused,
     });
     assert.equal(code, 3);
-    assert.match(terminal.out(), /✗ clusters\.yaml:3: expected an IP address\n +Correct it/);
+    assert.match(terminal.out(), /✗ clusters\.yaml:3: expected an IP address\n +Fix the inventory/);
   });
 
-  it('names why Temporal cannot be asked, and asks nothing else', async () => {
-    const what = 'Temporal does not answer at temporal.test:7233.';
+  it('reports why Temporal is unreachable and skips the remaining checks', async () => {
+    const what = 'Temporal is not responding at temporal.test:7233.';
     const checkTemporal = () => Promise.reject(failure('TemporalUnreachable', { what, next: 'Check it.' }));
     const { code, out } = await cpr('doctor', site({ checkTemporal }));
     assert.equal(code, 3);
-    assert.match(out, /✗ Temporal does not answer at temporal\.test:7233\.\n +Check it\.\n\nNot ready/);
+    assert.match(out, /✗ Temporal is not responding at temporal\.test:7233\.\n +Check it\.\n\nNot ready/);
   });
 
-  const workers: [what: string, change: Partial<DoctorGateway>, says: RegExp][] = [
-    ['no worker at all', { workers: async () => [], workersOf: async () => [] }, /✗ Workers: none runs/],
+  const workers: [what: string, change: Partial<DoctorGateway>, expected: RegExp][] = [
+    ['no worker at all', { workers: async () => [], workersOf: async () => [] }, /✗ Workers: none running/],
     ['a cluster that no worker serves', { workersOf: async () => [] }, /✗ No worker serves this cluster/],
     [
       'workers of different versions',
@@ -134,16 +134,16 @@ Ready.
       /! Workers: .*bastion-2\/7\s+\(older\)/,
     ],
     [
-      'a worker of another version than this cpr',
+      'a worker with a different version from this cpr',
       { workers: async () => [{ ...worker, version: '9.9.9+00000000' }] },
       /! Workers: .*9\.9\.9.*this cpr\s+is/,
     ],
   ];
   for (const [what, change, says] of workers) {
-    it(`names ${what}`, async () => assert.match((await cpr('doctor lab', site(change))).out, says));
+    it(`reports ${what}`, async () => assert.match((await cpr('doctor lab', site(change))).out, says));
   }
 
-  const schedules: [what: string, change: Partial<ScheduleView>, says: RegExp][] = [
+  const schedules: [what: string, change: Partial<ScheduleView>, expected: RegExp][] = [
     [
       'a paused schedule',
       { paused: true, note: 'upgrade (anna)' },
@@ -152,27 +152,27 @@ Ready.
     [
       'health checks that have stopped',
       { recent: [{ at: new Date(now - 60 * minute).toISOString(), workflowId: '' }] },
-      /✗ .*but the last began 1 h ago/,
+      /✗ .*but the last check started 1 h ago/,
     ],
     ['a health check without a result', { said: undefined as never }, /! .*has no result/],
   ];
   for (const [what, change, says] of schedules) {
-    it(`names ${what}`, async () =>
+    it(`reports ${what}`, async () =>
       assert.match((await cpr('doctor lab', site({}, scheduled(change)))).out, says));
   }
 
-  it('refuses a cluster that the inventory does not have', async () => {
+  it('rejects a cluster that is not in the inventory', async () => {
     const { code, err } = await cpr('doctor lba', site());
     assert.equal(code, 2);
-    assert.match(err, /There is no cluster lba/);
+    assert.match(err, /Cluster lba is not in the inventory/);
   });
 });
 
-describe('a command for which nobody has named a server', () => {
-  const place = { address: 'localhost:7233', namespace: 'default', assumed: 'no server is named' };
+describe('a command without a configured server', () => {
+  const place = { address: 'localhost:7233', namespace: 'default', assumed: 'no server is configured' };
   const gateway = { ...site(), place };
 
-  it('says on stderr which one it asks, and how to name one', async () => {
+  it('prints the default server on stderr, and how to select another', async () => {
     const { out, err } = await cpr('status', {
       place,
       openRuns: async () => [],
@@ -180,12 +180,12 @@ describe('a command for which nobody has named a server', () => {
     });
     assert.match(
       err,
-      /^Asking namespace default at localhost:7233: no server is named\.\nName one with --profile/,
+      /^Using namespace default at localhost:7233: no server is configured\.\nTo select a server, use --profile/,
     );
     assert.doesNotMatch(out, /localhost/);
   });
 
-  it('says nothing to a program', async () => {
+  it('prints no note with JSON output', async () => {
     assert.equal((await cpr('doctor lab -o json', gateway)).err, '');
   });
 });

@@ -14,7 +14,7 @@ const root = join(import.meta.dirname, '../../..');
 const manual = readManual();
 
 describe('cpr explain', () => {
-  it('knows every name that cpr may show', () => {
+  it('has a topic for every name that cpr can display', () => {
     const names = [
       ...findingCodes,
       ...refusalReasons,
@@ -30,7 +30,7 @@ describe('cpr explain', () => {
     );
   });
 
-  it('knows every topic to which the program refers', () => {
+  it('has every topic that the source code refers to', () => {
     const files = globSync('{domain,workflows,activities,worker,client,lab}/**/*.ts', { cwd: root });
     const source = files.map((file) => readFileSync(join(root, file), 'utf8')).join('\n');
     const names = [...source.matchAll(/cpr explain ([\w-]+)/g)].map(([, name = '']) => name);
@@ -38,24 +38,24 @@ describe('cpr explain', () => {
     assert.deepEqual(unknown, []);
   });
 
-  it('says what a finding and a refusal of the same name mean, whatever its case', async () => {
+  it('matches case-insensitively, and shows both a finding and a refusal with the same name', async () => {
     const { code, out } = await cpr('explain signerdown');
     assert.equal(code, 0);
     assert.match(out, /^SignerDown \(finding\)\n\n[^]+\n\nSignerDown \(refusal\)\n\n/);
   });
 
-  it('finds a command without `cpr`, and a page by the name of its file', async () => {
+  it('finds a command without `cpr`, and a page by its file name', async () => {
     assert.match((await cpr('explain lab up')).out, /^cpr lab up \(command\)/);
     assert.match((await cpr('explain configuration')).out, /^Configuration\n/);
     assert.match((await cpr('explain etcdrecovery')).out, /^EtcdRecovery\n/);
   });
 
-  it('finds what the manual calls "a must-gather" without the article', async () => {
+  it('finds a topic such as "A must-gather" without its article', async () => {
     for (const topic of ['must-gather', 'practice cluster'])
       assert.match((await cpr(`explain ${topic}`)).out, new RegExp(`^A ${topic}`));
   });
 
-  it('knows the target of every link on every page', () => {
+  it('resolves every link on every page', () => {
     for (const { page, text } of manual.filter(({ isPage }) => isPage)) {
       const link = linkFrom(manual, page);
       for (const [whole, words = '', target = ''] of text.matchAll(/\[([^\]]*)\]\(([^)]*(?:\.md|#)[^)]*)\)/g))
@@ -73,7 +73,7 @@ describe('cpr explain', () => {
     }
   });
 
-  it('lists everything in groups, one line each, when no topic is given', async () => {
+  it('lists all topics in groups, one line each, when no topic is given', async () => {
     const { code, out } = await cpr('explain');
     assert.equal(code, 0);
     for (const line of [/^Findings/m, /^ {2}SignerDown /m, /^ {2}cpr recover /m, /^ {2}configuration /m])
@@ -81,15 +81,15 @@ describe('cpr explain', () => {
     for (const line of out.split('\n')) assert.ok(line.length <= 80, line);
   });
 
-  it('suggests similar names for an unknown one', async () => {
+  it('suggests similar topics for an unknown topic', async () => {
     const { code, err } = await cpr('explain SingerDown');
     assert.equal(code, 2);
-    assert.match(err, /The manual has no topic SingerDown[^]*SignerDown/);
+    assert.match(err, /Unknown topic: SingerDown[^]*SignerDown/);
     assert.match((await cpr('explain lease')).out, /^The override lease/);
     assert.match((await cpr('explain credential')).err, /AdminCredentialOnNode/);
   });
 
-  it('gives a program topic, page and text', async () => {
+  it('prints the topic, page and text as JSON', async () => {
     const { out } = await cpr('explain SignerDown -o json');
     const said = JSON.parse(out) as Record<string, string>;
     assert.deepEqual(Object.keys(said), ['topic', 'page', 'text']);

@@ -21,25 +21,28 @@ function filesWithoutFinding() {
 }
 
 describe('cpr diagnose of a must-gather', () => {
-  it('needs neither Temporal nor a cluster, and names what it has read and when that was', async (t) => {
+  it('needs neither Temporal nor a cluster, and shows the archive name and collection time', async (t) => {
     const path = join(temporaryDirectory(t), 'case-1.tar.gz');
     await writeMustGather({ ...healthyLook(), observation: incidentOn('master-1') }, path);
     const { code, out, err } = await cpr(`diagnose ${path}`);
     assert.equal(code, 3, err);
     assert.match(out, /^case-1\.tar\.gz: master-1's kubelet cannot authenticate/);
     assert.match(out, /cpr recover <cluster>/);
-    assert.match(out, /^Seen +13:00 CET, cluster lab\.$/m);
+    assert.match(out, /^Collected +13:00 CET, cluster lab\.$/m);
   });
 
-  it('does not call a cluster healthy of which it knows little, and says what would tell more', async (t) => {
+  it('does not report healthy on incomplete data, and shows how to collect the rest', async (t) => {
     const { code, out } = await cpr(`diagnose ${await inArchive(t, filesWithoutFinding())}`);
     assert.equal(code, 0);
-    assert.match(out, /nothing wrong was found/);
+    assert.match(out, /no faults found/);
     assert.doesNotMatch(out, /healthy/);
-    assert.match(out, /^Not known +What the operators say\. This tells:\n +oc adm must-gather$/m);
+    assert.match(
+      out,
+      /^Unknown +The status of the cluster operators\. To find out, run:\n +oc adm must-gather$/m,
+    );
   });
 
-  it('gives programs the same facts as a live diagnosis, and what is missing', async (t) => {
+  it('prints the same JSON as a live diagnosis, plus what is missing', async (t) => {
     const { out } = await cpr(`diagnose ${inDirectory(t, standardFiles())} -o json`);
     const { findings, at, mustGather } = JSON.parse(out) as MustGatherResult;
     assert.ok(Array.isArray(findings));
@@ -47,18 +50,18 @@ describe('cpr diagnose of a must-gather', () => {
     assert.deepEqual(mustGather.damage, []);
   });
 
-  it('does not let a script take a damaged one for healthy', async (t) => {
+  it('never reports a damaged archive as healthy', async (t) => {
     const tar = await tarOf(filesWithoutFinding());
     const cut = fileOf(t, tar.subarray(0, tar.length - 1024));
     const { code, out } = await cpr(`diagnose ${cut}`);
     assert.equal(code, 1);
-    assert.match(out, /^must-gather\.tar\.gz: damaged; nothing wrong in the rest/);
-    assert.match(out, /^Damaged +archive: it is cut off/m);
+    assert.match(out, /^must-gather\.tar\.gz: damaged; no faults found in the readable part/);
+    assert.match(out, /^Damaged +archive: the file is truncated/m);
     const { healthy } = JSON.parse((await cpr(`diagnose ${cut} -o json`)).out) as MustGatherResult;
     assert.equal(healthy, false);
   });
 
-  it('says what is wrong in one piece, however long the name of the archive is', async (t) => {
+  it('keeps the headline on one line, even after a long archive name', async (t) => {
     const path = join(temporaryDirectory(t), `${'long-'.repeat(12)}name.tar.gz`);
     await writeMustGather({ ...healthyLook(), observation: incidentOn('master-1') }, path);
     assert.match(
@@ -67,10 +70,10 @@ describe('cpr diagnose of a must-gather', () => {
     );
   });
 
-  it('says why there is none in a file', async (t) => {
+  it('explains why a file is not a must-gather', async (t) => {
     const claims: [string, RegExp][] = [
-      ['', /no must-gather in .* \(archive: it is empty\)/],
-      ['clusters: {}\n', /no must-gather in .* \(archive: it is none\)/],
+      ['', /No must-gather found in .* \(archive: the file is empty\)/],
+      ['clusters: {}\n', /No must-gather found in .* \(archive: not a tar archive\)/],
     ];
     for (const [text, message] of claims) {
       const { code, err } = await cpr(`diagnose ${fileOf(t, Buffer.from(text))}`);
@@ -79,25 +82,28 @@ describe('cpr diagnose of a must-gather', () => {
     }
   });
 
-  it('takes a path, or a name that ends like an archive, and leaves every other name to the inventory', async () => {
+  it('treats paths and archive names as must-gathers, and other names as clusters', async () => {
     for (const target of ['./none', 'none/', 'none.tar', 'none.tgz', 'none.tar.gz', 'must-gather.local.1'])
-      assert.match((await cpr(`diagnose ${target}`)).err, /There is no (?:\.\/)?(?:none|must-gather\.local)/);
-    assert.match((await cpr('diagnose none')).err, /no cluster none in the inventory/);
+      assert.match(
+        (await cpr(`diagnose ${target}`)).err,
+        /Error: (?:\.\/)?(?:none|must-gather\.local)\S* does not exist/,
+      );
+    assert.match((await cpr('diagnose none')).err, /Cluster none is not in the inventory/);
   });
 });
 
 describe('cpr gather', () => {
-  it('says what it has written, and how to diagnose it', async (t) => {
+  it('prints the output path, and how to diagnose it', async (t) => {
     const path = join(temporaryDirectory(t), 'look');
     const gateway = {
       gather: async () => ({ ...healthyLook(), open: known({ runs: [], leaseWatched: false }, '') }),
     };
     const { code, out } = await cpr(`gather lab --out ${path}`, gateway);
     assert.equal(code, 0);
-    assert.ok(out.includes(`Written: ${path}`) && out.includes(`cpr diagnose ${path}`));
+    assert.ok(out.includes(`Saved to ${path}`) && out.includes(`cpr diagnose ${path}`));
     assert.equal((await cpr(`diagnose ${path}`)).code, 0);
     const again = await cpr(`gather lab --out ${path}`, gateway);
     assert.equal(again.code, 1);
-    assert.match(again.err, /exists already, and nothing is overwritten/);
+    assert.match(again.err, /already exists and was not\s+overwritten/);
   });
 });

@@ -9,20 +9,17 @@ import { run, runThrough } from '../support/runs.ts';
 import { acting, ended, observing, waiting } from '../support/states.ts';
 
 describe('cpr recover', () => {
-  it('stops at the gate, and shows the plan and every way to answer', async () => {
+  it('returns at the approval request, and shows the plan and how to respond', async () => {
     const { code, out } = await cpr('recover lab', runThrough(observing(), waiting()));
     assert.equal(code, 6);
-    assert.match(
-      out,
-      /^ {4}1 {2}Back up the kubelet's credentials\n[^]*^ ! {2}3 {2}Approve its certificate request$/m,
-    );
+    assert.match(out, /^ {4}1 {2}Back up the kubelet credentials\n[^]*^ ! {2}3 {2}Approve the kubelet CSR$/m);
     assert.match(out, /^ {2}cpr approve lab\n/m);
     assert.match(out, /plan 3f9a0b12c4d5/);
     assert.match(out, /cpr reject lab --reason/);
     assert.match(out, /http:\/\/ui\.test\/namespaces\/default\/workflows\/recovery%2Flab\//);
   });
 
-  it('asks in the name of whoever types it', async () => {
+  it('records the current user as the requester', async () => {
     const { gateway, requests } = recorded(runThrough(waiting()));
     await cpr('recover lab --node master-1', gateway);
     await cpr('recover lab --by eva', gateway);
@@ -32,10 +29,10 @@ describe('cpr recover', () => {
     ]);
   });
 
-  it('hands on what a person says about a lost quorum, but not to a run that is open already', async () => {
+  it('passes quorum loss options to a new run, but not to an open one', async () => {
     const { gateway, requests } = recorded(runThrough(waiting()));
     const line = 'recover lab --way copy --off master-1,master-2 --set-back master-0';
-    assert.match((await cpr(line, gateway)).err, /takes no new choices[^]*--supersede/);
+    assert.match((await cpr(line, gateway)).err, /cannot accept new\s+options[^]*--supersede/);
     await cpr(line, { ...gateway, newestRun: async () => undefined });
     const restore = { way: 'copy', setBack: ['master-0'], off: ['master-1', 'master-2'] };
     assert.deepEqual(
@@ -44,43 +41,46 @@ describe('cpr recover', () => {
     );
   });
 
-  it('refuses a way that there is not, and a choice for another runbook', async () => {
+  it('rejects an unknown --way, and quorum loss options for another runbook', async () => {
     assert.match((await cpr('recover lab --way best')).err, /--way must be one of as-they-are/);
-    assert.match((await cpr('recover lab --runbook EtcdSpace --set-back a')).err, /--set-back is only for/);
+    assert.match(
+      (await cpr('recover lab --runbook EtcdSpace --set-back a')).err,
+      /--set-back applies only to/,
+    );
   });
 
-  it('names the runbooks that there are when it does not know one', async () => {
+  it('lists the available runbooks for an unknown one', async () => {
     const { code, err } = await cpr('recover lab --runbook Etcd');
     assert.equal(code, 2);
     for (const { name } of recoveries) assert.match(err, new RegExp(name));
   });
 
-  it('says that it joined the open recovery', async () => {
+  it('reports that it joined the open recovery', async () => {
     const gateway = { ...runThrough(waiting()), startRecovery: async () => ({ ...run, started: false }) };
     const { code, err } = await cpr('recover lab', gateway);
     assert.equal(code, 6);
-    assert.match(err, /was already open; joined it/);
+    assert.match(err, /Joined the open recovery of lab/);
   });
 
-  it('as a dry run that joined an open recovery shows the plan and stops', async () => {
+  it('shows the plan and exits if a dry run joins an open recovery', async () => {
     const gateway = { ...runThrough(acting()), startRecovery: async () => ({ ...run, started: false }) };
     const { code } = await cpr('recover lab --dry-run', gateway);
     assert.equal(code, 0);
   });
 
-  it('starts its own recovery after the dry run of somebody else', async () => {
+  it('starts its own recovery after joining a dry run', async () => {
     const { gateway, requests } = recorded(runThrough(ended('dry-run'), waiting()));
     const { code } = await cpr('recover lab', gateway);
     assert.equal(requests.length, 2);
     assert.equal(code, 6);
   });
 
-  it('with --wait follows the recovery to its end', async () => {
+  it('follows the recovery until it finishes with --wait', async () => {
     const gateway = runThrough(waiting(), acting(), ended('healed'));
     const { code, err, out } = await cpr('recover lab --wait', gateway);
     assert.equal(code, 0);
     assert.match(err, /04:03:59 {2}Approved by anna@bastion/);
-    assert.match(out, /lab: healed/);
+    assert.match(out, /lab: recovered/);
   });
 
   it('prints every event once', async () => {
@@ -97,28 +97,28 @@ describe('cpr recover', () => {
     assert.equal(err, '');
   });
 
-  it('stops following after --timeout, and says that the recovery continues', async () => {
+  it('stops following after --timeout, and reports that the recovery continues', async () => {
     const { code, err } = await cpr('recover lab --timeout 20ms', runThrough(observing()));
     assert.equal(code, 7);
     assert.match(err, /The recovery continues/);
   });
 
-  it('says why a failed run has no result', async () => {
-    const terminated = failure('RunFailed', { what: 'It was terminated from outside.' });
+  it('explains why a failed run has no result', async () => {
+    const terminated = failure('RunFailed', { what: 'The workflow was terminated externally.' });
     const gateway: Partial<Gateway> = {
       ...runThrough(observing()),
       newestRun: async () => ({ ...run, status: 'TERMINATED' }),
-      state: () => Promise.reject(failure('NoWorker', { what: 'No worker answers.' })),
+      state: () => Promise.reject(failure('NoWorker', { what: 'No worker responded.' })),
       result: () => Promise.reject(terminated),
     };
     const { code, err } = await cpr('recover lab', gateway);
     assert.equal(code, 1);
-    assert.match(err, /terminated from outside/);
+    assert.match(err, /terminated externally/);
   });
 });
 
 describe('cpr recover --supersede', () => {
-  it('ends the waiting run, and then starts another one', async () => {
+  it('ends the waiting run, then starts a new one', async () => {
     const { gateway, requests } = recorded(runThrough(waiting()));
     const superseded: AbortRequest[] = [];
     const looks = ['RUNNING', 'RUNNING', 'COMPLETED'];
@@ -126,28 +126,28 @@ describe('cpr recover --supersede', () => {
       ...gateway,
       newestRun: async () => ({ ...run, status: looks.length > 1 ? looks.shift()! : looks[0]! }),
       supersede: async (_run, request) => {
-        assert.deepEqual(requests, [], 'the lock is still taken');
+        assert.deepEqual(requests, [], 'a run was started while the lock was held');
         superseded.push(request);
-        return 'The run makes room.';
+        return 'The run is being superseded.';
       },
     });
     assert.equal(code, 6, err);
-    assert.match(err, /makes room/);
+    assert.match(err, /is being superseded/);
     const [said] = superseded;
     assert.deepEqual([said?.by, said?.reason, said?.kind], ['anna@bastion', 'wrong node', 'supersede']);
     assert.equal(requests.length, 1);
   });
 
-  it('does not end a run that has begun its steps, and says what to do instead', async () => {
+  it('does not end a run that has started its steps, and suggests what to do instead', async () => {
     const { gateway, requests } = recorded(runThrough(acting()));
     const { code, err } = await cpr("recover lab --supersede --reason 'x'", gateway);
     assert.equal(code, 5);
-    assert.match(err, /has already begun its steps/);
+    assert.match(err, /has already started its steps/);
     assert.match(err, /cpr abort lab/);
     assert.deepEqual(requests, []);
   });
 
-  it('only starts one if no run is open', async () => {
+  it('just starts a run if no run is open', async () => {
     const { gateway, requests } = recorded(runThrough(waiting()));
     const { code } = await cpr("recover lab --supersede --reason 'x'", {
       ...gateway,
@@ -157,7 +157,7 @@ describe('cpr recover --supersede', () => {
     assert.equal(requests.length, 1);
   });
 
-  it('needs --reason, which is only allowed with it', async () => {
+  it('requires --reason, which is not allowed on its own', async () => {
     assert.equal((await cpr('recover lab --supersede')).code, 2);
     assert.equal((await cpr("recover lab --reason 'x'")).code, 2);
   });

@@ -23,19 +23,19 @@ async function reported(options: string, terminalOut: boolean): Promise<string> 
   return out;
 }
 
-test('at a terminal the report is only its summary, and says how to get the rest', async () => {
+test('a terminal gets only the summary, and the command for the full report', async () => {
   const shown = await reported('', true);
-  assert.match(shown, /^# lab: .*\n\nHealed on [^]*Left to do:[^]*cpr report lab > incident\.md\n$/);
+  assert.match(shown, /^# lab: .*\n\nRecovered on [^]*Follow-up:[^]*cpr report lab > incident\.md\n$/);
   assert.doesNotMatch(shown, /^## /m);
   assert.ok(shown.split('\n').length < 24);
 });
 
-test('a file and `-o wide` get all of it', async () => {
+test('a file and `-o wide` get the full report', async () => {
   assert.equal(await reported('', false), whole);
   assert.equal(await reported('-o wide', true), whole);
 });
 
-test('`-o json` has all of it at a terminal too', async () => {
+test('`-o json` includes the full report, even in a terminal', async () => {
   const told = JSON.parse(await reported('-o json', true)) as { report: string };
   assert.equal(told.report, whole);
 });
@@ -48,7 +48,7 @@ const earlier = {
   incident: 'healed',
 };
 
-test('a later run does not hide the one before, which can be reported by its id', async () => {
+test('earlier runs are listed, and can be selected by ID', async () => {
   const state = ended('refused');
   const asked: string[] = [];
   const gateway = {
@@ -61,7 +61,7 @@ test('a later run does not hide the one before, which can be reported by its id'
   };
   assert.match(
     (await cpr('report lab', gateway)).err,
-    /^Before: healed, .*`cpr report lab --run e0e0e0e0-0000`$/m,
+    /^Earlier run: recovered, .*`cpr report lab --run e0e0e0e0-0000`$/m,
   );
   assert.equal((await cpr('report lab --run e0e0', gateway)).code, 0);
   assert.deepEqual(asked, [run.runId, earlier.runId]);
@@ -72,10 +72,13 @@ test('a later run does not hide the one before, which can be reported by its id'
   assert.equal(asked.at(-1), oldest.runId);
   const { code, err } = await cpr('report lab --run ffff', gateway);
   assert.equal(code, 1);
-  assert.match(err, /No run of recovery\/lab begins with ffff\.[^]*e0e0e0e0-0000 \(healed\)/);
+  assert.match(
+    err,
+    /No run of recovery\/lab has an ID that starts with ffff\.[^]*e0e0e0e0-0000 \(recovered\)/,
+  );
 });
 
-test('recoveries that are only in files are named beside those that Temporal has', async (t) => {
+test('archived reports are listed along with the runs in Temporal', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-kept-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const config = join(directory, 'clusters.yaml');
@@ -99,6 +102,6 @@ test('recoveries that are only in files are named beside those that Temporal has
   assert.match(first ?? '', /--run e0e0e0e0-0000`$/);
   assert.match(
     second ?? '',
-    /^Before: healed, started .*, kept in .*\/lab: `cpr report lab --run c0c0c0c0-0000`$/,
+    /^Earlier run: recovered, started .*, saved in .*\/lab: `cpr report lab --run c0c0c0c0-0000`$/,
   );
 });

@@ -21,14 +21,14 @@ describe('cpr setup --remove', () => {
     await writeFile(inventory, `clusters:\n  prod:\n    api: { kubeconfig: ./own }\n    ${masters}\n`);
   });
   after(() => rm(directory, { recursive: true, force: true }));
-  /** Without an administrator's kubeconfig. */
+  /** Runs without an admin kubeconfig. */
   const remove = (gateway: Parameters<typeof cpr>[1]) =>
     cpr('setup prod --remove --yes', gateway, { env: { CPR_CONFIG: inventory, HOME: directory } });
 
   const run = { cluster: 'prod', runId: 'r', runbook: 'EtcdRecovery', startedAt: new Date(0) };
   const recovery = async (status: string) => ({ ...run, status, workflowId: 'recovery/prod' });
 
-  it('refuses while a recovery, a lease or a follow-up is open, and names it', async () => {
+  it('refuses while a recovery, a temporary override or a follow-up is open, and names it', async () => {
     const open = await remove({ newestRun: () => recovery('RUNNING') });
     assert.equal(open.code, 5);
     assert.match(open.err, /recovery\/prod is open/);
@@ -42,24 +42,25 @@ describe('cpr setup --remove', () => {
     }
   });
 
-  it('refuses if Temporal cannot say whether one is open', async () => {
+  it('refuses if it cannot check Temporal for open workflows', async () => {
     const { code, out } = await remove({
-      newestRun: () => Promise.reject(failure('TemporalUnreachable', { what: 'It does not answer.' })),
+      newestRun: () =>
+        Promise.reject(failure('TemporalUnreachable', { what: 'Temporal is not responding.' })),
     });
     assert.deepEqual([code, out], [1, '']);
   });
 
-  it('leaves an entry that somebody else has written', async () => {
+  it('keeps an entry that setup did not create', async () => {
     const { code, out } = await remove({
       newestRun: async () => undefined,
       schedule: { show: async () => Promise.reject(failure('NoSchedule', { what: 'none' })) } as never,
     });
     assert.equal(code, 0);
-    assert.match(out, /Nothing of prod is left that set-up has made/);
-    assert.match(out, /somebody else has written it/);
+    assert.match(out, /Nothing to remove for prod/);
+    assert.match(out, /not created by cpr setup/);
   });
 
-  it('goes on where the usual kubeconfig leads to another cluster, unless it was named', async (t) => {
+  it('continues if the default kubeconfig points to another cluster, but refuses an explicit one', async (t) => {
     const site = await mkdtemp(join(tmpdir(), 'cpr-gone-'));
     t.after(() => rm(site, { recursive: true, force: true }));
     const config = join(site, 'clusters.yaml');
@@ -84,12 +85,12 @@ describe('cpr setup --remove', () => {
 
     const named = await cpr(`setup prod --remove --yes --kubeconfig ${kubeconfig}`, gateway, { env });
     assert.equal(named.code, 5);
-    assert.match(named.err, /leads to another cluster/);
+    assert.match(named.err, /points to a cluster other than prod/);
     assert.equal((await readdir(site)).length, 2);
 
     const { code, out, err } = await cpr('setup prod --remove --yes', gateway, { env });
     assert.equal(code, 3, err);
-    assert.match(err, /stay in the cluster\. The kubeconfig leads to another\s+cluster than prod/);
+    assert.match(err, /remain in the cluster\. The kubeconfig points to a\s+cluster other than prod/);
     assert.match(out, /If the cluster still exists/);
     assert.deepEqual(await readdir(site), []);
   });
@@ -111,8 +112,8 @@ const sessionAt = (address: string) => {
   return { ...sessionWith({ connection }), place: { address, namespace: 'recovery.a1b2c' } };
 };
 
-describe('search attributes that a client may not register', () => {
-  it('are found by a query, and come with the command for whoever may', async () => {
+describe('search attributes that the client is not authorized to register', () => {
+  it('are detected by a query, and the error includes the command for an administrator', async () => {
     const cloud = searchAttributeGateway(sessionAt('recovery.a1b2c.tmprl.cloud:7233'));
     assert.deepEqual(await cloud.missing(), [...searchAttributeNames]);
     await assert.rejects(cloud.register(), ({ text }: { text: { next: string } }) =>
