@@ -1,11 +1,11 @@
-# For `promtool test rules`: when each alert fires, and that it does not before or beside that.
+# For `promtool test rules`: checks that each alert fires when it should, and not earlier or for other series.
 rule_files: [../../deploy/monitoring/alerts.yaml]
 evaluation_interval: 1m
 tests:
-  - name: two workers tell of the same gate, and one alert fires after a quarter of an hour
+  - name: two workers report the same approval request, and one alert fires after 15 minutes
     interval: 1m
     input_series:
-      # It opened at 10:00 after the epoch's first minute.
+      # The approval request opened 10 minutes after the epoch.
       - series: 'cpr_gate_opened_timestamp_seconds{cluster="prod", instance="a"}'
         values: '_x10 600x30'
       - series: 'cpr_gate_opened_timestamp_seconds{cluster="prod", instance="b"}'
@@ -17,8 +17,8 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: prod, severity: critical }
             exp_annotations:
-              summary: 'prod: a plan has waited for approval for 16m 0s'
-              description: 'The control plane stays broken until somebody decides: cpr status prod'
+              summary: 'prod: a plan has been waiting for approval for 16m 0s'
+              description: 'The control plane stays broken until the plan is approved or rejected. Run: cpr status prod'
 
   - name: a run is blocked
     interval: 1m
@@ -32,7 +32,7 @@ tests:
           - labels: 'ALERTS{alertname="CprRunBlocked", alertstate="firing", cluster="prod", severity="critical"}'
             value: 1
 
-  - name: the only worker is gone, then another one serves only one of the two clusters
+  - name: the only worker disappears, then another serves only one of the two clusters
     interval: 1m
     input_series:
       - { series: 'cpr_worker_ready{job="cpr", instance="a"}', values: '1x10 _x60' }
@@ -52,7 +52,7 @@ tests:
           - labels: 'ALERTS{alertname="CprClusterNotServed", alertstate="firing", cluster="west", severity="critical"}'
             value: 1
 
-  - name: a worker that waits for Temporal is no worker
+  - name: a worker that is waiting for Temporal does not count as ready
     interval: 1m
     input_series:
       - { series: 'cpr_worker_ready{job="cpr", instance="a"}', values: '1x10 0x60' }
@@ -62,7 +62,7 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="CprNoWorker", alertstate="firing", severity="critical"}', value: 1 }
 
-  - name: the health checks of one cluster end no more, those of another are paused, and a practice cluster has none
+  - name: health checks stop completing for one cluster, are paused for another, and a practice cluster has none
     interval: 1m
     input_series:
       - { series: 'cpr_worker_ready', values: '1x300' }
@@ -94,7 +94,7 @@ tests:
         values: '1+1x60'
       - series: 'temporal_activity_execution_failed{activity_type="notify", task_queue="cluster/prod"}'
         values: '1+1x60'
-      # A single failure that was mended by the next attempt.
+      # A single failure followed by a successful retry.
       - series: 'temporal_activity_execution_failed{activity_type="notify", task_queue="cluster/west"}'
         values: '1x20 2x40'
       - series: 'temporal_activity_execution_failed{activity_type="observeEtcd", task_queue="cluster/prod"}'

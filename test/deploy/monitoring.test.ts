@@ -10,7 +10,7 @@ const rules = (
   parse(read('deploy/monitoring/alerts.yaml')) as { groups: { rules: { alert: string; expr: string }[] }[] }
 ).groups.flatMap((group) => group.rules);
 
-test('docs/operation.md says what to do about every alert, and about none that is gone', () => {
+test('docs/operation.md documents exactly the alerts that exist', () => {
   const [, section = ''] = read('docs/operation.md').split('\n## Alerts\n');
   const [alerts = ''] = section.split('\n## ');
   const headings = [...alerts.matchAll(/^### (.*)$/gm)].map(([, name]) => name);
@@ -20,7 +20,7 @@ test('docs/operation.md says what to do about every alert, and about none that i
   );
 });
 
-test('alerts about one finding name one that exists', () => {
+test('alerts refer only to existing finding codes', () => {
   const codes = valuesOf('code');
   for (const code of codes)
     assert.ok(
@@ -29,7 +29,7 @@ test('alerts about one finding name one that exists', () => {
     );
 });
 
-test('alerts about one activity name one that exists', () => {
+test('alerts refer only to existing activities', () => {
   const types = valuesOf('activity_type');
   const activities = createActivities({ file: '/nowhere/clusters.yaml', clusters: {} });
   for (const type of types) assert.ok(Object.hasOwn(activities, type), type);

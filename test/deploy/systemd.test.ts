@@ -10,28 +10,24 @@ import { workerExitCodes } from '../../worker/errors.ts';
 const root = join(import.meta.dirname, '../..');
 const directory = mkdtempSync(join(tmpdir(), 'cpr-units-'));
 after(() => rmSync(directory, { recursive: true, force: true }));
-const skip = thisMachine().has('systemd-analyze') ? false : 'there is no systemd-analyze here';
+const skip = thisMachine().has('systemd-analyze') ? false : 'systemd-analyze is not installed';
 
 for (const name of ['cpr-worker.service', 'cpr-serve.service']) {
   const unit = readFileSync(join(root, 'deploy/systemd', name), 'utf8');
 
-  test(`${name} is not started again when its configuration is wrong`, () => {
+  test(`${name} is not restarted after a configuration error`, () => {
     const [, prevented] = /^RestartPreventExitStatus=(.*)$/m.exec(unit) ?? [];
     assert.equal(prevented, String(workerExitCodes.BadConfiguration));
   });
 
-  test(
-    `systemd finds no fault in ${name}, and little that it could do beyond its work`,
-    { skip },
-    async () => {
-      const file = join(directory, name);
-      // cpr need not be installed here.
-      writeFileSync(file, unit.replace('ExecStart=cpr', `ExecStart=${join(root, 'bin/cpr')}`));
-      const { code, stderr } = await run(['systemd-analyze', 'verify', '--man=no', file]);
-      assert.deepEqual([code, stderr], [0, '']);
-      // Of 100, where 0 is a program that may do nothing.
-      const review = await run(['systemd-analyze', 'security', '--offline=yes', '--threshold=20', file]);
-      assert.equal(review.code, 0, review.stdout);
-    },
-  );
+  test(`${name} passes systemd-analyze verify and has a low exposure score`, { skip }, async () => {
+    const file = join(directory, name);
+    // cpr may not be installed here.
+    writeFileSync(file, unit.replace('ExecStart=cpr', `ExecStart=${join(root, 'bin/cpr')}`));
+    const { code, stderr } = await run(['systemd-analyze', 'verify', '--man=no', file]);
+    assert.deepEqual([code, stderr], [0, '']);
+    // Exposure ranges from 0 (fully sandboxed) to 100.
+    const review = await run(['systemd-analyze', 'security', '--offline=yes', '--threshold=20', file]);
+    assert.equal(review.code, 0, review.stdout);
+  });
 }

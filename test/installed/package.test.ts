@@ -21,7 +21,7 @@ describe('the package, installed outside any checkout', () => {
   });
   after(() => rm(place, { recursive: true, force: true }));
 
-  it('holds the program and the pages that errors name, but neither tests nor TypeScript sources', () => {
+  it('contains the program and the documentation, but no tests or TypeScript sources', () => {
     for (const wanted of [
       'bin/cpr',
       'dist/client/main.js',
@@ -62,34 +62,34 @@ describe('the package, installed outside any checkout', () => {
     assert.match(stdout, /--metrics/);
   });
 
-  it('refuses with a sentence that says what to do', async () => {
+  it('reports a configuration error with a next step', async () => {
     const { code, stderr } = await product.cpr(['diagnose', 'nowhere'], { CPR_CONFIG: '/nowhere.yaml' });
     assert.equal(code, 2);
     assert.match(stderr, /\/nowhere\.yaml/);
     assert.match(stderr, /cpr explain configuration/);
   });
 
-  it('contains the pages that its errors name', async () => {
+  it('contains the pages that its errors refer to', async () => {
     for (const page of ['configuration', 'SignerDown', 'rbac']) {
       const { code, stderr } = await product.cpr(['explain', page]);
       assert.equal(code, 0, stderr);
     }
   });
 
-  it('says which directory it cannot write to, and what to do', async () => {
+  it('reports an unwritable directory, and what to do', async () => {
     const env = { XDG_CACHE_HOME: join(product.folder, 'package.json') };
     const { code, stderr } = await product.cpr(['demo', '--simulated'], env);
     assert.equal(code, 1);
-    assert.match(stderr, /cannot be written \(ENOTDIR\).* XDG_CACHE_HOME/s);
+    assert.match(stderr, /Cannot write to .*\s\(ENOTDIR\).*\sXDG_CACHE_HOME/s);
   });
 
-  it('starts through a link to its command', async () => {
+  it('starts through a symlink', async () => {
     const link = join(place, 'linked');
     await symlink('prefix/bin/cpr', link);
     assert.equal((await run([link, '--version'])).code, 0);
   });
 
-  describe('without a Node of its own', () => {
+  describe('without its bundled Node.js', () => {
     let old: string;
 
     before(async () => {
@@ -99,18 +99,18 @@ describe('the package, installed outside any checkout', () => {
       await writeFile(join(old, 'node'), '#!/bin/sh\necho v20.19.0\n', { mode: 0o755 });
     });
 
-    it("uses a machine's own Node that is new enough", async () => {
+    it('uses the system Node.js if it is new enough', async () => {
       const { code } = await product.cpr(['--version'], { PATH: `${dirname(process.execPath)}:/bin` });
       assert.equal(code, 0);
     });
 
-    it('says which one it needs, and how to get it', async () => {
+    it('reports the required version, and how to get it', async () => {
       const { code, stderr } = await product.cpr(['--version'], { PATH: `${old}:/bin` });
       assert.equal(code, 1);
       assert.match(stderr, /needs Node 24\.12 or newer.*optional/);
     });
 
-    it('finds one that npm has installed beside all packages of a project', async () => {
+    it('finds a Node.js that npm hoisted to the top of a project', async () => {
       const shared = join(dirname(product.folder), '.bin');
       await mkdir(shared);
       await symlink(process.execPath, join(shared, 'node'));

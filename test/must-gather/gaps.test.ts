@@ -8,7 +8,7 @@ import { healthyLook } from './support/archives.ts';
 
 const readySince = '2026-11-22T11:50:00.000Z';
 
-/** What is said to be missing where these Nodes are silent. */
+/** The gaps that are reported when the kubelets on these nodes are unresponsive. */
 function missingWith(...silent: string[]): string[] {
   const { observation, open } = healthyLook();
   observation.origin = 'must-gather';
@@ -19,11 +19,11 @@ function missingWith(...silent: string[]): string[] {
   return gapsIn({ observation, open }, diagnose(observation, open)).map(({ what }) => what);
 }
 
-test('a must-gather that has the members of etcd and the masters leaves only what it cannot have', () => {
-  assert.deepEqual(missingWith(), ['what the members of etcd say']);
+test('a must-gather with the masters and the etcd members lacks only the live member status', () => {
+  assert.deepEqual(missingWith(), ['the status of the etcd members']);
 });
 
-test('the log of a silent kubelet is asked for, but not where all are silent for a reason that they share', () => {
-  assert.ok(missingWith('master-1').includes('why the kubelet on master-1 does not report'));
+test('the log of an unresponsive kubelet is requested, unless all kubelets are unresponsive', () => {
+  assert.ok(missingWith('master-1').includes('why the kubelet on master-1 is not reporting'));
   assert.ok(!missingWith(...masters).some((what) => what.includes('kubelet')));
 });

@@ -17,7 +17,7 @@ function spoilt(value: unknown, random: () => number): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, spoilt(one, random)]));
 }
 
-test('a look of cpr that it does not understand is passed over, and the other files are read', async (t) => {
+test('a malformed observation file is skipped, and the other files are read', async (t) => {
   for (let seed = 1; seed <= 25; seed += 1) {
     const random = seeded(seed);
     const files = filesOf(healthyLook()).map(([path, text]): Files[0] => [
@@ -29,7 +29,7 @@ test('a look of cpr that it does not understand is passed over, and the other fi
   }
 });
 
-test('whatever stands in its objects, a must-gather is read as far as it makes sense', async (t) => {
+test('a must-gather with malformed objects is read as far as possible', async (t) => {
   for (let seed = 1; seed <= 25; seed += 1) {
     const random = seeded(seed);
     const files = standardFiles().map(([path, text]): Files[0] => {

@@ -19,7 +19,7 @@ const healthy = [
   'master-0: Ready True, member 8e9e05c52164694d',
   'master-1: Ready True, member 8e9e05c52164694e',
   'master-2: Ready True, member 8e9e05c52164694f',
-  "etcd's operator: known",
+  'etcd operator: known',
 ];
 
 function below(folder: string, files: Files = standardFiles()): Files {
@@ -29,7 +29,7 @@ function below(folder: string, files: Files = standardFiles()): Files {
 describe('a must-gather is found and read', () => {
   const inner = 'quay-io-openshift-release-dev-ocp-v4-0-art-dev-sha256-0a1b';
 
-  it('in the folder that oc makes, in the one within, and in one around it', async (t) => {
+  it('in the directory that oc creates, its subdirectory, or a parent directory', async (t) => {
     for (const folder of [
       '.',
       inner,
@@ -39,22 +39,22 @@ describe('a must-gather is found and read', () => {
       assert.deepEqual(summaryOf(await look(inDirectory(t, below(folder)))), healthy, folder);
   });
 
-  it('in an archive, compressed or not, whatever its name says', async (t) => {
+  it('in an archive, compressed or not, regardless of its extension', async (t) => {
     const tar = await tarOf(below(`must-gather.local.42/${inner}`));
     for (const path of [fileOf(t, tar), fileOf(t, tar, 'x.tar'), fileOf(t, gzipSync(tar), 'x.tar')])
       assert.deepEqual(summaryOf(await look(path)), healthy);
   });
 
-  it('with its files compressed one by one', async (t) => {
+  it('with individually compressed files', async (t) => {
     const files = standardFiles().map(([path, text]): Files[0] => [`${path}.gz`, gzipSync(text)]);
     assert.deepEqual(summaryOf(await look(inDirectory(t, files))), healthy);
   });
 
-  it('not through a link, which may lead out of it', async (t) => {
+  it('but not through a symlink, which could point outside it', async (t) => {
     const elsewhere = inDirectory(t, standardFiles());
     const directory = temporaryDirectory(t);
     symlinkSync(elsewhere, join(directory, 'must-gather'));
-    await assert.rejects(look(directory), /There is no must-gather/);
+    await assert.rejects(look(directory), /No must-gather found/);
   });
 });
 
@@ -73,7 +73,7 @@ const nodeFile = (version: string, ready: string) =>
     '',
   ].join('\n');
 
-it('the newest copy of an object counts, wherever it lies', async (t) => {
+it('the newest copy of an object is used, regardless of its location', async (t) => {
   const copies: Files = [
     ['a/cluster-scoped-resources/core/nodes/master-0.yaml', nodeFile('99', 'True')],
     ['b/cluster-scoped-resources/core/nodes/master-0.yaml', nodeFile('100', 'False')],
@@ -82,11 +82,11 @@ it('the newest copy of an object counts, wherever it lies', async (t) => {
   for (const files of [copies, copies.toReversed()])
     assert.equal(
       summaryOf(await look(await inArchive(t, files)))[0],
-      'master-0: Ready False, member not known',
+      'master-0: Ready False, member unknown',
     );
 });
 
-it('a node whose name is no name is left out: commands are shown with it', async (t) => {
+it('a node with an invalid name is omitted, because names appear in suggested commands', async (t) => {
   const files = standardFiles().map(([path, text]): Files[0] => [
     path,
     String(text).replaceAll('master-1', "'x; reboot'"),
@@ -98,21 +98,21 @@ it('a node whose name is no name is left out: commands are shown with it', async
   );
 });
 
-describe('of a damaged must-gather', () => {
-  it('all that comes before the damage is used, and the damage is named', async (t) => {
+describe('in a damaged must-gather', () => {
+  it('everything before the damage is used, and the damage is reported', async (t) => {
     const tar = await tarOf(standardFiles());
     const archive = gzipSync(tar);
     let seen = 0;
     for (const part of [0.3, 0.6, 0.9]) {
       const { observation, damage } = await look(fileOf(t, archive.subarray(0, archive.length * part)));
-      assert.match(damage.join('\n'), /cut off|Unexpected end/);
+      assert.match(damage.join('\n'), /truncated|Unexpected end/);
       assert.ok(observation.masters.length >= seen);
       seen = observation.masters.length;
     }
     assert.equal(seen, 3);
   });
 
-  it('a file of 0 bytes says nothing', async (t) => {
+  it('an empty file is treated as missing', async (t) => {
     const files = standardFiles().map(([path, text]): Files[0] => [
       path,
       path.startsWith('etcd_info') ? '' : text,
@@ -122,40 +122,40 @@ describe('of a damaged must-gather', () => {
     assert.ok(observation.masters.every(({ member }) => member?.members.known === false));
   });
 
-  it('a file that would fill the memory is left out, and named', async (t) => {
+  it('an oversized file is skipped and reported', async (t) => {
     const long = 'namespaces/openshift-etcd/core/pods.yaml.gz';
     const files: Files = [...standardFiles(), [long, gzipSync(Buffer.alloc(17 * 1024 * 1024, '# \n'))]];
     const { damage } = await look(inDirectory(t, files));
-    assert.deepEqual(damage, [`${long}: it is too large to be read`]);
+    assert.deepEqual(damage, [`${long}: the file is too large to read`]);
   });
 
-  it('an object that is cut off is not known, rather than not Ready', async (t) => {
+  it('a truncated Node is unknown, rather than not Ready', async (t) => {
     const files = standardFiles().map(([path, text]): Files[0] => [
       path,
       path.endsWith('nodes/master-1.yaml') ? text.slice(0, text.indexOf('Ready') + 3) : text,
     ]);
     const { observation } = await look(inDirectory(t, files));
-    const ready = observation.masters.map(({ node }) => (node.known ? node.value.ready : 'not known'));
-    assert.deepEqual(ready, ['True', 'not known', 'True']);
+    const ready = observation.masters.map(({ node }) => (node.known ? node.value.ready : 'unknown'));
+    assert.deepEqual(ready, ['True', 'unknown', 'True']);
   });
 });
 
-describe('there is no must-gather to read', () => {
-  it('in a file of another kind: the message says how to unpack it', async (t) => {
+describe('reading a must-gather fails', () => {
+  it('for an unsupported archive, and the error shows how to extract it', async (t) => {
     const zip = Buffer.concat([Buffer.from('504b0304', 'hex'), Buffer.alloc(2000, 7)]);
     await assert.rejects(look(fileOf(t, zip, 'case.zip')), (error: Error & { next: string }) => {
-      assert.match(error.message, /There is no must-gather in .*case\.zip/);
+      assert.match(error.message, /No must-gather found in .*case\.zip/);
       assert.match(error.next, /unzip .*case\.zip/);
       return true;
     });
   });
 
-  it('where there are two, since nobody knows which is meant', async (t) => {
+  it('if the directory contains two of them', async (t) => {
     const two = [...below('must-gather.local.1/a'), ...below('must-gather.local.2/a')];
     await assert.rejects(look(inDirectory(t, two)), /more than one must-gather/);
   });
 
-  it('where there is only an archive of one, which is named', async (t) => {
+  it('if the directory contains only an archive, which the error names', async (t) => {
     const directory = inDirectory(t, [
       ['case/must-gather.tar.gz', gzipSync('')],
       ['case/timestamp', 'x'],
@@ -163,20 +163,20 @@ describe('there is no must-gather to read', () => {
     await assert.rejects(look(directory), { next: /case\/must-gather\.tar\.gz/ });
   });
 
-  it('where nothing is', async (t) => {
-    await assert.rejects(look(join(temporaryDirectory(t), 'none')), /There is no /);
-    await assert.rejects(look(temporaryDirectory(t)), /There is no must-gather/);
+  it('for a missing or empty directory', async (t) => {
+    await assert.rejects(look(join(temporaryDirectory(t), 'none')), /none does not exist/);
+    await assert.rejects(look(temporaryDirectory(t)), /No must-gather found/);
   });
 });
 
-it('a look at a must-gather stops when it is interrupted', async (t) => {
+it('reading a must-gather can be interrupted', async (t) => {
   const path = await inArchive(t, standardFiles());
   const stop = new AbortController();
   stop.abort(new DOMException('Cancelled.', 'AbortError'));
   await assert.rejects(look(path, stop.signal), { name: 'AbortError' });
 });
 
-it('ages are told by the time of the must-gather', async (t) => {
+it('ages are relative to the collection time', async (t) => {
   const { observation } = await look(inDirectory(t, standardFiles()));
   assert.equal(observation.at, '2026-11-22T12:00:00.000Z');
 });

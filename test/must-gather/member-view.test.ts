@@ -4,12 +4,12 @@ import { valueOf } from '../../domain/cluster/reading.ts';
 import { alarms, members, reach, status } from '../activities/support/etcd-words.ts';
 import { type Files, inDirectory, look, standardFiles } from './support/archives.ts';
 
-/** The answers are those of a real etcd, whose masters have these addresses. */
+/** The etcdctl fixtures come from a real etcd whose masters have these addresses. */
 const files: Files = standardFiles()
   .filter(([path]) => !path.startsWith('etcd_info'))
   .map(([path, text]): Files[0] => [path, String(text).replaceAll('10.78.0.', '10.79.0.')]);
 
-test('what etcdctl has written is told of the master on which the member is', async (t) => {
+test('etcdctl output is attributed to the master that runs the member', async (t) => {
   const info: Files = Object.entries({
     member_list: members,
     endpoint_status: status,

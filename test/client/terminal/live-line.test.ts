@@ -16,7 +16,7 @@ test('removing the live text clears every line of it', () => {
   assert.equal(err().slice(before), '\r\u001b[2A\u001b[J');
 });
 
-test('lasting text is printed above, and the live text is drawn again below it', () => {
+test('permanent text is printed above the live text, which is then redrawn', () => {
   const { io, err } = terminal({ columns: 80, rows: 24 });
   const line = liveLine(io, true);
   const stop = line.redraw(() => 'at work');
@@ -25,7 +25,7 @@ test('lasting text is printed above, and the live text is drawn again below it',
   stop();
 });
 
-test('live text is cut to the width and height of the terminal, and its end stays visible', () => {
+test('live text is truncated to the width and height of the terminal, and its end stays visible', () => {
   const { io, err } = terminal({ columns: 10, rows: 3 });
   const stop = liveLine(io, true).redraw(() => 'first\n\u001b[31mmuch too long\u001b[0m\nlast');
   assert.ok(err().endsWith('much too …\nlast'), JSON.stringify(err()));
@@ -33,7 +33,7 @@ test('live text is cut to the width and height of the terminal, and its end stay
   stop();
 });
 
-test('in a pipe only lasting text is printed, as plain lines', () => {
+test('in a pipe only permanent text is printed, as plain lines', () => {
   const { io, err } = terminal({ columns: 80, rows: 24 }, false);
   const line = liveLine(io, true);
   line.redraw(() => 'at work')();

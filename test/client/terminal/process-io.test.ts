@@ -6,7 +6,7 @@ import { it } from 'node:test';
 
 const cpr = join(import.meta.dirname, '../../../bin/cpr');
 
-it('a full disk under the output is an error in one line', { skip: !existsSync('/dev/full') }, () => {
+it('writing output to a full disk produces a one-line error', { skip: !existsSync('/dev/full') }, () => {
   const full = openSync('/dev/full', 'w');
   const { status, stderr } = spawnSync(cpr, ['explain'], {
     stdio: ['ignore', full, 'pipe'],
@@ -14,5 +14,5 @@ it('a full disk under the output is an error in one line', { skip: !existsSync('
   });
   closeSync(full);
   assert.equal(status, 1);
-  assert.match(stderr, /^Error: The output cannot be written: ENOSPC.*\n$/);
+  assert.match(stderr, /^Error: Cannot write the output: ENOSPC.*\n$/);
 });

@@ -8,7 +8,7 @@ import { recoveriesApi } from '../../../client/triggers/recoveries/recoveries-ap
 import { run } from '../support/runs.ts';
 import { serve } from './support/serve.ts';
 
-/** As Alertmanager 0.25 has sent it. */
+/** A payload recorded from Alertmanager 0.25. */
 const recorded = (status: string) =>
   JSON.parse(readFileSync(new URL(`support/alertmanager-${status}.json`, import.meta.url), 'utf8'));
 
@@ -16,7 +16,7 @@ const clusters = {
   'simulated-eu-1': { alerts: { cluster: 'simulated-eu-1' } },
   lab: { alerts: { cluster: 'lab', site: 'north' } },
   twin: { alerts: { site: 'north' } },
-  silent: {},
+  unlabeled: {},
 } as never;
 
 async function listen(t: TestContext, more: Partial<Gateway> = {}) {
@@ -39,25 +39,28 @@ const withLabels = (...labels: Record<string, string>[]) => ({
 });
 
 describe("Alertmanager's webhook", () => {
-  it('has the cluster checked once for all alerts of a body, and says who called', async (t) => {
+  it('requests one health check for all alerts in a payload, and records the caller', async (t) => {
     const { send, checks, log } = await listen(t);
     const { status, body } = await send(recorded('firing'));
     assert.equal(status, 200);
     assert.deepEqual(checks, [['simulated-eu-1', 'portal (127.0.0.1)']]);
-    const sentence = 'etcdMembersDown and KubeNodeNotReady of simulated-eu-1: a health check has begun.';
+    const sentence = 'etcdMembersDown and KubeNodeNotReady on simulated-eu-1: health check started.';
     assert.equal(body.sentence, sentence);
     assert.equal(log.at(-1)?.['msg'], sentence);
-    assert.match((await send(recorded('firing'))).body.sentence, /the health check that runs looks again/);
+    assert.match(
+      (await send(recorded('firing'))).body.sentence,
+      /the running health check will recheck the cluster/,
+    );
   });
 
-  it('tells an open run what was resolved, and starts nothing', async (t) => {
+  it('notifies an open run of resolved alerts, and starts nothing', async (t) => {
     const { send, checks, resolved } = await listen(t);
     assert.equal((await send(recorded('resolved'))).status, 200);
     assert.deepEqual(resolved, [['simulated-eu-1', ['etcdMembersDown', 'KubeNodeNotReady']]]);
     assert.deepEqual(checks, []);
   });
 
-  it('does not guess which cluster an alert is about, but hears the others', async (t) => {
+  it('ignores alerts that do not match exactly one cluster, and processes the rest', async (t) => {
     const { send, checks } = await listen(t);
     const { status, body } = await send(
       withLabels(
@@ -75,19 +78,19 @@ describe("Alertmanager's webhook", () => {
     assert.equal(body.ignored, 3);
     assert.match(
       body.sentence,
-      /Both starts nothing: its labels fit lab and twin\. None starts nothing: no cluster/,
+      /Both was ignored: its labels match lab and twin\. None was ignored: it does not match the `alerts` labels of any cluster/,
     );
   });
 
-  it('has Alertmanager repeat what could not be passed on', async (t) => {
-    const away = failure('TemporalUnreachable', { what: 'Temporal does not answer.' });
+  it('returns 503 for transient failures, so that Alertmanager retries', async (t) => {
+    const away = failure('TemporalUnreachable', { what: 'Temporal is not responding.' });
     const { send } = await listen(t, { requestHealthCheck: () => Promise.reject(away) });
     assert.equal((await send(recorded('firing'))).status, 503);
     assert.equal(alertsApi.refuse('TooMany', 'Too many.').status, 503);
     assert.equal(alertsApi.refuse('TooSlow', 'Too slow.').status, 503);
   });
 
-  it('refuses what is no notification of version 4, and says what is wrong', async (t) => {
+  it('rejects anything but a version 4 payload, and reports what is wrong', async (t) => {
     const { send, ask, checks } = await listen(t);
     const cases: [unknown, RegExp][] = [
       [undefined, /expected object/],

@@ -19,7 +19,7 @@ const path = '/v1/clusters/lab/recoveries';
 
 const failing = (code: FailureCode) => () => Promise.reject(failure(code, { what: 'It failed.' }));
 
-/** An API for `lab`, where nothing is open unless `more` says so. */
+/** An API for `lab`, with no open recovery unless `more` provides one. */
 async function open(t: TestContext, more: Partial<Gateway> = {}) {
   const requests: [RecoveryRequest, runbook: string][] = [];
   const gateway: Gateway = {
@@ -36,8 +36,8 @@ async function open(t: TestContext, more: Partial<Gateway> = {}) {
   return { ...served, requests };
 }
 
-describe('the API for everybody', () => {
-  it('starts the runbook that a health check finds, in the name of the caller, and says where to ask again', async (t) => {
+describe('the recoveries API', () => {
+  it('starts the diagnosed runbook on behalf of the caller, and returns the URL to poll', async (t) => {
     const { ask, requests, port } = await open(t);
     const { status, headers, body } = await ask('POST', path, { body: { reason: 'ticket 4711' } });
     assert.equal(status, 202);
@@ -53,18 +53,18 @@ describe('the API for everybody', () => {
     assert.equal(headers.location, told.address);
     assert.match(
       told.sentence,
-      /^KubeletAuthRecovery of lab has begun: .* changes nothing before that is approved\.$/,
+      /^Started KubeletAuthRecovery on lab\. .* nothing is changed until the plan is approved\.$/,
     );
   });
 
-  it('starts the runbook that was named, for the node that was named', async (t) => {
+  it('starts the specified runbook on the specified node', async (t) => {
     const { ask, requests } = await open(t);
     await ask('POST', path, { body: { runbook: 'EtcdRecovery', node: 'master-2' } });
     const [[request, runbook] = []] = requests;
     assert.deepEqual([request?.node, runbook], ['master-2', 'EtcdRecovery']);
   });
 
-  it('joins the open run when it is asked again, and says what that waits for', async (t) => {
+  it('joins the open run on a repeated request, and reports what it is waiting for', async (t) => {
     const { ask } = await open(t, {
       newestRun: async () => run,
       startRecovery: async () => ({ ...run, started: false }),
@@ -74,12 +74,12 @@ describe('the API for everybody', () => {
     const told = recoveryResponseSchema.parse(body);
     assert.match(
       told.sentence,
-      /^Joined the recovery that was open: KubeletAuthRecovery for master-1 of lab has a plan/,
+      /^Joined the open recovery: KubeletAuthRecovery for master-1 in lab is waiting for approval/,
     );
     assert.match(told.waitsFor ?? '', /^1 approval until /);
   });
 
-  it('says which recovery is open when another one is wanted', async (t) => {
+  it('reports a conflict if a different recovery is open', async (t) => {
     const other = failure('AnotherRecoveryOpen', { what: 'EtcdRecovery is open on lab.' });
     const { ask } = await open(t, { startRecovery: () => Promise.reject(other) });
     const { status, body } = await ask('POST', path, { body: { runbook: 'KubeletAuthRecovery' } });
@@ -90,7 +90,7 @@ describe('the API for everybody', () => {
     });
   });
 
-  it('tells how a recovery goes on, how it ended, and which ones there were', async (t) => {
+  it('returns the status and outcome of a recovery, and lists recoveries', async (t) => {
     const waits = await open(t, { runWithId: async () => run, recentRuns: async () => [run] });
     const one = await waits.ask('GET', `${path}/${run.runId}`);
     assert.equal(recoveryResponseSchema.parse(one.body).status, 'open');
@@ -105,7 +105,7 @@ describe('the API for everybody', () => {
     assert.deepEqual([body.status, body.sentence], ['healed', ended('healed').outcome?.sentence]);
   });
 
-  it('follows a recovery that was reset, which ended the run that was asked about', async (t) => {
+  it('follows a recovery to its new run after a reset', async (t) => {
     const newest = { ...run, runId: 'b2b2c3d4-0000-4000-8000-000000000000' };
     const { ask } = await open(t, {
       ...runThrough({ ...waiting(), firstRun: run.runId }),
@@ -116,21 +116,21 @@ describe('the API for everybody', () => {
     assert.deepEqual([body.status, body.id], ['open', newest.runId]);
   });
 
-  it('tells of an open recovery although no worker answers', async (t) => {
-    const away = failure('NoWorker', { what: 'No worker answers.' });
+  it('reports an open recovery even if no worker responds', async (t) => {
+    const away = failure('NoWorker', { what: 'No worker responded.' });
     const { ask } = await open(t, { runWithId: async () => run, state: () => Promise.reject(away) });
     const { status, body } = await ask('GET', `${path}/${run.runId}`);
     assert.deepEqual([status, body.status], [200, 'open']);
   });
 
-  it('refuses what it does not know, also while Temporal is away', async (t) => {
+  it('rejects invalid requests even while Temporal is unreachable', async (t) => {
     const connect = failing('TemporalUnreachable');
     const { ask } = await serve(t, { apis: [recoveriesApi], clusters, connect });
-    const cases: [method: string, path: string, body: unknown, status: number, says: RegExp][] = [
-      ['POST', '/v1/clusters/other/recoveries', {}, 404, /no cluster other/],
-      ['POST', '/v1/clusters/toString/recoveries', {}, 404, /no cluster toString/],
+    const cases: [method: string, path: string, body: unknown, status: number, expected: RegExp][] = [
+      ['POST', '/v1/clusters/other/recoveries', {}, 404, /Cluster other is not in/],
+      ['POST', '/v1/clusters/toString/recoveries', {}, 404, /Cluster toString is not in/],
       ['POST', path, { runbook: 'Reboot' }, 400, /`runbook`/],
-      ['POST', path, { node: 'master-9' }, 404, /no master master-9; it has master-0/],
+      ['POST', path, { node: 'master-9' }, 404, /no master master-9\. Known masters: master-0/],
       ['POST', path, { breakGlass: true }, 400, /breakGlass/],
       ['POST', path, ['lab'], 400, /expected object/],
       ['DELETE', path, undefined, 405, /GET, POST/],
@@ -144,7 +144,7 @@ describe('the API for everybody', () => {
     assert.equal((await ask('POST', path)).status, 503);
   });
 
-  it('says so if there is no such recovery', async (t) => {
+  it('returns 404 for an unknown recovery', async (t) => {
     const { ask } = await open(t);
     const { status, body } = await ask('GET', `${path}/unknown`);
     assert.deepEqual([status, body.error.code], [404, 'NotFound']);
@@ -158,7 +158,7 @@ describe('the API for everybody', () => {
     assert.deepEqual([unseen.requests.length, unserved.requests.length], [0, 0]);
   });
 
-  it('serves exactly what its description in OpenAPI says', async (t) => {
+  it('serves exactly what its OpenAPI document describes', async (t) => {
     const { ask } = await open(t, { newestRun: async () => run, runWithId: async () => run });
     const { body } = await ask('GET', '/v1/openapi.json');
     assert.equal(body.openapi, '3.1.0');
@@ -170,7 +170,7 @@ describe('the API for everybody', () => {
         const { status } = await ask(method, at);
         const operation = operations[method.toLowerCase()] as { responses: object } | undefined;
         if (operation)
-          assert.ok(Object.hasOwn(operation.responses, status), `${method} ${at} answers ${status}`);
+          assert.ok(Object.hasOwn(operation.responses, status), `${method} ${at} returns ${status}`);
         else assert.equal(status, 405, `${method} ${at} is not described`);
       }
     }

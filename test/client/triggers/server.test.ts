@@ -13,7 +13,7 @@ import { certificate, serverCertificate } from '../../activities/support/certifi
 import { until } from '../../temporal/support/processes.ts';
 import { portalToken, serve, type Served } from './support/serve.ts';
 
-/** Answers with what it was asked. */
+/** An API that echoes each request. */
 function echo(more: Partial<Api> = {}): Api & { calls: ApiRequest[] } {
   const calls: ApiRequest[] = [];
   return {
@@ -34,8 +34,8 @@ const askTemporal: Api['handle'] = async (_, { connect: connectTo }) => {
   return { status: 200 };
 };
 
-describe('the server of cpr serve', () => {
-  it('passes on a request whole, with its caller', async (t) => {
+describe('the trigger server', () => {
+  it('passes on the complete request, with its caller', async (t) => {
     const { ask, port, log } = await serve(t, { apis: [echo()] });
     const { status, body } = await ask('POST', '/echo//a%20b?x=1', { body: { é: 1 } });
     assert.equal(status, 200);
@@ -53,20 +53,26 @@ describe('the server of cpr serve', () => {
     );
   });
 
-  it('answers what it cannot read in the form of the API that owns the path', async (t) => {
+  it('rejects an unreadable request in the error format of the API that owns the path', async (t) => {
     const api = echo();
     const { ask } = await serve(t, { apis: [api] });
-    const cases: [path: string, headers: Record<string, string>, body: string | Buffer, says: RegExp][] = [
-      ['/echo', {}, '{"a":', /not valid JSON/],
-      ['/echo', {}, Buffer.from('{"a":"é"}', 'latin1'), /not in UTF-8/],
-      ['/echo', { 'content-type': 'application/json; charset=utf-16' }, '{}', /charset is utf-16/],
-      ['/echo', {}, Buffer.from('\uFEFF{}', 'utf16le'), /not in UTF-8/],
-      ['/echo', { 'content-encoding': 'gzip' }, gzipSync('{}'), /encoded with gzip/],
-      ['/echo/%ff', {}, '{}', /%/],
-      ['/echo/a%2Fb', {}, '{}', /encoded slash/],
-      ['/echo/%00', {}, '{}', /control characters/],
-      ['/echo', { host: 'a b' }, '{}', /Host/],
-    ];
+    const cases: [path: string, headers: Record<string, string>, body: string | Buffer, expected: RegExp][] =
+      [
+        ['/echo', {}, '{"a":', /not valid JSON/],
+        ['/echo', {}, Buffer.from('{"a":"é"}', 'latin1'), /not valid UTF-8/],
+        [
+          '/echo',
+          { 'content-type': 'application/json; charset=utf-16' },
+          '{}',
+          /Charset utf-16 is not supported/,
+        ],
+        ['/echo', {}, Buffer.from('\uFEFF{}', 'utf16le'), /not valid UTF-8/],
+        ['/echo', { 'content-encoding': 'gzip' }, gzipSync('{}'), /Content encoding gzip is not supported/],
+        ['/echo/%ff', {}, '{}', /invalid UTF-8 percent-encoding/],
+        ['/echo/a%2Fb', {}, '{}', /encoded slash/],
+        ['/echo/%00', {}, '{}', /control characters/],
+        ['/echo', { host: 'a b' }, '{}', /Host/],
+      ];
     for (const [path, headers, body, says] of cases) {
       const answer = await ask('POST', path, { body, headers });
       assert.equal(answer.status, 418, path);
@@ -76,21 +82,21 @@ describe('the server of cpr serve', () => {
     assert.deepEqual(api.calls, []);
   });
 
-  it('says that there is nothing at a path that no API owns', async (t) => {
+  it('returns 404 for a path that no API owns', async (t) => {
     const { ask } = await serve(t, { apis: [echo()] });
     const { status, body } = await ask('GET', '/other');
     assert.equal(status, 404);
     assert.equal(body.error.code, 'NotFound');
   });
 
-  it('refuses a body of 10 MB, and the client reads why', async (t) => {
+  it('rejects a 10 MB body with an error that the client can read', async (t) => {
     const { ask } = await serve(t, { apis: [echo()] });
     const { body } = await ask('POST', '/echo', { body: Buffer.alloc(10_000_000, ' ') });
     assert.equal(body.mine, 'TooLarge');
-    assert.match(body.sentence, /at most 1 MB/);
+    assert.match(body.sentence, /exceeds the limit of 1 MB/);
   });
 
-  it('cuts off who sends slowly, in the headers and in the body', async (t) => {
+  it('disconnects a client that sends its headers or body too slowly', async (t) => {
     const { port } = await serve(t, { apis: [echo()], limits: { readTimeoutMs: 300 } });
     const { pem: ca } = await serverCertificate();
     const sends = async (start: string) => {
@@ -101,11 +107,11 @@ describe('the server of cpr serve', () => {
     assert.match(await sends('POST /echo HTTP/1.1\r\nHost: a\r\n'), /408[^]*TooSlow/);
     const head = `POST /echo HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer ${portalToken}\r\nContent-Length: 9`;
     assert.match(await sends(`${head}\r\n\r\n{`), /TooSlow/);
-    assert.match(await sends('no HTTP at all\r\n\r\n'), /400[^]*no request of HTTP/);
+    assert.match(await sends('no HTTP at all\r\n\r\n'), /400[^]*Not a valid HTTP\/1\.1 request/);
   });
 
-  it('says that Temporal is away, when to come back, and goes on when it is there again', async (t) => {
-    const away = failure('TemporalUnreachable', { what: 'Temporal does not answer at secret-host:7233.' });
+  it('reports a Temporal outage without revealing its address, and recovers afterward', async (t) => {
+    const away = failure('TemporalUnreachable', { what: 'Temporal is not responding at secret-host:7233.' });
     let isAway = true;
     const connectTo = async () => (isAway ? Promise.reject(away) : ({} as never));
     const { ask, log } = await serve(t, { apis: [echo({ handle: askTemporal })], connect: connectTo });
@@ -117,7 +123,7 @@ describe('the server of cpr serve', () => {
     assert.equal((await ask('GET', '/echo')).status, 200);
   });
 
-  it('does not tell a caller about a defect, but the log', async (t) => {
+  it('logs an internal error without revealing it to the caller', async (t) => {
     const defect = new Error('a defect in line 7');
     const { ask, log } = await serve(t, { apis: [echo({ handle: () => Promise.reject(defect) })] });
     const { body } = await ask('GET', '/echo');
@@ -126,7 +132,7 @@ describe('the server of cpr serve', () => {
     assert.match(JSON.stringify(log), /a defect in line 7/);
   });
 
-  it('refuses more requests than a caller may make, and logs that once', async (t) => {
+  it('rate-limits a caller, and logs that once', async (t) => {
     const api = echo();
     const limits = { caller: { burst: 3, perSecond: 0 } };
     const { ask, log } = await serve(t, { apis: [api], limits });
@@ -137,7 +143,7 @@ describe('the server of cpr serve', () => {
     assert.equal(log.filter(({ refused }) => /Too many/.test(String(refused))).length, 1);
   });
 
-  it('answers what it has begun before it stops', async (t) => {
+  it('completes in-flight requests before it stops', async (t) => {
     const begun = Promise.withResolvers<void>();
     const go = Promise.withResolvers<void>();
     const answer = async () => {
@@ -155,7 +161,7 @@ describe('the server of cpr serve', () => {
     await assert.rejects(ask('GET', '/echo'), /ECONNREFUSED/);
   });
 
-  it('does not wait for somebody who never finishes a request', async (t) => {
+  it('does not wait for an incomplete request when it stops', async (t) => {
     const { port, stop } = await serve(t, { apis: [], limits: { readTimeoutMs: 600_000 } });
     const { pem: ca } = await serverCertificate();
     const socket = connect({ port, host: '127.0.0.1', ca });
@@ -165,7 +171,7 @@ describe('the server of cpr serve', () => {
     await stop();
   });
 
-  it('uses a renewed certificate, but not one half of it', async (t) => {
+  it('loads a renewed certificate only once its key matches', async (t) => {
     const { port, triggers, log } = await serve(t, { apis: [echo()], rereadMs: 20 });
     const subject = async () => {
       const socket = connect({ port, host: '127.0.0.1', rejectUnauthorized: false });
@@ -176,7 +182,7 @@ describe('the server of cpr serve', () => {
     };
     const renewed = await certificate('CN=renewed');
     await writeFile(triggers.certificate, renewed.pem);
-    await until(() => log.some(({ msg }) => /cannot be used/.test(String(msg))));
+    await until(() => log.some(({ msg }) => /Cannot use the server certificate/.test(String(msg))));
     assert.equal(await subject(), 'fake-api-localhost');
     await writeFile(triggers.key, renewed.key);
     await until(() => log.some(({ msg }) => msg === 'certificate renewed'));
@@ -191,7 +197,7 @@ const starts = (change: (directory: string) => object) => async (t: TestContext)
   await assert.rejects(serve(t, { apis: [], triggers }), { code: 'BadConfiguration' });
 };
 
-describe('a server whose files cannot be used', () => {
+describe('a server with an unusable configuration', () => {
   const callers = { script: { certificate: 'robot' } };
 
   it(
@@ -203,13 +209,13 @@ describe('a server whose files cannot be used', () => {
     starts((at) => ({ key: `${at}/empty` })),
   );
   it(
-    'does not trust all public authorities where its own are an empty file',
+    'does not fall back to the public CAs if its client CA file is empty',
     starts((at) => ({ clientAuthorities: `${at}/empty`, callers })),
   );
-  it('does not start on the port of another', async (t) => {
+  it('does not start on a port that is in use', async (t) => {
     const { port } = await serve(t, { apis: [] });
     const triggers = { listen: `127.0.0.1:${port}` };
-    await assert.rejects(serve(t, { apis: [], triggers }), /taken by another program/);
+    await assert.rejects(serve(t, { apis: [], triggers }), /already in use by another program/);
   });
 });
 
@@ -220,7 +226,7 @@ const refusedFor = async ({ ask }: Served, asked: Parameters<Served['ask']>[2]) 
   return body.mine ?? `called by ${body.caller}`;
 };
 
-it('the manual has every answer to what is refused, with its status', () => {
+it('the documentation lists every error code with its HTTP status', () => {
   const manual = readFileSync(new URL('../../../docs/triggers.md', import.meta.url), 'utf8');
   const rows = [...manual.matchAll(/^\| (\d{3}) \| `(\w+)` \|/gm)].map(([, status, code]) => [
     code,
@@ -229,8 +235,8 @@ it('the manual has every answer to what is refused, with its status', () => {
   assert.deepEqual(Object.fromEntries(rows), statusOf);
 });
 
-describe('who may call', () => {
-  it('is whoever has the token that stands in the file now', async (t) => {
+describe('caller authentication', () => {
+  it('accepts only the token that is currently in the file', async (t) => {
     const served = await serve(t, { apis: [echo()] });
     const file = `${served.directory}/portal.token`;
     assert.equal(await refusedFor(served, {}), 'called by portal (127.0.0.1)');
@@ -245,7 +251,7 @@ describe('who may call', () => {
     assert.doesNotMatch(JSON.stringify(served.log), /another-token|a-token-that/);
   });
 
-  it('is nobody while the file is empty, short or gone', async (t) => {
+  it('fails while the token file is empty, too short or missing', async (t) => {
     const served = await serve(t, { apis: [echo()] });
     const file = `${served.directory}/portal.token`;
     for (const token of ['', 'short']) {
@@ -256,14 +262,14 @@ describe('who may call', () => {
     assert.equal(await refusedFor(served, {}), 'NotProved');
   });
 
-  it('is nobody whose token is also that of another', async (t) => {
+  it('rejects a token that two callers share', async (t) => {
     const served = await serve(t, { apis: [echo()] });
     const { callers } = served.triggers;
     Object.assign(callers, { other: callers['portal'] });
     assert.equal(await refusedFor(served, {}), 'NotProved');
   });
 
-  it('is whoever has a certificate of our authorities with a known name', async (t) => {
+  it('accepts a certificate from a configured CA with a known name', async (t) => {
     const [ours, unknown, theirs] = await Promise.all(
       ['CN=robot', 'CN=stranger', 'CN=robot'].map((name) => certificate(name)),
     );
@@ -281,7 +287,7 @@ describe('who may call', () => {
     assert.equal(await refusedFor(proving, presents(theirs!)), 'NotProved');
   });
 
-  it('is anybody on this host, only where the inventory says so, and never through a proxy or a web page', async (t) => {
+  it('accepts local requests only if the inventory allows it, and never from a proxy or web page', async (t) => {
     const closed = await serve(t, { apis: [echo()] });
     assert.equal(await refusedFor(closed, { token: null }), 'NotProved');
     const open = await serve(t, { apis: [echo()], triggers: { fromThisHost: true } });

@@ -4,13 +4,13 @@ import { mustRun, run, type RunResult } from '../../../lab/host/run.ts';
 
 export const root = join(import.meta.dirname, '../../..');
 
-/** A machine knows nothing of the checkout from which this runs: `npm run` puts its commands on the PATH. */
+/** PATH without the checkout's node_modules/.bin, which `npm run` adds. */
 const machinePath = (process.env['PATH'] ?? '')
   .split(delimiter)
   .filter((folder) => !folder.includes('node_modules'))
   .join(delimiter);
 
-/** Packs a folder or a git address, and returns the file's path. */
+/** Packs a directory or Git URL, and returns the path of the tarball. */
 export async function packed(what: string, into: string): Promise<string> {
   await mustRun(['npm', 'pack', '--loglevel=error', what], { cwd: into, env: { PATH: machinePath } });
   const file = (await readdir(into)).find((name) => name.endsWith('.tgz'));
@@ -22,7 +22,7 @@ export interface Installed {
   cpr: (args: readonly string[], env?: NodeJS.ProcessEnv) => Promise<RunResult>;
 }
 
-/** Installs as somebody without a checkout does, from an empty folder, below a prefix of the test's own. */
+/** Installs globally under a test prefix, from an empty directory, like a user without a checkout. */
 export async function installed(what: string, prefix: string): Promise<Installed> {
   const options = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', `--prefix=${prefix}`];
   await mkdir(prefix, { recursive: true });

@@ -7,7 +7,7 @@ import { etcdNode } from '../../activities/support/etcd-node.ts';
 import { dataCorrupt } from '../../support/etcd/faults.ts';
 import { healthyLook, inDirectory, look, standardFiles } from '../support/archives.ts';
 
-/** One for each pattern, and what looks like one. */
+/** One line for each signature, plus near misses. */
 const lines = [
   'wal: crc mismatch',
   '{"level":"fatal","msg":"failed to open WAL","error":"wal: file not found"}',
@@ -27,8 +27,8 @@ const lines = [
   '{"level":"info","msg":"ready to serve client requests"}',
 ];
 
-describe("the end of a member's log in a must-gather", () => {
-  it('is understood as the look at a node understands it', async (t) => {
+describe('the tail of an etcd log in a must-gather', () => {
+  it('yields the same signatures as a live node observation', async (t) => {
     const node = await etcdNode(t);
     node.write('fake/logs/etcd-0', `${lines.join('\n')}\n`);
     const seen = parseHost(
@@ -43,7 +43,7 @@ describe("the end of a member's log in a must-gather", () => {
     assert.deepEqual(countSignatures([lines], 3), seen.log);
   });
 
-  it('names the member that cannot read its data', async (t) => {
+  it('identifies the member that cannot read its data', async (t) => {
     const seen = { ...healthyLook(), etcd: dataCorrupt('master-2') };
     const log = 'namespaces/openshift-etcd/pods/etcd-master-2/etcd/etcd/logs/previous.log';
     const { observation, open, etcd } = await look(

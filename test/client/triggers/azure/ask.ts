@@ -31,7 +31,7 @@ interface Body extends Record<string, unknown> {
   properties: Record<string, string | object>;
 }
 
-/** Answers a call that is right but for `change`; `gateway` has only what the claim is about. */
+/** Handles a valid request with `change` applied. `gateway` needs only the methods that the test uses. */
 export async function ask(
   change: Partial<ApiRequest> & { version?: string } = {},
   gateway: Partial<Gateway> = {},

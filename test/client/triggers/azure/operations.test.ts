@@ -25,7 +25,7 @@ function over(state: ReturnType<typeof ended>): Partial<Gateway> {
   };
 }
 
-test('an operation succeeds only if the fault is gone, and else says why and what to do; no worker is asked', async () => {
+test('an operation succeeds only if the fault is fixed, and otherwise reports why and what to do, without querying a worker', async () => {
   for (const [how, expected] of Object.entries(ends)) {
     const state = ended(how as keyof typeof ends, {
       reason: 'QuorumLost',
@@ -55,17 +55,21 @@ test('an operation succeeds only if the fault is gone, and else says why and wha
   }
 });
 
-test('while the run is open, the operation says what it waits for, even without a worker', async () => {
+test('while the run is open, the operation reports what it is waiting for, even without a worker', async () => {
   const paused = { ...acting(), paused: brake };
   const cases = [
-    [observing(), /^its plan and an approval of it$/, 'cpr approve lab'],
+    [observing(), /^the plan, then its approval$/, 'cpr approve lab'],
     [waiting(), /^1 approval until /, 'cpr approve lab'],
-    [acting(), /^nobody: it is acting$/, 'cpr watch lab'],
+    [acting(), /^nothing \(the recovery is executing the plan\)$/, 'cpr watch lab'],
     [blocked(), /^a decision about step restart, which failed: ssh: connect/, 'cpr status lab'],
-    [paused, /^the brake, which olga has put on: the switch/, 'cpr status lab'],
+    [paused, /^recoveries to be resumed \(paused by olga: the switch/, 'cpr status lab'],
     // Until the run is closed, another request would join it.
-    [{ ...ended('healed'), phase: 'closed' }, /^nobody: it is ending$/, 'cpr watch lab'],
-    [undefined, /^not known: no worker answers$/, 'cpr status lab'],
+    [
+      { ...ended('healed'), phase: 'closed' },
+      /^nothing \(the recovery is finishing; the next command shows its outcome\)$/,
+      'cpr watch lab',
+    ],
+    [undefined, /^unknown \(no worker is responding\)$/, 'cpr status lab'],
   ] as const;
   for (const [state, waitsFor, next] of cases) {
     const { body } = await ask(
@@ -79,7 +83,7 @@ test('while the run is open, the operation says what it waits for, even without 
   }
 });
 
-test('an id is known only in its own subscription and location, and only if it is an EtcdRecovery', async () => {
+test('an operation ID is found only in its own subscription and location, and only if it is an EtcdRecovery', async () => {
   const gateway: Partial<Gateway> = { ...over(ended('healed')) };
   assert.equal((await ask({ path: operation.toUpperCase() }, gateway)).status, 200);
   const paths = [
@@ -97,22 +101,22 @@ test('an id is known only in its own subscription and location, and only if it i
 });
 
 async function fails(): Promise<never> {
-  throw failure('RunFailed', { what: 'It was terminated from outside.' });
+  throw failure('RunFailed', { what: 'The workflow was terminated externally.' });
 }
 
-test('a run that was terminated has failed; a server that does not answer says nothing about the run', async () => {
+test('a terminated run is reported as failed, but an error reading a completed run is not', async () => {
   const terminated = { ...closed, status: 'TERMINATED' };
   const gateway = { runWithId: async () => terminated, newestRun: async () => terminated, result: fails };
   const { body } = await ask({ path: operation }, gateway);
   assert.equal(body['status'], 'Failed');
-  assert.match(body.error.message, /terminated from outside\. .*`cpr diagnose lab`/);
+  assert.match(body.error.message, /terminated externally\. .*`cpr diagnose lab`/);
   await assert.rejects(
     ask({ path: operation }, { runWithId: async () => closed, result: fails }),
     CommandFailure,
   );
 });
 
-test('a run that was reset is followed under its own id; a later recovery is another one', async () => {
+test('a run that was reset is followed under its original ID, but a later recovery is not', async () => {
   const terminated = { ...closed, status: 'TERMINATED' };
   const newest = { ...run, runId: 'b2b2c3d4-0000-4000-8000-000000000000' };
   const after = (firstRun: string) => ({
@@ -127,7 +131,7 @@ test('a run that was reset is followed under its own id; a later recovery is ano
   assert.equal(later.body['status'], 'Failed');
 });
 
-test('whoever joined a dry run is told to ask again', async () => {
+test('a caller that joined a dry run is asked to resend the request', async () => {
   const { body } = await ask({ path: operation }, over(ended('dry-run')));
   assert.match(body.error.message, /Send the request again\.$/);
 });
@@ -137,7 +141,7 @@ async function propertiesAfter(newest: RunSummary | undefined) {
   return (await ask({}, gateway)).body.properties;
 }
 
-test('the resource says whether anything is under way, whatever runbook it is', async () => {
+test('the resource shows whether a recovery is in progress, for any runbook', async () => {
   assert.deepEqual(await propertiesAfter(undefined), { provisioningState: 'Succeeded' });
   const runbook = 'KubeletAuthRecovery';
   assert.deepEqual(await propertiesAfter({ ...closed, runbook }), { provisioningState: 'Succeeded' });

@@ -22,7 +22,7 @@ function opening(state = waiting()) {
   return { gateway, requests };
 }
 
-test('the task EtcdRecovery opens a gate, and nothing more, in the name of whoever called', async () => {
+test('the EtcdRecovery task only requests approval, on behalf of the caller', async () => {
   const { gateway, requests } = opening();
   const { status, headers, body } = await ask({ method: 'PATCH', body: task }, gateway);
   assert.deepEqual(requests, [
@@ -50,7 +50,7 @@ test('the task EtcdRecovery opens a gate, and nothing more, in the name of whoev
   });
 });
 
-test('letter case and a slash at the end of the path do not matter, and the answer has the id of the inventory', async () => {
+test('case and a trailing slash in the path are ignored, and the response has the ID from the inventory', async () => {
   for (const path of [resourceId.toLowerCase(), resourceId.toUpperCase(), `${resourceId}/`]) {
     assert.ok(azureApi.owns(path), path);
     const { body } = await ask({ method: 'PATCH', path, body: task }, opening().gateway);
@@ -58,30 +58,30 @@ test('letter case and a slash at the end of the path do not matter, and the answ
   }
 });
 
-test('the successor says in plain text what the run waits for, with or without a version', async () => {
+test('the etcdrecovery endpoint reports in plain text what the run is waiting for, with or without an API version', async () => {
   for (const method of ['POST', 'PATCH']) {
     const { gateway, requests } = opening();
     const { status, body } = await ask({ method, path: recovery, version: '' }, gateway);
     assert.equal(status, 200);
     assert.equal(
       body,
-      `EtcdRecovery of lab has begun: recovery/lab. It changes nothing before a person
-has approved its plan.
-It waits for 1 approval until 2026-11-22T04:00:04.000Z.
+      `EtcdRecovery on lab started: recovery/lab. Nothing is changed until a person
+approves the plan.
+Waiting for: 1 approval until 2026-11-22T04:00:04.000Z.
 
   cpr approve lab
 
-How it ends:
+Status and outcome:
   https://cpr.example.com:8443${operation}?api-version=admin
 `,
     );
     const again = await ask({ method, path: recovery }, gateway);
-    assert.match(JSON.stringify(again.body), /was open already, and this request has joined it/);
+    assert.match(JSON.stringify(again.body), /was already open, and this request joined it/);
     assert.equal(requests.length, 2);
   }
 });
 
-test('whatever is not this one task is refused, and starts nothing', async () => {
+test('any other request body is rejected and starts nothing', async () => {
   const cases: [body: unknown, status: number, code: string, target: string][] = [
     [{ properties: { maintenanceTask: 'Reboot' } }, 400, 'InvalidParameter', 'properties.maintenanceTask'],
     [
@@ -131,7 +131,7 @@ test('whatever is not this one task is refused, and starts nothing', async () =>
   }
 });
 
-test('wrong versions, verbs and resources have answers of their own, before the body is looked at', async () => {
+test('invalid versions, methods and resources get specific errors before the body is checked', async () => {
   const cases: [call: Parameters<typeof ask>[0], status: number, code: string][] = [
     [{ version: '' }, 400, 'InvalidResourceType'],
     [{ version: '2023-11-22' }, 400, 'InvalidResourceType'],
@@ -154,7 +154,7 @@ test('wrong versions, verbs and resources have answers of their own, before the 
   }
 });
 
-test('every problem has a code of this API', () => {
+test('every problem maps to an Azure error code', () => {
   const codes: Record<Problem, [number, string]> = {
     BadRequest: [400, 'InvalidRequestContent'],
     NotProved: [403, 'Forbidden'],

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 
 const manual = readFileSync(new URL('../../../../docs/admin-api.md', import.meta.url), 'utf8');
 
-/** The commands of the manual, as people copy them: the request, and its successor. */
+/** The commands that users copy from the documentation: the maintenance task and the etcdrecovery endpoint. */
 export const [patchCommand = '', postCommand = ''] = [...manual.matchAll(/^```bash\n(.*?)^```/gms)].map(
   ([, command = '']) => command,
 );
@@ -16,7 +16,7 @@ interface Names {
   cluster: string;
 }
 
-/** Runs it in a shell. Only the port is that of the test. */
+/** Runs a documented command in a shell, against the test server's port. */
 export async function typeCommand(
   command: string,
   { port, subscription, group, cluster }: Names,
@@ -29,7 +29,7 @@ export async function typeCommand(
   return { head, body: body.join('\r\n\r\n') };
 }
 
-/** Where the operation can be followed, from the head of an answer. */
+/** The operation URL from the response headers. */
 export function addressIn(head: string): string {
   return /^azure-asyncoperation: (.*?)\r?$/im.exec(head)?.[1] ?? '';
 }

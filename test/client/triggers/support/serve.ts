@@ -14,10 +14,10 @@ import type { Triggers } from '../../../../worker/config/site.ts';
 import { serverCertificate } from '../../../activities/support/certificates.ts';
 
 export interface Asked {
-  /** Sent as JSON, a text or bytes as they are. */
+  /** Strings and buffers are sent unchanged, anything else as JSON. */
   body?: unknown;
   headers?: Record<string, string>;
-  /** Of the caller `portal` unless another is named; null: none. */
+  /** Defaults to the token of the caller `portal`. With null, no token is sent. */
   token?: string | null;
   /** A client certificate. */
   cert?: string;
@@ -28,7 +28,7 @@ interface Answered {
   status: number;
   headers: IncomingHttpHeaders;
   /** Parsed, if it is JSON. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- tests look at what there should be
+  // oxlint-disable-next-line typescript/no-explicit-any -- tests assert the expected shape
   body: any;
 }
 
@@ -36,7 +36,7 @@ export interface Served {
   port: number;
   directory: string;
   triggers: Triggers;
-  /** What it has logged, parsed. */
+  /** The parsed log lines. */
   log: Record<string, unknown>[];
   ask: (method: string, path: string, asked?: Asked) => Promise<Answered>;
   stop: () => Promise<void>;
@@ -51,7 +51,7 @@ interface ServeOptions extends Partial<Pick<ServerOptions, 'limits' | 'rereadMs'
 
 export const portalToken = 'a-token-that-only-the-portal-has';
 
-/** The product's server on a free port of 127.0.0.1, which ends with the test. */
+/** Runs the real server on a free port of 127.0.0.1 until the test ends. */
 export async function serve(test: Pick<TestContext, 'after'>, options: ServeOptions): Promise<Served> {
   const { apis, gateway = {}, clusters = {}, limits, rereadMs } = options;
   const directory = await mkdtemp(join(tmpdir(), 'cpr-triggers-'));
@@ -87,7 +87,7 @@ export async function serve(test: Pick<TestContext, 'after'>, options: ServeOpti
   return { port, directory, triggers, log, stop, ask: (...asked) => ask(port, pem, ...asked) };
 }
 
-/** One request to a server of this host. */
+/** Sends one request to a local server. */
 export async function ask(
   port: number,
   ca: string,
