@@ -12,19 +12,19 @@ import { healthyCluster } from '../support/etcd/observations.ts';
 import { apiUnreachable, incidentOn, kubeletCsr } from '../support/observations.ts';
 import { healthyLook, inDirectory, look, standardFiles, temporaryDirectory } from './support/archives.ts';
 
-describe('what cpr gather writes', () => {
+describe('the output of cpr gather', () => {
   const looks: Record<string, GatheredObservation> = {
     'a healthy cluster': healthyLook(),
     'the incident': { ...healthyLook(), observation: incidentOn('master-1') },
-    'a member of etcd that is down': { ...healthyLook(), etcd: memberDown(healthyCluster(), 'master-2') },
-    'an API that does not answer': {
+    'an etcd member that is down': { ...healthyLook(), etcd: memberDown(healthyCluster(), 'master-2') },
+    'an unreachable API': {
       ...healthyLook(),
       observation: apiUnreachable(healthyLook().observation),
     },
   };
 
   for (const [name, seen] of Object.entries(looks))
-    it(`gives the findings of the live look: ${name}`, async (t) => {
+    it(`yields the same findings as the live observation: ${name}`, async (t) => {
       const live = diagnose(seen.observation, seen.open, seen.etcd);
       const directory = temporaryDirectory(t);
       for (const path of ['look', 'look.tar.gz', 'look.tgz', 'look.tar'].map((one) => join(directory, one))) {
@@ -35,7 +35,7 @@ describe('what cpr gather writes', () => {
       }
     });
 
-  it('has no secret in it, whatever text of the cluster held one', async (t) => {
+  it('contains no secrets, whichever field held them', async (t) => {
     const token = `eyJhbGciOiJSUzI1NiJ9.${'c2VjcmV0'.repeat(8)}.c2lnbmF0dXJl`;
     const key = '-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----';
     const isText = /^(?:message|reason|error|phase|value|version|username)$/;
@@ -79,7 +79,7 @@ describe('what cpr gather writes', () => {
     assert.equal(statSync(`${directory}.tar.gz`).mode & 0o777, 0o600);
   });
 
-  it('stays within its folder, whatever the objects are called', async (t) => {
+  it('stays inside its directory, regardless of object names', async (t) => {
     const seen = healthyLook();
     seen.observation.csrs = known([kubeletCsr('master-1', { name: '../../../escaped' })], '');
     for (const [path] of standardFiles(seen)) assert.ok(!path.split('/').includes('..'), path);
@@ -90,7 +90,7 @@ describe('what cpr gather writes', () => {
 });
 
 describe('the files for other tools', () => {
-  it('hold the same members, with every digit of their ids', async (t) => {
+  it('contain the same members, with IDs at full precision', async (t) => {
     const { etcd } = await look(inDirectory(t, standardFiles()));
     const live = healthyCluster();
     assert.deepEqual(
@@ -103,7 +103,7 @@ describe('the files for other tools', () => {
     );
   });
 
-  it('show a master with a new address as the cause, as the live look does', async (t) => {
+  it('show a master with a new address as the cause, like the live observation', async (t) => {
     const { observation, open, etcd } = await look(
       inDirectory(t, standardFiles({ ...healthyLook(), etcd: addressChanged() })),
     );
@@ -111,7 +111,7 @@ describe('the files for other tools', () => {
     assert.deepEqual([first?.code, first?.node], ['EtcdMemberAddressChanged', 'master-2']);
   });
 
-  it('hold an alarm once, though every member tells it', async (t) => {
+  it('contain an alarm once, even if every member reports it', async (t) => {
     const seen = healthyLook();
     const alarm = { memberId: '8e9e05c52164694d', type: 'NOSPACE' as const };
     for (const { view } of seen.etcd!.masters) view.alarms = known([alarm], '');

@@ -6,7 +6,7 @@ const start = Date.parse('2026-01-01T00:00:00Z');
 const at = (seconds: number) => new Date(start + seconds * 1000).toISOString();
 const step = (id: string, from: number, to: number) => ({ id, startedAt: at(from), endedAt: at(to) });
 
-/** Voted at 0 s. The member was a voter at 30 s, all of it whole at 100 s. */
+/** Approved at 0 s. The member became a voter at 30 s, and the cluster was fully healthy at 100 s. */
 const run = {
   voted: start,
   ended: start + 121_000,
@@ -23,17 +23,17 @@ const bare = new Map([
   ['remove-member', 500],
 ]);
 
-test('the time of a run is divided into its own and that of others, and nothing is counted twice', () => {
+test('run time is split into overhead and external time, and nothing is counted twice', () => {
   const shares = sharesOf(run, bare, { seen, soakMs: 5000 });
   const rows = shares.map(({ phase, run: whole, others, own }) => [phase, whole, others, own]);
   assert.deepEqual(rows, [
-    ['vote to the first step', 5000, 0, 5000],
+    ['approval to the first step', 5000, 0, 5000],
     ['snapshot', 3000, 1000, 2000],
     ['remove-member', 7000, 500, 6500],
     ['await-voter', 16_000, 14_000, 2000],
     ['verify', 83_000, 68_000, 15_000],
-    ['soak, as the policy says', 5000, 0, 0],
-    ['between the steps, and the end', 2000, 0, 2000],
+    ['soak time (from the policy)', 5000, 0, 0],
+    ['between and after the steps', 2000, 0, 2000],
   ]);
   const sum = (of: (share: Share) => number) => shares.reduce((all, share) => all + of(share), 0);
   assert.equal(
@@ -43,13 +43,13 @@ test('the time of a run is divided into its own and that of others, and nothing 
   assert.deepEqual(shares[1]?.bare, 1000);
 });
 
-test('what was true before a step began is not counted for the others', () => {
+test('a condition that was met before a step started adds no external time', () => {
   const early = { voterAt: () => start + 10_000, wholeAt: () => start + 10_000 };
   const shares = sharesOf(run, bare, { seen: early, soakMs: 5000 });
   assert.equal(shares[3]?.own, 16_000);
 });
 
-test('what the witness never saw gives no number', () => {
+test('an event that the watcher never observed yields NaN', () => {
   const blind = { voterAt: () => undefined, wholeAt: () => undefined };
   const [, , , voter, proof] = sharesOf(run, bare, { seen: blind, soakMs: 5000 });
   assert.ok(Number.isNaN(voter?.own));

@@ -8,7 +8,7 @@ import { fakeApi, refused } from '../activities/support/fakes/api.ts';
 import { clusterWith } from '../activities/support/fakes/node.ts';
 import { stubLane } from '../activities/support/stub-lane.ts';
 
-it('the cluster of `npm run bench -- checks` is healthy, and everything that a look reads can be read', async (t) => {
+it('the fake cluster of `npm run bench -- checks` is healthy and serves everything that an observation reads', async (t) => {
   const api = await fakeApi(t, ({ method, path, query }) => {
     if (method === 'POST') return { body: { status: { userInfo: { username: 'cpr' }, allowed: true } } };
     const body = objectAt(`${path}?${query.toString()}`);
@@ -20,5 +20,5 @@ it('the cluster of `npm run bench -- checks` is healthy, and everything that a l
   const open = known({ runs: [], leaseWatched: false }, 'Temporal');
   assert.deepEqual(diagnose(observation, open), []);
   const unread = [...JSON.stringify(observation).matchAll(/"known":false[^}]*/g)].map(([reading]) => reading);
-  assert.deepEqual(unread, [], 'objectAt or wordsOf has no answer yet');
+  assert.deepEqual(unread, [], 'objectAt or kubeletScriptOutput is missing a response');
 });

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
-test('the manifests and their page name the image as this version calls it', () => {
+test('the manifests and their README use the image name and tag of this version', () => {
   const { name, version } = JSON.parse(read('package.json')) as { name: string; version: string };
   for (const file of ['deploy/worker/worker.yaml', 'deploy/worker/serve.yaml', 'deploy/worker/README.md']) {
     const named = read(file).match(/\blocalhost\/[\w./-]+:[\w.-]*\w/g) ?? [];

@@ -34,7 +34,7 @@ function namesOf(roles: Role[], resource: string, verb: string): string[] {
     .flatMap(({ resourceNames = [] }) => resourceNames);
 }
 
-/** In any order of names. */
+/** Ignores the order of resource names. */
 function sorted(roles: Role[]): string[] {
   return roles.map((role) =>
     JSON.stringify(role, (key, value: unknown) =>
@@ -49,8 +49,8 @@ const given = readdirSync(directory)
   .toSorted()
   .flatMap((file) => rolesIn(readFileSync(join(directory, file), 'utf8')));
 
-describe('the roles with a cluster’s own names', () => {
-  it('name the secrets of its masters, however many, and its health checks, and no example any more', () => {
+describe('the roles generated for a cluster', () => {
+  it('list the Secrets of all its masters and its health checks, and no example names', () => {
     const masters = ['cp-a.example', 'cp-b.example', 'cp-c', 'cp-d', 'cp-e'];
     const roles = rbac('--masters', masters.join(), ...checks);
     const deleted = namesOf(roles, 'secrets', 'delete');
@@ -67,7 +67,7 @@ describe('the roles with a cluster’s own names', () => {
     );
   });
 
-  it('are otherwise exactly those of deploy/rbac', () => {
+  it('are otherwise identical to deploy/rbac', () => {
     const { masters, machineHealthChecks, nodeHealthChecks } = exampleNames;
     const same = rbac(
       '--masters',
@@ -80,7 +80,7 @@ describe('the roles with a cluster’s own names', () => {
     assert.deepEqual(sorted(same), sorted(given));
   });
 
-  it('have no role without names, and no binding to one: it would be for every object of its kind', () => {
+  it('omit a role with empty resourceNames, which would match every object, and its binding', () => {
     const roles = rbac('--masters', 'cp-a,cp-b,cp-c');
     const names = new Set(roles.map(({ metadata }) => metadata.name));
     assert.ok(![...names].some((name) => name.includes('health-checks')), [...names].join());
@@ -90,7 +90,7 @@ describe('the roles with a cluster’s own names', () => {
     }
   });
 
-  it('are refused for an invalid name, and without any master', () => {
+  it('are not generated for an invalid name or without masters', () => {
     for (const args of [['--masters', 'cp-a,"*"'], ['--masters', 'CP'], [], ['--mastres', 'cp-a']]) {
       const { status, stdout, stderr } = spawnSync(process.execPath, ['scripts/rbac.ts', ...args], {
         cwd: root,
@@ -101,7 +101,7 @@ describe('the roles with a cluster’s own names', () => {
     }
   });
 
-  it('are described where people look for them', () => {
+  it('are documented in deploy/rbac', () => {
     assert.match(readFileSync(join(directory, 'README.md'), 'utf8'), /node scripts\/rbac\.ts --masters/);
     for (const file of ['40-etcd-observe.yaml', '41-etcd-recovery.yaml'])
       assert.match(readFileSync(join(directory, file), 'utf8'), /scripts\/rbac\.ts/);

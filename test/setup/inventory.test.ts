@@ -28,16 +28,16 @@ clusters:
 temporal: { profile: 'site' }
 `;
 
-/** Ways in which people save the same file. */
+/** Encodings and line endings of the same file. */
 const saved: Record<string, (text: string) => Buffer> = {
-  'as it is': (text) => Buffer.from(text),
+  'in UTF-8': (text) => Buffer.from(text),
   'with CRLF': (text) => Buffer.from(text.replaceAll('\n', '\r\n')),
   'with a byte-order mark': (text) => Buffer.from(`\uFEFF${text}`),
   'in UTF-16 by PowerShell': (text) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le'),
-  'in UTF-16 of the other kind': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
-  'with comments in an old code page': (text) => Buffer.from(text, 'latin1'),
+  'in big-endian UTF-16': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
+  'with comments in Latin-1': (text) => Buffer.from(text, 'latin1'),
   'with non-breaking spaces': (text) => Buffer.from(text.replaceAll('  old', '\u00A0\u00A0old')),
-  'without a last line end': (text) => Buffer.from(text.trimEnd()),
+  'without a final newline': (text) => Buffer.from(text.trimEnd()),
 };
 
 const forms: Record<string, string> = {
@@ -55,7 +55,7 @@ const refused = (next: RegExp) => (error: { kind: string; next: string }) =>
 
 describe('the inventory', () => {
   for (const [how, save] of Object.entries(saved)) {
-    it(`saved ${how} gets the cluster, and every other byte stays`, () => {
+    it(`saved ${how} gets the cluster, and all other bytes are preserved`, () => {
       const given = save(usual);
       const written = withEntry(file, given, 'new', entry);
       assert.ok(written);
@@ -67,8 +67,8 @@ describe('the inventory', () => {
         'cp-b': { address: '10.0.0.2' },
       });
       assert.equal(temporal?.profile, 'site');
-      assert.equal(withEntry(file, written, 'new', entry), undefined, 'it says so already');
-      // What was added is one piece; without it the file is as it was.
+      assert.equal(withEntry(file, written, 'new', entry), undefined, 'a second edit should change nothing');
+      // The addition is contiguous, and removing it restores the original file.
       const start = given.findIndex((byte, index) => byte !== written[index]);
       const rest = given.subarray(start);
       assert.ok(written.subarray(written.length - rest.length).equals(rest));
@@ -77,7 +77,7 @@ describe('the inventory', () => {
   }
 
   for (const [form, text] of Object.entries(forms)) {
-    it(`in the form of ${form} gets the cluster, its changes, and loses it again`, () => {
+    it(`written with ${form} supports adding, changing and removing a cluster`, () => {
       const given = Buffer.from(text);
       const added = withEntry(file, given, 'new', entry);
       assert.ok(added);
@@ -97,7 +97,7 @@ describe('the inventory', () => {
     });
   }
 
-  it('keeps what somebody has written into the entry, and changes only what differs', () => {
+  it('keeps manual edits to the entry, and changes only what differs', () => {
     const own = `clusters:
   new:
     # agreed on with Anna
@@ -114,7 +114,7 @@ describe('the inventory', () => {
     assert.equal(written?.toString(), own.replace('10.0.0.99', '10.0.0.1'));
   });
 
-  it('may not be there, be empty, or have only comments', () => {
+  it('can be missing, empty, or contain only comments', () => {
     for (const text of [undefined, '', '# ours\n', 'clusters: # none yet\n', 'temporal: { profile: x }\n']) {
       const written = withEntry(file, text === undefined ? undefined : Buffer.from(text), 'new', entry);
       assert.ok(written);
@@ -123,26 +123,26 @@ describe('the inventory', () => {
     }
   });
 
-  it('is not changed where that has a risk; the refusal has the lines to write by hand', () => {
+  it('is not edited if that is unsafe, and the refusal shows the lines to add manually', () => {
     const alias = `clusters:\n  old: &old\n    api: { kubeconfig: a }\n    masters: { m: { address: 10.0.0.9 } }\n  new: *old\n`;
     const shared = `clusters:\n  new:\n    api: { kubeconfig: a }\n    masters: { m: { address: 10.0.0.9 } }\n    policy: &p { soak: 5m }\n  old:\n    api: { kubeconfig: b }\n    masters: { m: { address: 10.0.0.8 } }\n    policy: *p\n`;
     assert.throws(
       () => withEntry(file, Buffer.from(alias), 'new', entry),
       refused(/cp-a: \{ address: 10\.0\.0\.1 \}/),
     );
-    assert.throws(() => withoutEntry(file, Buffer.from(shared), 'new'), refused(/by hand/));
+    assert.throws(() => withoutEntry(file, Buffer.from(shared), 'new'), refused(/Edit the file manually/));
     assert.throws(() => withEntry(file, Buffer.from('clusters: [a'), 'new', entry));
   });
 });
 
-describe('a file that set-up changes', () => {
+describe('a file that setup changes', () => {
   let directory: string;
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), 'cpr-files-'));
   });
   after(() => rm(directory, { recursive: true, force: true }));
 
-  it('keeps its mode, and stays where a symbolic link points', async () => {
+  it('keeps its mode, and is written through a symlink', async () => {
     const [target, link] = [join(directory, 'real.yaml'), join(directory, 'link.yaml')];
     await writeFile(target, 'old');
     await chmod(target, 0o640);
@@ -153,13 +153,13 @@ describe('a file that set-up changes', () => {
     assert.ok((await lstat(link)).isSymbolicLink());
   });
 
-  it('has a credential only for its owner, from its first moment', async () => {
+  it('is created with owner-only permissions if it holds a credential', async () => {
     const path = join(directory, 'deep', 'kubeconfig');
     await changeFile(path, () => Buffer.from('secret'), { mode: 0o600 });
     assert.equal((await stat(path)).mode & 0o777, 0o600);
   });
 
-  it('stays as it was, and leaves nothing beside it, if the change fails', async () => {
+  it('is unchanged, and no temporary file remains, if the change fails', async () => {
     const path = join(directory, 'stays.yaml');
     await writeFile(path, 'old');
     await assert.rejects(
@@ -172,16 +172,16 @@ describe('a file that set-up changes', () => {
     assert.ok(!(await readdir(directory)).some((name) => name.includes('unfinished')));
   });
 
-  it('says where it cannot be written', async () => {
+  it('causes an error that names an unwritable directory', async () => {
     const path = join(directory, 'a-file');
     await writeFile(path, '');
     await assert.rejects(
       changeFile(join(path, 'clusters.yaml'), () => Buffer.from('')),
-      { name: 'SetupError', message: /a-file cannot be written/ },
+      { name: 'SetupError', message: /Cannot write to .*a-file: / },
     );
   });
 
-  it('loses no change when eight are made at once', async () => {
+  it('loses no change when eight are made concurrently', async () => {
     const path = join(directory, 'busy.yaml');
     const names = Array.from({ length: 8 }, (_, index) => `c${index}`);
     await Promise.all(

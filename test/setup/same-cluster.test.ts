@@ -8,7 +8,7 @@ const found = { 'master-0': ['10.0.0.1', 'fd00::1'], 'master-1': ['10.0.0.2'] };
 const moved = { 'master-0': ['10.0.0.1'], 'master-1': ['10.0.0.7'] };
 const server = 'https://api.one.example:6443';
 
-describe('an entry of the inventory is about the same cluster', () => {
+describe('an inventory entry is matched to a cluster', () => {
   let one: string;
   let other: string;
   before(async () => {
@@ -16,7 +16,7 @@ describe('an entry of the inventory is about the same cluster', () => {
     other = (await certificate('CN=other')).pem;
   });
 
-  it('by the uid that set-up has noted, whatever else has changed', () => {
+  it('by the UID that setup recorded, whatever else has changed', () => {
     const madeFor = { cluster: 'prod', uid: 'u1' };
     const now = { endpoint: { server: 'https://new', authorities: other }, masters: moved };
     assert.ok(isSameCluster({ masters, server, authorities: one, madeFor }, { uid: 'u1', ...now }));
@@ -24,17 +24,14 @@ describe('an entry of the inventory is about the same cluster', () => {
     assert.ok(!isSameCluster({ masters, server, authorities: one, madeFor }, { uid: 'u2', ...same }));
   });
 
-  it('by authority and server, if somebody has written it by hand', () => {
+  it('by CA and server, if it was written manually', () => {
     const entry = { masters, server, authorities: one };
     const is = (endpoint: { server: string; authorities: string }, seen: Record<string, string[]>) =>
       isSameCluster(entry, { uid: 'u', endpoint, masters: seen });
     assert.ok(is({ server, authorities: one + other }, moved), 'a master has moved');
-    assert.ok(is({ server: 'https://api-int', authorities: one }, found), 'another name of its endpoint');
-    assert.ok(!is({ server, authorities: other }, found), 'installed anew at the same addresses');
-    assert.ok(
-      !is({ server: 'https://api.two.example', authorities: one }, moved),
-      'a company has one authority',
-    );
+    assert.ok(is({ server: 'https://api-int', authorities: one }, found), 'another name for the endpoint');
+    assert.ok(!is({ server, authorities: other }, found), 'reinstalled at the same addresses');
+    assert.ok(!is({ server: 'https://api.two.example', authorities: one }, moved), 'two clusters share a CA');
   });
 
   it('by its masters alone, if its kubeconfig cannot be read', () => {

@@ -5,7 +5,7 @@ import { hopsIn, settingsIn, sshConfigText } from '../../setup/files/ssh-config.
 
 const settings = { identity: '/etc/cpr/100% ours/id', jump: 'core@bastion.example:2222' };
 
-test('the ssh configuration names each master, and remembers what set-up was told', () => {
+test('the SSH configuration lists each master and preserves the setup options', () => {
   const text = sshConfigText('prod', ['cp-a', 'cp-b'], {
     ...settings,
     knownHosts: '/etc/cpr/prod.known_hosts',
@@ -16,21 +16,21 @@ test('the ssh configuration names each master, and remembers what set-up was tol
   assert.deepEqual(settingsIn(text), settings);
 });
 
-test('nothing is taken over from a configuration that somebody else has written', () => {
+test('no settings are read from a configuration that setup did not write', () => {
   assert.deepEqual(settingsIn('Host *\n  IdentityFile "/home/anna/id"\n'), {});
 });
 
-test('jump hosts are hosts, and never options of ssh', () => {
+test('jump hosts must be hosts, never ssh options', () => {
   assert.deepEqual(hopsIn('a,core@b:2222,[fd00::1]:22'), [
     { host: 'a', port: '22' },
     { host: 'b', port: '2222' },
     { host: 'fd00::1', port: '22' },
   ]);
   for (const jump of ['-oProxyCommand=id', 'a b', 'a\nLocalCommand id', 'a,,b', 'a:b'])
-    assert.throws(() => hopsIn(jump), /is no jump host/, jump);
+    assert.throws(() => hopsIn(jump), /is not a valid jump host/, jump);
 });
 
-test('a fingerprint is that of ssh-keygen -l', () => {
+test('a fingerprint matches the output of ssh-keygen -l', () => {
   const line =
     'cp-a,10.0.0.1 ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl github';
   const keys = hostKeysIn(`# comment\n${line}\n@revoked x ssh-rsa AAAA\n`);

@@ -21,7 +21,7 @@ describe('the file of a simulated cluster', () => {
       async (cluster) => work(cluster),
     );
 
-  it('is created with one broken kubelet, also after it was deleted', async () => {
+  it('is created with one broken kubelet, and recreated after deletion', async () => {
     const certificates = () =>
       on('new.db', ({ nodes }) => Object.values(nodes).map(({ certificate }) => certificate));
     assert.deepEqual(await certificates(), ['present', 'missing', 'present']);
@@ -33,8 +33,8 @@ describe('the file of a simulated cluster', () => {
     assert.deepEqual(await certificates(), ['present', 'missing', 'present']);
   });
 
-  it('loses no act when several come at once', async () => {
-    const acts = Array.from({ length: 12 }, (_, index) => `act ${index}`);
+  it('loses no change from concurrent actions', async () => {
+    const acts = Array.from({ length: 12 }, (_, index) => `action ${index}`);
     await Promise.all(
       acts.map((act) =>
         on('shared.db', async ({ effects }) => {
@@ -46,7 +46,7 @@ describe('the file of a simulated cluster', () => {
     assert.deepEqual(new Set(await on('shared.db', ({ effects }) => effects)), new Set(acts));
   });
 
-  it('keeps what has happened when an act fails', async () => {
+  it('keeps the partial effects of a failed action', async () => {
     const failing = on('failing.db', ({ effects }) => {
       effects.push('half');
       throw new Error('no more');
@@ -55,11 +55,11 @@ describe('the file of a simulated cluster', () => {
     assert.deepEqual(await on('failing.db', ({ effects }) => effects), ['half']);
   });
 
-  it('is named, with the remedy, when it is damaged', async () => {
+  it('is named in the error, with a fix, if it is corrupt', async () => {
     await writeFile(join(directory, 'damaged.db'), 'no database at all, '.repeat(200));
     await assert.rejects(
       on('damaged.db', () => {}),
-      /damaged\.db cannot be used: file is not a database\. Delete the file and a new one is made/,
+      /damaged\.db cannot be used: file is not a database\. Delete the file to have it recreated/,
     );
   });
 

@@ -5,7 +5,7 @@ import { scriptHashes } from '../../activities/node-scripts/scripts.ts';
 import { simulatedKubeletActions } from '../../simulator/actions.ts';
 import { healthyCluster } from '../../simulator/state.ts';
 
-test('an upgraded worker acts with the approved scripts that it has kept, and with no others', async () => {
+test('an upgraded worker runs the archived versions of approved scripts, and no others', async () => {
   const cluster = healthyCluster('simulated-a', { 'back-up-kubelet.sh': 'of the next release' });
   const { backUpKubelet } = simulatedKubeletActions(cluster, () => new Date());
   const run = { cluster: cluster.name, node: 'master-1', runId: 'a1b2c3d4e5f6' };

@@ -6,23 +6,23 @@ import type { ActivityErrorType } from '../../domain/run/error-types.ts';
 import { activitiesOn } from '../../simulator/activities.ts';
 import type { TestCluster } from './state.ts';
 
-/** What Temporal itself answers. */
+/** Activities that query Temporal itself, which are not simulated. */
 type Elsewhere = keyof RunHistoryActivities;
 type Simulated = Omit<Activities, Elsewhere>;
 type Name = keyof Simulated;
 
-/** Stands in for one activity call: may act before, after or instead of it. `call` counts from 1. */
+/** Wraps an activity call, and can run code before, after or instead of it. `call` counts from 1. */
 export type Interception = (perform: () => Promise<unknown>, call: number) => Promise<unknown>;
 
-/** A deterministic control plane behind the same contract as the real one, and what a test may do to its calls. */
+/** A deterministic control plane with the same activities as the real one, plus hooks to intercept calls. */
 export interface Simulator {
   cluster: TestCluster;
   /** Names of all activities called, in order. */
   calls: Name[];
   intercept(name: Name, interception: Interception): void;
-  /** The first `times` calls fail so, without effect. */
+  /** Fails the first `times` calls with this error type, without side effects. */
   fail(name: Name, type: ActivityErrorType, times?: number): void;
-  /** Changes the cluster directly before the given call. */
+  /** Changes the cluster immediately before the given call. */
   before(name: Name, call: number, change: (cluster: TestCluster) => void): void;
   activities: Simulated;
 }
@@ -68,7 +68,7 @@ export function simulate(cluster: TestCluster, clock: () => Date = () => new Dat
         if (call === at) change(cluster);
         return perform();
       }),
-    // The cast: each name has what was there under it, wrapped.
+    // The cast is safe: each name maps to a wrapper of its original activity.
     activities: Object.fromEntries(
       Object.entries(plain).map(([name, perform]) => [name, wrapped(name as Name, perform as never)]),
     ) as unknown as Simulator['activities'],
@@ -76,13 +76,13 @@ export function simulate(cluster: TestCluster, clock: () => Date = () => new Dat
   return simulator;
 }
 
-/** In the model the signature `good` is one of whoever `by` names, with a key of their own, over whatever was sent. */
+/** Treats the signature `good` as a valid signature by `by`, with their own key, over any statement. */
 function verdictOn({ statement, signature }: VerifyStatementInput): SignatureVerdict {
   const { by = '' } = statement;
   if (signature === 'good') return { valid: true, proof: { principal: by, key: `SHA256:key-of-${by}` } };
   return {
     valid: false,
     refused: 'BadSignature',
-    sentence: 'It is not a signature of exactly these fields.',
+    sentence: 'The signature does not match these fields.',
   };
 }

@@ -5,13 +5,13 @@ import { scripts } from '../support/observations.ts';
 
 export { nodeIn, type SimulatedNode } from '../../simulator/state.ts';
 
-/** A simulated cluster with what an inventory would say of it. */
+/** A simulated cluster with its inventory settings. */
 export interface TestCluster extends simulator.SimulatedCluster {
   policy: Policy;
   etcd: EtcdPolicy;
 }
 
-/** Short enough for a test, in the proportions of the real ones. */
+/** Short enough for a test, in the same proportions as the defaults. */
 const quickPolicy: Policy = {
   ...defaultPolicy,
   approvals: 'open',

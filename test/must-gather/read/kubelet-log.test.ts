@@ -9,7 +9,7 @@ const api = 'Get \\"https://api-int.lab.test:6443/api/v1/nodes/master-1?timeout=
 const update = `kubelet_node_status.go:567] "Error updating node status, will retry" err="error getting node \\"master-1\\": ${api}:`;
 const pull =
   'remote_image.go:180] "PullImage from image service failed" err="rpc error: code = Unknown desc = pinging container registry mirror.lab.test:5000: Get \\"https://mirror.lab.test:5000/v2/\\":';
-/** One for each sign, and what looks like one. */
+/** One line for each signature, plus near misses. */
 const lines = [
   'reflector.go:138] Failed to watch *v1.Node: nodes "master-1" is forbidden: User "system:anonymous" cannot list resource "nodes"',
   'bootstrap.go:241] "Unhandled Error" err="unable to read existing bootstrap client config from /var/lib/kubelet/kubeconfig: invalid configuration"',
@@ -41,8 +41,8 @@ function logsOf(journal: string[]): Map<string, KubeletLog> {
   return logs;
 }
 
-describe('the log of a kubelet in a must-gather', () => {
-  it('is counted as the look at a node counts it', async (t) => {
+describe('a kubelet log in a must-gather', () => {
+  it('yields the same counts as a live node observation', async (t) => {
     const node = fakeNode(t);
     node.write('fake/journal', `${lines.map(klog).join('\n')}\n`);
     const { journal, apiFaults } = (await observeNode(node.transport, 'master-1', {})).kubelet;
@@ -54,7 +54,7 @@ describe('the log of a kubelet in a must-gather', () => {
     assert.deepEqual(counted.apiFaults, apiFaults);
   });
 
-  it('counts for each master, though the lines of all are in one file', () => {
+  it('is counted per master when all masters share one file', () => {
     const logs = logsOf([
       entry('a', 'Nov 10 14:00:01'),
       entry('b', 'Nov 10 14:10:00'),
@@ -68,7 +68,7 @@ describe('the log of a kubelet in a must-gather', () => {
     ]);
   });
 
-  it('tells a pod that fails until the end from one that was away for a moment', () => {
+  it('distinguishes a pod that is still failing from one that failed briefly', () => {
     const probe =
       'prober.go:107] "Probe failed" probeType="Readiness" pod="openshift-etcd/etcd-guard-a" containerName="guard" output="Get \\"https://10.0.0.5:9980/readyz\\": dial tcp 10.0.0.5:9980: connect: connection refused"';
     const crash =
@@ -87,7 +87,7 @@ describe('the log of a kubelet in a must-gather', () => {
     );
   });
 
-  it('goes on after New Year, though January is sorted before December', () => {
+  it('is ordered correctly across New Year', () => {
     const log = logsOf([
       entry('a', 'Jan 01 00:05:00'),
       entry('a', 'Dec 31 12:00:00'),

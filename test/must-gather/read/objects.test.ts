@@ -4,7 +4,7 @@ import { stringify as toYaml } from 'yaml';
 import { objectsIn } from '../../../must-gather/read/objects.ts';
 import { seeded } from '../../support/seeded.ts';
 
-/** As `oc` writes it: the items of a list are not indented. */
+/** Matches the output of `oc`, which does not indent list items. */
 const stringify = (value: unknown) => toYaml(value, { indentSeq: false });
 const node = (name: string) => ({
   apiVersion: 'v1',
@@ -15,8 +15,8 @@ const node = (name: string) => ({
 const listOf = (...names: string[]) =>
   stringify({ apiVersion: 'v1', items: names.map(node), kind: 'NodeList', metadata: {} });
 
-describe('the objects of one file', () => {
-  it('are those of a list, which may not repeat their kind', () => {
+describe('the objects in a file', () => {
+  it('are read from a list, even if its items omit their kind', () => {
     const bare = listOf('a', 'b').replaceAll('  kind: Node\n', '');
     for (const text of [listOf('a', 'b'), bare])
       assert.deepEqual(
@@ -25,13 +25,13 @@ describe('the objects of one file', () => {
       );
   });
 
-  it('are found though the file ends with what was left of its longer first version', () => {
+  it('are found even if the file ends with leftovers from a longer, overwritten version', () => {
     const text = `---\n${stringify(node('a'))}`;
     for (const left of ['ype: Ready\n', '  - x: "\n', ': :\n  y\n', '\tz\n- a: b: c\n'])
       assert.deepEqual(objectsIn(`${text}${left}`)[0]?.metadata?.name, 'a', JSON.stringify(left));
   });
 
-  it('leave out who manages which field, and nothing beside that', () => {
+  it('omit managed field details and image lists, and nothing else', () => {
     const managed = {
       ...node('a'),
       metadata: {
@@ -51,7 +51,7 @@ describe('the objects of one file', () => {
     ]);
   });
 
-  it('are whole or not there, wherever the file was cut off', () => {
+  it('are either complete or omitted, wherever the file is truncated', () => {
     const text = listOf('a', 'b', 'c');
     const whole = objectsIn(text);
     const random = seeded(4);
@@ -66,7 +66,7 @@ describe('the objects of one file', () => {
     }
   });
 
-  it('are an error where there are none', () => {
+  it('cause an error if there are none', () => {
     for (const text of ['', '\n', 'nothing\n', '- a\n', '%\n', '\0\0\0\n'])
       assert.throws(() => objectsIn(text));
   });

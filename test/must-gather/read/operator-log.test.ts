@@ -7,7 +7,7 @@ const path =
 const line = (at: string, why: string) =>
   `2026-11-22T${at}.000000001Z W1122 1 logging.go:59] [core] grpc: addrConn.createTransport failed to connect to {Addr: "10.78.0.12:2379"}. Err: connection error: desc = "transport: Error while dialing: dial tcp 10.78.0.12:2379: connect: ${why}"`;
 
-it('shows the members that the etcd operator does not reach, and not those of hours ago', async (t) => {
+it('shows the members that the etcd operator cannot reach, ignoring errors from hours earlier', async (t) => {
   const log = [
     line('03:00:00', 'connection refused'),
     line('11:58:00', 'no route to host'),

@@ -18,7 +18,7 @@ export function healthyLook(): GatheredObservation {
   return { observation, open: known({ runs: [], leaseWatched: false }, 'Temporal'), etcd: healthyCluster() };
 }
 
-/** As another tool would have written it: without the look itself. */
+/** The files as another tool would write them, without cpr's observation file. */
 export function standardFiles(seen = healthyLook()): Files {
   return filesOf(seen).filter(([path]) => path !== observationFile);
 }
@@ -61,14 +61,14 @@ export function look(path: string, signal = new AbortController().signal): Promi
   return readMustGather(path, { signal, progress: () => {} });
 }
 
-/** What a must-gather shows of the masters and of etcd, in one line each: enough to see that it was understood. */
+/** One line per master and one for etcd: enough to check that the must-gather was parsed. */
 export function summaryOf({ observation, etcd }: MustGatherResult): string[] {
   return [
     ...observation.masters.map(({ name, node, member }) => {
-      const ready = node.known ? node.value.ready : 'not known';
-      const id = member?.self.known ? member.self.value.memberId : 'not known';
+      const ready = node.known ? node.value.ready : 'unknown';
+      const id = member?.self.known ? member.self.value.memberId : 'unknown';
       return `${name}: Ready ${ready}, member ${id}`;
     }),
-    `etcd's operator: ${etcd ? 'known' : 'not known'}`,
+    `etcd operator: ${etcd ? 'known' : 'unknown'}`,
   ];
 }

@@ -15,7 +15,7 @@ export { etcdMasterIn } from '../../../simulator/etcd/state.ts';
 
 export type TestEtcd = TestCluster & EtcdModel;
 
-/** No wait but those that a test is about. */
+/** Disables all waits; a test enables the ones it needs. */
 const quickEtcdPolicy: EtcdPolicy = {
   ...defaultEtcdPolicy,
   seenForMs: 0,
@@ -36,7 +36,7 @@ export function healthyEtcd(name: string, options: TestEtcdOptions = {}): TestEt
   return withEtcd({ ...cluster, scripts, etcd: { ...quickEtcdPolicy, ...etcd } }, model);
 }
 
-/** What is done to a healthy model. Each returns it. */
+// Each of these injects a fault into a healthy model and returns the model.
 export function fillsUp(cluster: TestEtcd, { objects = 9, history = 54 } = {}): TestEtcd {
   fillDatabase(cluster.model, {
     objects: [{ kind: 'configmaps', count: 64, bytes: objects * mebibyte }],

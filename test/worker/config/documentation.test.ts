@@ -11,26 +11,26 @@ import { workerExitCodes } from '../../../worker/errors.ts';
 
 const page = readFileSync(new URL('../../../docs/configuration.md', import.meta.url), 'utf8');
 
-it('docs/configuration.md has one line for every key of the inventory, and none for a key that is gone', () => {
+it('docs/configuration.md has exactly one row for each inventory key', () => {
   const documented = [
     ...page.matchAll(/^\| `((?:clusters|temporal(?!\.toml)|notify|triggers|reports)\b[^`]*)` \| \S/gm),
   ].map(([, key]) => key);
   const keys = schemaKeys(inventorySchema);
   assert.ok(
     keys.includes('clusters.<name>.policy.votes.breakGlass'),
-    'the walk over the schema reaches its leaves',
+    'schemaKeys should reach the leaves of the schema',
   );
   assert.deepEqual(documented, keys);
 });
 
-it('it shows how to register every search attribute by hand, and no other', () => {
+it('docs/configuration.md shows how to register exactly the search attributes in use', () => {
   const shown = [...page.matchAll(/--name (\w+) --type Keyword/g)].map(([, name]) => name);
   assert.deepEqual(shown, [...searchAttributeNames]);
   const onCloud = [...page.matchAll(/--search-attribute (\w+)=Keyword/g)].map(([, name]) => name);
   assert.deepEqual(onCloud, [...searchAttributeNames]);
 });
 
-it('the ssh configuration of docs/node-access.md gives each master its own name for its host key', () => {
+it('the SSH configuration in docs/node-access.md gives each master its own host key alias', () => {
   const access = readFileSync(new URL('../../../docs/node-access.md', import.meta.url), 'utf8');
   const [, config = ''] = /```\n(Host [^`]*)```/.exec(access) ?? [];
   const directory = mkdtempSync(join(tmpdir(), 'cpr-ssh-'));
@@ -47,7 +47,7 @@ it('the ssh configuration of docs/node-access.md gives each master its own name 
   }
 });
 
-it('it explains every exit code of the worker, and no other', () => {
+it('docs/configuration.md lists exactly the exit codes of the worker', () => {
   const explained = [...page.matchAll(/^\| `(\d)` \| \S/gm)].map(([, code]) => Number(code));
   assert.deepEqual(explained, [...new Set([0, ...Object.values(workerExitCodes)])]);
 });

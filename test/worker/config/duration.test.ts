@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { didYouMean } from '../../../worker/config/did-you-mean.ts';
 import { parseDuration } from '../../../worker/config/duration.ts';
 
-it('durations are read', () => {
+it('durations are parsed', () => {
   const table: [string, number][] = [
     ['30s', 30_000],
     ['1h30m', 5_400_000],
@@ -14,7 +14,7 @@ it('durations are read', () => {
   for (const [text, ms] of table) assert.equal(parseDuration(text), ms);
 });
 
-it('what could mean two things is no duration', () => {
+it('ambiguous durations are rejected', () => {
   for (const text of ['', '30', '4 h', '-1s', '1.5h', 's', '4hours', '1h30']) {
     assert.equal(parseDuration(text), undefined, text);
   }

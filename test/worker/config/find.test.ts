@@ -8,7 +8,7 @@ import { unreadableFiles } from '../../../worker/config/unreadable-files.ts';
 
 const one = 'clusters: { a: { api: { kubeconfig: ./k }, masters: { m: { address: 10.0.0.1 } } } }\n';
 
-describe('the inventory is looked for in one order', () => {
+describe('inventory lookup', () => {
   let dir: string;
   let search: InventorySearch;
   let flag: string;
@@ -38,7 +38,7 @@ describe('the inventory is looked for in one order', () => {
     };
   });
 
-  it('--config, CPR_CONFIG, the working directory, the user, the lab', async () => {
+  it('tries --config, CPR_CONFIG, the working directory, the user configuration and the lab, in order', async () => {
     assert.equal(await findInventoryFile(search), flag);
     delete search.config;
     assert.equal(await findInventoryFile(search), fromEnv);
@@ -50,22 +50,22 @@ describe('the inventory is looked for in one order', () => {
     assert.equal(await findInventoryFile(search), ofLab);
   });
 
-  it('never falls through from a named file that is missing', async () => {
+  it('does not fall back if an explicitly set file is missing', async () => {
     await assert.rejects(
       findInventoryFile({ ...search, config: 'gone.yaml' }),
-      /gone\.yaml.*named by --config/,
+      /gone\.yaml.*set by --config/,
     );
     await rm(fromEnv);
     delete search.config;
-    await assert.rejects(findInventoryFile(search), /env\.yaml.*named by CPR_CONFIG/);
+    await assert.rejects(findInventoryFile(search), /env\.yaml.*set by CPR_CONFIG/);
   });
 
-  it('two running labs are not a choice that the tool makes', async () => {
+  it('does not choose between two running labs', async () => {
     const bare = { env: { HOME: dir }, cwd: dir, labInventories: () => Promise.resolve([ofLab, flag]) };
     await assert.rejects(findInventoryFile(bare), /several labs.*--config/);
   });
 
-  it('of two running labs it is the one that the lab’s commands are about, where that was said', async () => {
+  it('selects one of two running labs by CPR_LAB_NAME', async () => {
     const labs = ['first', 'second'].map((name) => join(dir, 'lab', name, 'clusters.yaml'));
     const found = (name: string) =>
       findInventoryFile({
@@ -77,11 +77,11 @@ describe('the inventory is looked for in one order', () => {
     await assert.rejects(found('third'), /several labs.*CPR_LAB_NAME/);
   });
 
-  it('nothing anywhere is said with every place that was looked at', async () => {
+  it('lists the searched locations if nothing is found', async () => {
     await assert.rejects(findInventory({ env: { HOME: dir }, cwd: dir }), /no inventory found.*cpr lab up/s);
   });
 
-  it('a kubeconfig that is not there is reported without refusing the inventory', async () => {
+  it('reports a missing kubeconfig without rejecting the inventory', async () => {
     const inventory = await findInventory(search);
     assert.deepEqual(await unreadableFiles(inventory), [
       `${flag}: clusters.a.api.kubeconfig: ${join(dir, 'k')} does not exist or cannot be read`,

@@ -41,7 +41,7 @@ function parse(text: string) {
   return parseInventory(text, { file: 'clusters.yaml', baseDir: '/etc/cpr' }).clusters;
 }
 
-/** The sentences of the error that the text must cause. */
+/** The lines of the error that parsing the text must throw. */
 function problemsOf(text: string): string[] {
   try {
     parse(text);
@@ -53,7 +53,7 @@ function problemsOf(text: string): string[] {
 }
 
 describe('an inventory', () => {
-  it('becomes absolute paths, milliseconds and safe defaults', () => {
+  it('is parsed into absolute paths, milliseconds and safe defaults', () => {
     assert.deepEqual(parse(healthy)['prod-eu-1'], {
       name: 'prod-eu-1',
       api: { kubeconfig: '/etc/cpr/prod.kubeconfig' },
@@ -68,17 +68,17 @@ describe('an inventory', () => {
     });
   });
 
-  it('without `approvals` never acts', () => {
+  it('without `approvals` allows no changes', () => {
     assert.equal(parse(healthy.replace('    approvals: open\n', ''))['prod-eu-1']?.policy.approvals, 'none');
   });
 
-  it('with signed approvals names the files of its approvers’ keys', () => {
-    const { approvers, policy } = parse(signed)['prod-eu-1'] ?? assert.fail('it is there');
+  it('with signed approvals has the key files of the approvers', () => {
+    const { approvers, policy } = parse(signed)['prod-eu-1'] ?? assert.fail('the cluster is missing');
     assert.equal(policy.approvals, 'signed');
     assert.deepEqual(approvers, { allowedSigners: '/etc/cpr/who', revoked: '/etc/cpr/gone' });
   });
 
-  it('without a policy has the defaults of the domain, whatever they are', () => {
+  it('without a policy has the default policy', () => {
     const bare = 'clusters: { a: { api: { kubeconfig: k }, masters: { m: { address: 10.0.0.1 } } } }';
     assert.deepEqual(parse(bare)['a']?.policy, defaultPolicy);
     assert.deepEqual(parse(bare)['a']?.etcd, defaultEtcdPolicy);
@@ -93,13 +93,13 @@ function withLane(...lines: string[]): string {
 }
 
 describe('access to a master', () => {
-  it('is by ssh unless the inventory says otherwise', () => {
+  it('uses SSH by default', () => {
     assert.equal(parse(healthy)['prod-eu-1']?.nodeAccess, undefined);
     assert.equal(parse(withLane('nodeAccess: pod'))['prod-eu-1']?.nodeAccess, 'pod');
     assert.match(problemsOf(withLane('nodeAccess: telnet')).join(), /nodeAccess: expected `ssh` or `pod`/);
   });
 
-  it('has an image of its own only with a digest', () => {
+  it('accepts a custom image only with a digest', () => {
     const image = `quay.io/tools@sha256:${'0a'.repeat(32)}`;
     assert.deepEqual(parse(withLane(`nodePod: { image: '${image}' }`))['prod-eu-1']?.nodePod, { image });
     const problems = problemsOf(withLane('nodePod: { image: quay.io/tools:latest }')).join();
@@ -114,7 +114,7 @@ const practice = `clusters:
 `;
 
 describe('a simulated cluster', () => {
-  it('has a file and a policy, but nothing by which a real cluster is reached', () => {
+  it('has a file and a policy, but no connection settings', () => {
     const cluster = parse(practice)['simulated-eu-1'];
     assert.equal(cluster?.simulated, '/etc/cpr/practice.db');
     assert.deepEqual(cluster.policy, { ...defaultPolicy, approvals: 'open' });
@@ -122,18 +122,18 @@ describe('a simulated cluster', () => {
     assert.ok(!('api' in cluster) && !('ssh' in cluster));
   });
 
-  it('is recognised by its key, not by its name', () => {
+  it('is recognized by its key, not by its name', () => {
     const clusters = parse(healthy.replace('prod-eu-1', 'simulated-old'));
     assert.deepEqual(Object.keys(realClusters({ file: '', clusters })), ['simulated-old']);
   });
 
-  it('is never among those that the real activities may touch', () => {
+  it('is never exposed to the real activities', () => {
     const clusters = parse(healthy + practice.replace('clusters:\n', ''));
     assert.deepEqual(Object.keys(realClusters({ file: '', clusters })), ['prod-eu-1']);
   });
 });
 
-describe('copies of snapshots', () => {
+describe('snapshot copies', () => {
   const keeping = (keep: string) => parse(withCopies(recipient, keep))['prod-eu-1']?.snapshots?.keep;
 
   it('go to an absolute directory, and five are kept by default', () => {
@@ -147,50 +147,50 @@ describe('copies of snapshots', () => {
   });
 
   for (const keep of ['0', '-1', '1.5', '1m', 'all', '99999d']) {
-    it(`are not kept by ${keep}`, () => {
+    it(`reject keep: ${keep}`, () => {
       assert.match(problemsOf(withCopies(recipient, keep)).join(), /expected a number of copies/);
     });
   }
 
-  it('may be encrypted to a post-quantum key, as `age-keygen -pq` makes it', async () => {
+  it('can be encrypted to a post-quantum key from `age-keygen -pq`', async () => {
     const key = await identityToRecipient(await generateHybridIdentity());
     assert.equal(parse(withCopies(key))['prod-eu-1']?.snapshots?.recipient, key);
     const damaged = `${key.slice(0, 500)}${key[500] === 'q' ? 'p' : 'q'}${key.slice(501)}`;
-    assert.match(problemsOf(withCopies(damaged)).join(), /recipient: expected a public key of age/);
+    assert.match(problemsOf(withCopies(damaged)).join(), /recipient: expected a valid age public key/);
   });
 
   const wrongKeys = {
     'with one letter changed': recipient.replace('age19t', 'age19q'),
-    'in capitals': recipient.toUpperCase(),
+    'in uppercase': recipient.toUpperCase(),
     'that is a private key': 'AGE-SECRET-KEY-1QQPQYKSZQGPQYQSZQGPQYQSZQGPQYQSZQGPQYQSZQGPQYQSZQGPQYQSZ',
-    'of ssh': 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI',
+    'in SSH format': 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI',
   };
   for (const [what, key] of Object.entries(wrongKeys)) {
     it(`are not encrypted to a key ${what}`, () => {
-      assert.match(problemsOf(withCopies(key)).join(), /recipient: expected a public key of age/);
+      assert.match(problemsOf(withCopies(key)).join(), /recipient: expected a valid age public key/);
     });
   }
 });
 
-describe('a wrong inventory is refused with file, line, path and what was expected', () => {
+describe('an invalid inventory is rejected with the file, line, path and expected value', () => {
   const cases: { claim: string; text: string; says: string }[] = [
     {
-      claim: 'an address that is none',
+      claim: 'an invalid address',
       text: healthy.replace('10.0.0.12', 'foo'),
       says: `clusters.yaml:10: clusters.prod-eu-1.masters.master-1.address: expected an IP address, got 'foo'`,
     },
     {
       claim: 'two masters with one address',
       text: healthy.replace('10.0.0.12', '10.0.0.11'),
-      says: `clusters.yaml:10: clusters.prod-eu-1.masters.master-1.address: expected an address of its own: master-0 has the same, got '10.0.0.11'`,
+      says: `clusters.yaml:10: clusters.prod-eu-1.masters.master-1.address: expected a unique address (master-0 uses the same one), got '10.0.0.11'`,
     },
     {
-      claim: 'a misspelt key',
+      claim: 'a misspelled key',
       text: healthy.replace('gateDeadline', 'gateDeadlin'),
       says: `clusters.yaml:14: clusters.prod-eu-1.policy.gateDeadlin: unknown key; did you mean 'gateDeadline'?`,
     },
     {
-      claim: 'a key that is like none',
+      claim: 'a key that resembles no known key',
       text: healthy.replace('user: core', 'password: hunter2'),
       says: `clusters.yaml:6: clusters.prod-eu-1.ssh.password: unknown key; expected one of user, config`,
     },
@@ -205,34 +205,34 @@ describe('a wrong inventory is refused with file, line, path and what was expect
       says: `clusters.yaml:14: clusters.prod-eu-1.policy.gateDeadline: expected a duration from 10s to 30d, got '1s'`,
     },
     {
-      claim: 'an approval by nobody',
+      claim: 'zero required approvals',
       text: `${healthy}      votes: { reversible: 0 }\n`,
       says: `clusters.yaml:15: clusters.prod-eu-1.policy.votes.reversible: expected at least 1: every plan needs an approval, got '0'`,
     },
     {
-      claim: 'signed approvals by nobody',
+      claim: 'signed approvals without approvers',
       text: healthy.replace('approvals: open', 'approvals: signed'),
-      says: 'clusters.yaml:2: clusters.prod-eu-1.approvers: expected `allowedSigners: FILE`: with `approvals: signed` only the keys in it count, but the key is missing',
+      says: 'clusters.yaml:2: clusters.prod-eu-1.approvers: expected `allowedSigners: FILE` (`approvals: signed` accepts only the keys in that file), but the key is missing',
     },
     {
-      claim: 'approvers whom nobody asks',
+      claim: 'approvers without signed approvals',
       text: healthy.replace('    policy', '    approvers: { allowedSigners: ./who }\n    policy'),
-      says: 'clusters.yaml:13: clusters.prod-eu-1.approvers: expected only with `approvals: signed`: no signature is checked without that, got a map or a list',
+      says: 'clusters.yaml:13: clusters.prod-eu-1.approvers: allowed only with `approvals: signed` (signatures are not verified otherwise), got a map or a list',
     },
     {
-      claim: 'approvers without a file of their keys',
+      claim: 'approvers without an allowed-signers file',
       text: signed.replace('{ allowedSigners: ./who, revoked: ./gone }', '{ revoked: ./gone }'),
-      says: 'clusters.yaml:13: clusters.prod-eu-1.approvers.allowedSigners: expected the path of a file, but the key is missing',
+      says: 'clusters.yaml:13: clusters.prod-eu-1.approvers.allowedSigners: expected a file path, but the key is missing',
     },
     {
-      claim: 'a mode of approval that does not exist',
+      claim: 'an unknown approval mode',
       text: healthy.replace('approvals: open', 'approvals: yes please'),
-      says: `clusters.yaml:12: clusters.prod-eu-1.approvals: expected \`open\` or \`signed\`, or no such key: then cpr observes and plans, but never acts, got 'yes please'`,
+      says: `clusters.yaml:12: clusters.prod-eu-1.approvals: expected \`open\` or \`signed\` (omit the key to let cpr observe and plan without making changes), got 'yes please'`,
     },
     {
       claim: 'no kubeconfig',
       text: healthy.replace('      kubeconfig: ./prod.kubeconfig\n', '      context: admin\n'),
-      says: 'clusters.yaml:3: clusters.prod-eu-1.api.kubeconfig: expected the path of a file, but the key is missing',
+      says: 'clusters.yaml:3: clusters.prod-eu-1.api.kubeconfig: expected a file path, but the key is missing',
     },
     {
       claim: 'no masters',
@@ -240,9 +240,9 @@ describe('a wrong inventory is refused with file, line, path and what was expect
       says: 'clusters.yaml:8: clusters.prod-eu-1.masters: expected at least one master, got a map or a list',
     },
     {
-      claim: 'a name that no queue can carry',
+      claim: 'a name that is not valid in a task queue name',
       text: healthy.replace('prod-eu-1', 'Prod EU'),
-      says: `clusters.yaml:2: clusters.Prod EU: expected a name of lower-case letters, digits, dots and dashes, got 'Prod EU'`,
+      says: `clusters.yaml:2: clusters.Prod EU: expected a name of lowercase letters, digits, dots and dashes, got 'Prod EU'`,
     },
     {
       claim: 'an empty cluster',
@@ -255,29 +255,29 @@ describe('a wrong inventory is refused with file, line, path and what was expect
       says: 'clusters.yaml:1: expected a map of keys, but it is empty',
     },
     {
-      claim: 'no way to a cluster that is not simulated',
+      claim: 'a real cluster without API settings',
       text: 'clusters:\n  eu-1:\n    policy: { soak: soon }\n    masters: { m: { address: 10.0.0.1 } }\n',
       says: 'clusters.yaml:2: clusters.eu-1.api: expected a map of keys, but the key is missing',
     },
     {
-      claim: 'a simulated cluster that could be taken for a real one',
+      claim: 'a simulated cluster that could be mistaken for a real one',
       text: practice.replace('simulated-eu-1', 'prod-eu-1'),
-      says: "clusters.yaml:2: clusters.prod-eu-1: expected a name that begins with `simulated-` for a cluster that is not real, got 'prod-eu-1'",
+      says: "clusters.yaml:2: clusters.prod-eu-1: expected a name that starts with `simulated-` for a simulated cluster, got 'prod-eu-1'",
     },
     {
-      claim: 'a simulated cluster that names something real',
+      claim: 'a simulated cluster with connection settings',
       text: `${practice}    ssh: { user: core }\n`,
-      says: 'clusters.yaml:5: clusters.simulated-eu-1.ssh: expected no such key with `simulated`: a simulated cluster is never connected to, got a map or a list',
+      says: 'clusters.yaml:5: clusters.simulated-eu-1.ssh: not allowed with `simulated` (cpr never connects to a simulated cluster), got a map or a list',
     },
     {
-      claim: 'a cluster written twice',
+      claim: 'a duplicate cluster',
       text: `${healthy}${healthy.replace('clusters:\n', '')}`,
-      says: 'clusters.yaml:15: not valid YAML: Map keys must be unique',
+      says: 'clusters.yaml:15: invalid YAML: Map keys must be unique',
     },
     {
       claim: 'broken YAML',
       text: 'clusters:\n  a: { api: }}\n',
-      says: `clusters.yaml:2: not valid YAML: `,
+      says: `clusters.yaml:2: invalid YAML: `,
     },
   ];
   for (const { claim, text, says } of cases) {
@@ -288,13 +288,13 @@ describe('a wrong inventory is refused with file, line, path and what was expect
     });
   }
 
-  it('names every problem at once, in the order of the lines', () => {
+  it('reports all problems at once, in line order', () => {
     const text = healthy.replace('10.0.0.12', 'foo').replace('1h30m', 'soon').replace('user:', 'usr:');
     const lines = problemsOf(text).map((problem) => problem.split(':')[1]);
     assert.deepEqual(lines, ['6', '10', '14']);
   });
 
-  it('never repeats a long value, which may be a token', () => {
+  it('never echoes a long value, which may be a token', () => {
     const token = `eyJhbGciOiJSUzI1NiJ9.${'x'.repeat(200)}`;
     const [problem] = problemsOf(healthy.replace('1h30m', token));
     assert.ok(problem !== undefined && !problem.includes(token.slice(0, 40)), problem);

@@ -16,15 +16,15 @@ function read(toml: string | Buffer, env: NodeJS.ProcessEnv = {}) {
 
 const ours = '[profile.default]\naddress = "temporal.test:7233"\nnamespace = "recovery"\n';
 
-describe('a profile of temporal.toml', () => {
-  it('is read as the `temporal` command reads it, whatever the other profiles hold', () => {
+describe('a profile in temporal.toml', () => {
+  it('is read as the `temporal` CLI reads it, ignoring other profiles', () => {
     const { connectionOptions, namespace, ignored } = read(
       `${ours}[profile.other]\nadress = "x"\n[profile.other.oauth]\nclient_id = "x"\n`,
     );
     assert.deepEqual([connectionOptions.address, namespace, ignored], ['temporal.test:7233', 'recovery', []]);
   });
 
-  it('may have settings that only that command uses, and says which have no effect', () => {
+  it('can have CLI-only settings, which are reported as having no effect', () => {
     const more = 'authority = "a"\n[profile.default.tls]\ndisable_host_verification = true\n';
     const tables =
       '[profile.default.oauth]\nclient_id = "x"\n[profile.default.codec]\nendpoint = "http://codec"\n';
@@ -34,7 +34,7 @@ describe('a profile of temporal.toml', () => {
     assert.deepEqual(settings, ['disable_host_verification', 'oauth', 'authority', 'codec']);
   });
 
-  it('may have the namespace in the address, and a certificate under the older names of the variables', () => {
+  it('supports the namespace in the address, and legacy certificate variables', () => {
     const template = ours.replace('temporal.test', '${namespace}.tmprl.test');
     const { connectionOptions } = read(template, { TEMPORAL_TLS_CA_DATA: 'PEM' });
     assert.equal(connectionOptions.address, 'recovery.tmprl.test:7233');
@@ -43,51 +43,51 @@ describe('a profile of temporal.toml', () => {
     assert.equal(Buffer.from(tls?.serverRootCACertificate ?? '').toString(), 'PEM');
   });
 
-  it('may be saved in UTF-16 and with non-breaking spaces', () => {
+  it('can be saved in UTF-16 and with non-breaking spaces', () => {
     const text = `\uFEFF${ours.replaceAll(' ', '\u00A0').replaceAll('\n', '\r\n')}`;
     assert.equal(read(Buffer.from(text, 'utf16le')).namespace, 'recovery');
   });
 
   const refused: [what: string, toml: string | Buffer, env: NodeJS.ProcessEnv, message: RegExp][] = [
     [
-      'a misspelt key',
+      'a misspelled key',
       ours.replace('address', 'adress'),
       {},
       /temporal\.toml:2: unknown key 'adress' in profile\.default; did you mean 'address'\?/,
     ],
     [
-      'a misspelt key of its TLS settings',
+      'a misspelled TLS key',
       `${ours}[profile.default.tls]\nserver_nam = "x"\n`,
       {},
       /:5: unknown key 'server_nam' in profile\.default\.tls; did you mean 'server_name'/,
     ],
     ['credentials and no address', '[profile.default]\napi_key = "x"\n', {}, /but no address/],
-    ['an old code page', Buffer.from(ours.replace('temporal', 'zürich'), 'latin1'), {}, /is not in UTF-8/],
+    ['Latin-1 encoding', Buffer.from(ours.replace('temporal', 'zürich'), 'latin1'), {}, /is not valid UTF-8/],
     ['curly quotes', ours.replaceAll('"', '”'), {}, /temporal\.toml:2: expected straight quotes/],
     [
-      'no choice in a file that was named',
+      'no default profile in an explicitly set file',
       ours.replace('default', 'night'),
       {},
-      /it is not in .*temporal\.toml, which has night/,
+      /temporal\.toml has no such profile, only night/,
     ],
-    ['a name that it does not have', ours, { TEMPORAL_PROFILE: 'night' }, /it is not in .*which has default/],
+    ['an unknown profile name', ours, { TEMPORAL_PROFILE: 'night' }, /has no such profile, only default/],
     ['a file that does not exist', ours, { TEMPORAL_CONFIG_FILE: `${file}.old` }, /old does not exist/],
   ];
   for (const [what, toml, env, message] of refused) {
-    it(`does not silently mean localhost with ${what}`, () => {
+    it(`does not fall back to localhost with ${what}`, () => {
       assert.throws(() => read(toml, env), message);
     });
   }
 
-  it('says why localhost is asked where no profile was chosen among others', () => {
+  it('explains the fallback to localhost if profiles exist but none is selected', () => {
     mkdirSync(join(directory, 'temporalio'));
     writeFileSync(join(directory, 'temporalio/temporal.toml'), ours.replace('default', 'night'));
     const { connectionOptions, assumed } = readTemporalProfile({ env: { XDG_CONFIG_HOME: directory } });
     assert.equal(connectionOptions.address, undefined);
-    assert.match(assumed ?? '', /no profile was chosen.*temporal\.toml, which has night/);
+    assert.match(assumed ?? '', /no profile was selected.*temporal\.toml has no such profile, only night/);
   });
 
-  it('is the one that the inventory names, unless a person has chosen another', () => {
+  it('is selected by the inventory, unless the user selects another', () => {
     const toml = ['default', 'site', 'shell'].map((name) =>
       ours.replace('default', name).replace('recovery', name),
     );
@@ -98,32 +98,32 @@ describe('a profile of temporal.toml', () => {
     assert.deepEqual(
       all.map(({ namespace, label, cli }) => [namespace, label, cli]),
       [
-        ['site', 'profile site of the inventory', 'temporal --profile site'],
-        ['shell', 'profile shell of TEMPORAL_PROFILE', 'temporal'],
+        ['site', 'profile site from the inventory', 'temporal --profile site'],
+        ['shell', 'profile shell from TEMPORAL_PROFILE', 'temporal'],
         ['default', 'profile default', 'temporal --profile default'],
       ],
     );
   });
 
-  it('is never replaced by another server because the inventory names one that is missing', () => {
+  it('does not fall back to another server if the profile from the inventory is missing', () => {
     writeFileSync(file, ours);
     const env = { TEMPORAL_CONFIG_FILE: file };
     assert.throws(
       () => readTemporalProfile({ inventoryProfile: 'site', env }),
-      /it is not in .*which has default/,
+      /has no such profile, only default/,
     );
     const { label } = readTemporalProfile({ inventoryProfile: 'site', address: 'named.test:7233', env });
     assert.equal(label, 'no profile');
   });
 
-  it('says that nobody has named a server', () => {
+  it('reports that no server is configured', () => {
     const { assumed } = readTemporalProfile({ env: { HOME: join(directory, 'nobody') } });
-    assert.equal(assumed, 'no server is named');
+    assert.equal(assumed, 'no server is configured');
     const env = { HOME: join(directory, 'nobody'), TEMPORAL_ADDRESS: 'named.test:7233' };
     assert.equal(readTemporalProfile({ env }).assumed, undefined);
   });
 
-  it('is not needed where the address is named', () => {
+  it('is not needed if the address is set', () => {
     const env = { TEMPORAL_ADDRESS: 'named.test:7233' };
     const { connectionOptions } = read(ours.replace('default', 'night'), env);
     assert.equal(connectionOptions.address, 'named.test:7233');

@@ -30,12 +30,12 @@ describe('an inventory that another program has saved', () => {
   const same: [what: string, content: string | Uint8Array][] = [
     ['in UTF-8 with a byte-order mark', `\uFEFF${inventory}`],
     ['in UTF-16, as PowerShell writes it', utf16(`\uFEFF${inventory}`)],
-    ['in UTF-16 of the other byte order', utf16(`\uFEFF${inventory}`).swap16()],
-    ['in UTF-16 without a mark', utf16(inventory)],
-    ['with the line ends of Windows', inventory.replaceAll('\n', '\r\n')],
+    ['in big-endian UTF-16', utf16(`\uFEFF${inventory}`).swap16()],
+    ['in UTF-16 without a byte-order mark', utf16(inventory)],
+    ['with Windows line endings', inventory.replaceAll('\n', '\r\n')],
     ['with non-breaking spaces', inventory.replaceAll(' ', '\u00A0')],
     ['with a zero-width space in a value', inventory.replace('admin', 'ad\u200Bmin')],
-    ['in an old code page that only a comment shows', Buffer.from(inventory, 'latin1')],
+    ['with Latin-1 characters in a comment', Buffer.from(inventory, 'latin1')],
   ];
   for (const [what, content] of same) {
     it(`is read ${what}`, async () => assert.deepEqual(await load(content), await load(inventory)));
@@ -43,7 +43,7 @@ describe('an inventory that another program has saved', () => {
 
   const named: [what: string, content: string | Uint8Array, message: RegExp][] = [
     [
-      'a value in an old code page',
+      'a value in Latin-1',
       Buffer.from(inventory.replace('admin', 'zürich'), 'latin1'),
       /:4: clusters\.prod-eu-1\.api\.context: expected UTF-8, got 'z\uFFFDrich': save the file/,
     ],
@@ -52,10 +52,10 @@ describe('an inventory that another program has saved', () => {
       inventory.replace('admin', '“admin”'),
       /:4: clusters\.prod-eu-1\.api\.context: expected straight quotes or none, got '“admin”'/,
     ],
-    ['a tab', inventory.replace('    api', '\tapi'), /:4: not valid YAML: Tabs are not allowed/],
+    ['a tab', inventory.replace('    api', '\tapi'), /:4: invalid YAML: Tabs are not allowed/],
   ];
   for (const [what, content, message] of named) {
-    it(`is refused with the line and the cause: ${what}`, async () => {
+    it(`is rejected with the line and the cause: ${what}`, async () => {
       await assert.rejects(load(content), (error) => {
         assert.ok(isInventoryError(error));
         assert.match(error.message, message);
