@@ -12,13 +12,13 @@ const act = { activityType: 'restartKubelet', attempt: 1 };
 const secret = '-----BEGIN PRIVATE KEY-----\nabc\n-----END PRIVATE KEY-----';
 const logger = new DefaultLogger('ERROR');
 
-/** An activity behind all guards of cluster `a`, where Temporal tells of its brake what `answer` says. */
+/** An activity behind all guards of cluster `a`. `describePause` returns the state of its pause workflow. */
 function guarded(answer: () => Promise<unknown>, info: object = act) {
   const client = {
     withAbortSignal: (_signal: AbortSignal, call: () => Promise<unknown>) => call(),
     withDeadline: (_until: number, call: () => Promise<unknown>) => call(),
     workflow: { getHandle: () => ({ describe: answer }) },
-  } as unknown as Client; // as much of it as the guards use
+  } as unknown as Client; // only the parts that the guards use
   const environment = new MockActivityEnvironment(info, {
     client,
     interceptors: guards('a'),
@@ -31,7 +31,7 @@ function guarded(answer: () => Promise<unknown>, info: object = act) {
   return {
     environment,
     run: (cluster = 'a') => environment.run(activity, { cluster }),
-    hasBegun: () => begun,
+    hasStarted: () => begun,
   };
 }
 
@@ -45,49 +45,49 @@ async function on() {
 }
 
 describe('the guards of a queue', () => {
-  it('let an act begin when the brake is off, and heartbeat while that is found out', async () => {
-    const { environment, run, hasBegun } = guarded(off);
+  it('start an action if recoveries are not paused, and heartbeat during the check', async () => {
+    const { environment, run, hasStarted } = guarded(off);
     let beats = 0;
     environment.on('heartbeat', () => (beats += 1));
     await run();
-    assert.ok(hasBegun());
-    assert.ok(beats > 0, 'a slow answer is no dead worker');
+    assert.ok(hasStarted());
+    assert.ok(beats > 0, 'a slow check must not look like a dead worker');
   });
 
-  it('begin no act that was cancelled while the brake was read', async () => {
-    const { environment, run, hasBegun } = guarded(async () => {
+  it('do not start an action that was canceled during the pause check', async () => {
+    const { environment, run, hasStarted } = guarded(async () => {
       environment.cancel();
       await sleep(10);
       return await off();
     });
     await assert.rejects(run(), (error) => error instanceof CancelledFailure);
-    assert.ok(!hasBegun());
+    assert.ok(!hasStarted());
   });
 
-  it('let no secret leave with what they themselves refuse', async () => {
-    const { run, hasBegun } = guarded(on);
+  it('remove secrets from their own errors', async () => {
+    const { run, hasStarted } = guarded(on);
     await assert.rejects(run(), ({ message }: Error) => {
-      assert.match(message, /brake of a is on/);
+      assert.match(message, /recoveries of a are paused/);
       assert.doesNotMatch(message, /BEGIN PRIVATE/);
       return true;
     });
     await assert.rejects(run(`b ${secret}`), ({ message, stack }: Error) => {
-      assert.match(message, /asked to act on b \[secret removed\]/);
+      assert.match(message, /the activity targets b \[secret removed\]/);
       assert.doesNotMatch(stack ?? '', /PRIVATE/);
       return true;
     });
-    assert.ok(!hasBegun());
+    assert.ok(!hasStarted());
   });
 });
 
-describe('while the brake is on', () => {
-  it('what only reads goes on, and what ends our own pauses and leases', () => {
+describe('while recoveries are paused', () => {
+  it('read-only activities still run, as do those that resume remediators or revert overrides', () => {
     const names = ['observeControlPlane', 'awaitEtcd', 'recordCsrs', 'resumeRemediators', 'restoreLease'];
     assert.deepEqual(names.filter(isBlockedByPause), []);
   });
 
-  it('no act begins, not even one that nobody has listed', () => {
-    const names = ['restartKubelet', 'removeMember', 'setLease', 'pauseRemediators', 'an act of tomorrow'];
+  it('no mutating activity starts, including unlisted ones', () => {
+    const names = ['restartKubelet', 'removeMember', 'setLease', 'pauseRemediators', 'someFutureActivity'];
     assert.deepEqual(names.filter(isBlockedByPause), names);
   });
 });
@@ -101,14 +101,14 @@ function runBehind<T>(
   return environment.run(activity as (...given: unknown[]) => Promise<T>, ...args);
 }
 
-describe('what leaves an activity', () => {
-  it('is its result, untouched, when there is no secret in it', async () => {
+describe('the output of an activity', () => {
+  it('is unchanged if it contains no secret', async () => {
     const result = { changed: true, evidence: ['a', { b: null }] };
     assert.equal(await runBehind(() => Promise.resolve(result)), result);
     assert.equal(await runBehind(() => Promise.resolve(undefined)), undefined);
   });
 
-  it('carries no secret in its result', async () => {
+  it('contains no secret in its result', async () => {
     const result = { log: [`read ${secret}`], count: 1 };
     assert.deepEqual(await runBehind(() => Promise.resolve(result)), {
       log: ['read [secret removed]'],
@@ -116,7 +116,7 @@ describe('what leaves an activity', () => {
     });
   });
 
-  it('carries no secret in an error, its causes, its stack or its details', async () => {
+  it('contains no secret in an error, its causes, its stack or its details', async () => {
     const cause = new Error(`cause ${secret}`);
     const leaky = () =>
       Promise.reject(
@@ -152,7 +152,7 @@ describe('the queue of one cluster', () => {
   });
 
   for (const argument of [{ cluster: 'b' }, {}, undefined, { cluster: ['a'] }]) {
-    it(`refuses ${JSON.stringify(argument)} without beginning`, async () => {
+    it(`refuses ${JSON.stringify(argument)} without starting the activity`, async () => {
       let begun = false;
       const noted = () => {
         begun = true;

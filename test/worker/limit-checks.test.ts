@@ -7,18 +7,18 @@ import { createSemaphore, limitChecks } from '../../worker/interceptors/limit-ch
 
 const logger = new DefaultLogger('ERROR');
 
-/** A worker with room for two looks; each look lasts until it is told to end. */
+/** A worker with two health check slots. Each activity runs until the test ends it. */
 function worker() {
   const places = createSemaphore(2);
-  const begun: string[] = [];
+  const started: string[] = [];
   return {
-    begun,
+    started,
     start: (name: string, workflowType = 'HealthCheck') => {
       const info = { workflowType };
       const environment = new MockActivityEnvironment(info, { interceptors: [limitChecks(places)], logger });
       const { promise, resolve } = Promise.withResolvers<void>();
       const ended = environment.run(async () => {
-        begun.push(name);
+        started.push(name);
         await promise;
       });
       return { ended, end: resolve, cancel: () => environment.cancel() };
@@ -28,33 +28,33 @@ function worker() {
 
 const turn = () => new Promise(setImmediate);
 
-describe('the looks of a fleet', () => {
-  it('wait for each other, in their order', async () => {
-    const { begun, start } = worker();
+describe('concurrent health checks', () => {
+  it('queue for a slot in order', async () => {
+    const { started, start } = worker();
     const [first, second, third, fourth] = ['a', 'b', 'c', 'd'].map((name) => start(name));
     await turn();
-    assert.deepEqual(begun, ['a', 'b']);
+    assert.deepEqual(started, ['a', 'b']);
     second!.end();
     await second!.ended;
     await turn();
-    assert.deepEqual(begun, ['a', 'b', 'c']);
+    assert.deepEqual(started, ['a', 'b', 'c']);
     for (const look of [first, third, fourth]) look!.end();
     await Promise.all([first, third, fourth].map((look) => look!.ended));
-    assert.deepEqual(begun, ['a', 'b', 'c', 'd']);
+    assert.deepEqual(started, ['a', 'b', 'c', 'd']);
   });
 
-  it('never hold up a recovery', async () => {
-    const { begun, start } = worker();
+  it('never delay a recovery', async () => {
+    const { started, start } = worker();
     const looks = ['a', 'b', 'c'].map((name) => start(name));
     const recovery = start('recovery', 'EtcdRecovery');
     await turn();
-    assert.deepEqual(begun.toSorted(), ['a', 'b', 'recovery']);
+    assert.deepEqual(started.toSorted(), ['a', 'b', 'recovery']);
     for (const each of [...looks, recovery]) each.end();
     await Promise.all([...looks, recovery].map(({ ended }) => ended));
   });
 
-  it('take no place when they are cancelled while they wait', async () => {
-    const { begun, start } = worker();
+  it('take no slot if they are canceled while waiting', async () => {
+    const { started, start } = worker();
     const [first, second, third, fourth] = ['a', 'b', 'c', 'd'].map((name) => start(name));
     await turn();
     third!.cancel();
@@ -63,6 +63,6 @@ describe('the looks of a fleet', () => {
     second!.end();
     fourth!.end();
     await fourth!.ended;
-    assert.deepEqual(begun, ['a', 'b', 'd']);
+    assert.deepEqual(started, ['a', 'b', 'd']);
   });
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { it } from 'node:test';
 import { createLogger, temporalLogger } from '../../worker/logger.ts';
 
-it('every log line is one JSON object, with the level by name, an ISO time, and no secret however deep', () => {
+it('every log line is one JSON object, with a level name, an ISO time, and no secrets at any depth', () => {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'cpr-log-'));
   const destination = join(directory.path, 'deep', 'worker.log');
   const logger = createLogger({ level: 'warn', destination });

@@ -7,11 +7,11 @@ const certificate = `-----BEGIN CERTIFICATE-----\nMIIBszCCAVmgAwIBAgIUJfX0\n----
 const jwt = `eyJhbGciOiJSUzI1NiIsImtpZCI6IiJ9.eyJpc3MiOiJrdWJlcm5ldGVzL3NlcnZpY2UifQ.c2lnbmF0dXJl`;
 const base64 = (text: string) => Buffer.from(text).toString('base64');
 
-describe('the last check before logs and payloads', () => {
+describe('secret removal from logs and payloads', () => {
   const caught: [string, string][] = [
     ['a private key', key],
     ['a private key inside a JSON line', JSON.stringify({ key }).slice(8, -2)],
-    ['a private key that was cut off', key.slice(0, 60)],
+    ['a truncated private key', key.slice(0, 60)],
     ['a key in PKCS#8', key.replaceAll('EC PRIVATE', 'PRIVATE')],
     ['a service account token', jwt],
     ['the key of a kubeconfig', base64(key)],
@@ -33,7 +33,7 @@ describe('the last check before logs and payloads', () => {
     ['the certificate of a kubeconfig', base64(certificate)],
     ['a SHA-256', 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855'],
     ['a kubelet log line', 'node "master-1" system:anonymous cannot get resource: Unauthorized'],
-    ['a name of six and sixteen letters', 'master.examplecompany01'],
+    ['a host name shaped like a bootstrap token', 'master.examplecompany01'],
   ];
   for (const [claim, text] of kept) {
     it(`keeps ${claim}`, () => {

@@ -7,7 +7,7 @@ import { freePorts } from '../../lab/temporal/ports.ts';
 import { isWorkerError } from '../../worker/errors.ts';
 import { connectToTemporal } from '../../worker/temporal/connect.ts';
 
-describe('a worker that cannot reach Temporal says where, with which profile, and what to do', () => {
+describe('a worker that cannot reach Temporal reports the address, the profile and a next step', () => {
   let directory: string;
   let config: string;
   before(async () => {
@@ -26,7 +26,7 @@ describe('a worker that cannot reach Temporal says where, with which profile, an
     return isWorkerError(error) ? error : assert.fail(String(error));
   }
 
-  it('nobody listens', async () => {
+  it('the connection is refused', async () => {
     const [port] = await freePorts(1);
     const address = `127.0.0.1:${port}`;
     const { code, message } = await failureOf(
@@ -34,7 +34,7 @@ describe('a worker that cannot reach Temporal says where, with which profile, an
       'night',
     );
     assert.equal(code, 'TemporalUnreachable');
-    const start = `Temporal cannot be reached (${address}, namespace oncall, profile night): connection refused. Check the address`;
+    const start = `Temporal is unreachable (${address}, namespace oncall, profile night): connection refused. Check the address`;
     assert.ok(message.startsWith(start), message);
   });
 
@@ -43,23 +43,23 @@ describe('a worker that cannot reach Temporal says where, with which profile, an
     assert.equal(code, 'BadConfiguration');
     assert.match(
       message,
-      /The Temporal profile night cannot be used: it is not in .*temporal\.toml, which has day/,
+      /The Temporal profile night cannot be used: .*temporal\.toml has no such profile, only day/,
     );
   });
 
   it('the file is empty', async () => {
     const { code, message } = await failureOf('');
     assert.equal(code, 'BadConfiguration');
-    assert.match(message, /cannot be used: there is no profile in .*temporal\.toml\./);
+    assert.match(message, /cannot be used: .*temporal\.toml defines no profiles\./);
   });
 
-  it('a key of the profile is misspelt', async () => {
+  it('a key in the profile is misspelled', async () => {
     const { code, message } = await failureOf('[profile.default]\nadress = "127.0.0.1:1"\n');
     assert.equal(code, 'BadConfiguration');
     assert.match(message, /adress/);
   });
 
-  it('the client certificate is not there', async () => {
+  it('the client certificate is missing', async () => {
     const tls =
       '[profile.default.tls]\nclient_cert_path = "/nowhere/cert"\nclient_key_path = "/nowhere/key"\n';
     const { code, message } = await failureOf(`[profile.default]\naddress = "127.0.0.1:1"\n${tls}`);

@@ -8,7 +8,7 @@ function payload(encoding: string, data: string): Payload {
 }
 
 describe('the payload converter of the workflows', () => {
-  it('reads what the SDK writes, as the SDK reads it', () => {
+  it('matches the default converter for valid payloads', () => {
     for (const value of [{ by: 'ada' }, 'text', 7, null, ['a'], undefined]) {
       assert.deepEqual(payloadConverter.fromPayload(defaultPayloadConverter.toPayload(value)), value);
       assert.deepEqual(payloadConverter.toPayload(value), defaultPayloadConverter.toPayload(value));
@@ -16,8 +16,8 @@ describe('the payload converter of the workflows', () => {
   });
 
   for (const [what, bytes] of [
-    ['JSON that is cut off', payload('json/plain', '{"gate":"plan-1"')],
-    ['an encoding that nobody knows', payload('no/such', 'x')],
+    ['truncated JSON', payload('json/plain', '{"gate":"plan-1"')],
+    ['an unknown encoding', payload('no/such', 'x')],
     ['no encoding', { data: Buffer.from('x') }],
     ['no bytes', payload('json/plain', '')],
   ] as const) {

@@ -8,7 +8,7 @@ import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { DeterminismViolationError } from '@temporalio/workflow';
 import { workflowBundle } from '../../worker/bundle.ts';
 
-/** Those of a release lie in a folder of its name, and are never recorded anew. */
+/** The histories of each release are in a directory with its name, and are never re-recorded. */
 const directory = new URL('../histories/', import.meta.url).pathname;
 const recorded = globSync('**/*.json.gz', { cwd: directory }).sort();
 const read = (file: string) => gunzipSync(readFileSync(join(directory, file))).toString();
@@ -39,7 +39,7 @@ const outcomes = [
   'space-blocked-then-retried',
 ];
 
-describe('a change of the workflows does not break a run that is open', () => {
+describe('workflow changes do not break open runs', () => {
   let codePath: string;
   before(async () => {
     const filter = { core: 'ERROR', other: 'ERROR' } as const;
@@ -52,10 +52,14 @@ describe('a change of the workflows does not break a run that is open', () => {
 
   const replay = (text: string) => {
     const history = historyFromJSON(JSON.parse(text));
-    // Under the id that it had: a recovery refuses any other than its cluster's.
+    // Replay under the original workflow ID, because a recovery rejects any other.
     const workflowId = history.events?.[0]?.workflowExecutionStartedEventAttributes?.workflowId;
     const options = { workflowBundle: { codePath }, replayName: 'replay' };
-    return Worker.runReplayHistory(options, history, workflowId ?? assert.fail('a history without a start'));
+    return Worker.runReplayHistory(
+      options,
+      history,
+      workflowId ?? assert.fail('the history has no start event'),
+    );
   };
 
   for (const file of recorded) {
@@ -76,10 +80,10 @@ describe('a change of the workflows does not break a run that is open', () => {
     });
   }
 
-  it('and this test can fail: a run whose activities have other names does not replay', async () => {
+  it('a history with renamed activities fails to replay, which shows that this test can fail', async () => {
     const text = read(recorded[0]!);
     const other = text.replaceAll('"observeControlPlane"', '"observeSomethingElse"');
-    assert.ok(other !== text, 'every recovery begins with a look');
+    assert.ok(other !== text, 'every recovery starts with an observation');
     await assert.rejects(replay(other), DeterminismViolationError);
   });
 });

@@ -19,7 +19,7 @@ import { ownToken } from '../../activities/support/own-tokens.ts';
 const tokenPath = '/api/v1/namespaces/control-plane-recovery/serviceaccounts/cpr/token';
 const { signal } = new AbortController();
 
-/** A cluster whose API gives tokens; by default the one in the kubeconfig is due. */
+/** A cluster whose API issues tokens. By default, the token in the kubeconfig is due for renewal. */
 async function site(
   t: TestContext,
   { old = ownToken({ old: 11 }), fresh = ownToken(), answer = (): FakeAnswer | undefined => undefined } = {},
@@ -42,7 +42,7 @@ async function site(
 }
 
 describe('the token in a kubeconfig', () => {
-  it('is renewed for as long as the old one was made for, and only after the API has accepted the new one', async (t) => {
+  it('is renewed with the same lifetime, and only after the API has accepted the new token', async (t) => {
     const { kubeconfig, calls, old, fresh, read, beside } = await site(t);
     const before = read();
     const done = await renewToken({ kubeconfig }, signal);
@@ -55,10 +55,14 @@ describe('the token in a kubeconfig', () => {
     const [{ body } = assert.fail()] = calls;
     assert.deepEqual((body as { spec: object }).spec, { expirationSeconds: 30 * 86_400 });
     assert.deepEqual(beside(), ['kubeconfig']);
-    assert.equal((await renewToken({ kubeconfig }, signal))?.renewed, false, 'the new one is not due');
+    assert.equal(
+      (await renewToken({ kubeconfig }, signal))?.renewed,
+      false,
+      'the new token should not be due',
+    );
   });
 
-  it('changes alone: comments, quotes, line ends, mode, and the link that leads to the file', async (t) => {
+  it('is replaced without changing comments, quotes, line endings, file mode or symlinks', async (t) => {
     const { kubeconfig, fresh, old, read, beside } = await site(t);
     const written = `# ours, für alle\r\n${read().replace(`token: ${old}`, `"token": '${old}' # of cpr`).replaceAll('\n', '\r\n')}`;
     const link = join(dirname(kubeconfig), 'link');
@@ -76,23 +80,23 @@ describe('the token in a kubeconfig', () => {
 
   const others: [string, (text: string, old: string) => string][] = [
     ['is not due', (text, old) => text.replace(old, ownToken({ old: 9 }))],
-    ['has no end', (text, old) => text.replace(old, ownToken({ exp: undefined }))],
+    ['does not expire', (text, old) => text.replace(old, ownToken({ exp: undefined }))],
     ['belongs to a person', (text, old) => text.replace(old, ownToken({ old: 11, sub: 'anna' }))],
     [
-      'ends with a Secret',
+      'is bound to a Secret',
       (text, old) => text.replace(old, ownToken({ old: 11, 'kubernetes.io': { secret: {} } })),
     ],
-    ['is no token', (text, old) => text.replace(old, 'sha256~abc')],
-    ['stands in a file of its own', (text) => text.replace('token:', 'tokenFile:')],
+    ['is not a JWT', (text, old) => text.replace(old, 'sha256~abc')],
+    ['is in a separate file', (text) => text.replace('token:', 'tokenFile:')],
     [
-      'is used beside a certificate',
+      'is used together with a certificate',
       (text) => text.replace('token:', 'client-certificate: a.crt\n      token:'),
     ],
-    ['comes from a program', (text) => text.replace('token:', 'exec: { command: oc }\n      token:')],
-    ['stands in a file that is no kubeconfig', () => '- \t: ['],
+    ['comes from an exec plugin', (text) => text.replace('token:', 'exec: { command: oc }\n      token:')],
+    ['is in a file that is not a kubeconfig', () => '- \t: ['],
   ];
   for (const [what, change] of others) {
-    it(`is left alone if it ${what}`, async (t) => {
+    it(`is not renewed if it ${what}`, async (t) => {
       const { kubeconfig, old, read, calls } = await site(t);
       const written = change(read(), old);
       writeFileSync(kubeconfig, written);
@@ -104,16 +108,16 @@ describe('the token in a kubeconfig', () => {
 
   const failures: [string, Parameters<typeof site>[1], RegExp][] = [
     ['the role is missing', { answer: () => refused(403, 'serviceaccounts "cpr" is forbidden') }, /403/],
-    ['the cluster does not answer', { answer: () => 'cut' }, /POST/],
+    ['the cluster does not respond', { answer: () => 'cut' }, /POST/],
     [
-      'the new one belongs to somebody else',
+      'the new token is for another account',
       { fresh: ownToken({ sub: 'system:serviceaccount:a:b' }) },
-      /for us/,
+      /no token for this service account/,
     ],
-    ['the new one ends earlier', { fresh: ownToken({ life: 1 }) }, /valid for longer/],
+    ['the new token expires earlier', { fresh: ownToken({ life: 1 }) }, /valid beyond/],
   ];
   for (const [what, how, why] of failures) {
-    it(`stays when ${what}`, async (t) => {
+    it(`is kept if ${what}`, async (t) => {
       const { kubeconfig, read, beside } = await site(t, how);
       const before = read();
       await assert.rejects(renewToken({ kubeconfig }, signal), why);
@@ -122,14 +126,14 @@ describe('the token in a kubeconfig', () => {
     });
   }
 
-  it('stays, and none is asked for, when the file is read-only', async (t) => {
+  it('is kept, and no new token is requested, if the file is read-only', async (t) => {
     const { kubeconfig, calls, beside } = await site(t);
     chmodSync(kubeconfig, 0o400);
     await assert.rejects(renewToken({ kubeconfig }, signal), { code: 'EACCES' });
     assert.deepEqual([calls, beside()], [[], ['kubeconfig']]);
   });
 
-  it('stays when the API does not accept the new one', async (t) => {
+  it('is kept if the API rejects the new token', async (t) => {
     const { kubeconfig, tokens, read, beside } = await site(t);
     const before = read();
     tokens.push = () => 0;
@@ -138,11 +142,11 @@ describe('the token in a kubeconfig', () => {
     assert.deepEqual(beside(), ['kubeconfig']);
   });
 
-  it('is renewed by one of several workers that share the file, also after one was killed at it', async (t) => {
+  it('is renewed by only one of the workers that share the file, even after one was killed during renewal', async (t) => {
     const { kubeconfig, calls, fresh, read, beside } = await site(t);
     const left = `${kubeconfig}.renewing`;
     writeFileSync(left, 'half');
-    assert.equal((await renewToken({ kubeconfig }, signal))?.renewed, false, 'another one is at it');
+    assert.equal((await renewToken({ kubeconfig }, signal))?.renewed, false, 'another worker holds the lock');
     assert.deepEqual(calls, []);
     utimesSync(left, 0, 0);
     const done = await Promise.all([1, 2, 3].map(() => renewToken({ kubeconfig }, signal)));
@@ -153,25 +157,25 @@ describe('the token in a kubeconfig', () => {
   });
 });
 
-it('a worker renews at once, and warns once of what does not work, without the token', async (t) => {
+it('a worker renews tokens at startup, and logs one warning per failure without the token', async (t) => {
   const sites = {
-    well: await site(t),
+    healthy: await site(t),
     forbidden: await site(t, { answer: () => refused(403, 'forbidden') }),
   };
   const clusters = Object.entries(sites).map(([name, { kubeconfig }]) => [
     name,
     { name, api: { kubeconfig } },
   ]);
-  // Nothing else of a cluster is read here.
+  // No other cluster settings are read.
   const inventory = { clusters: Object.fromEntries(clusters) } as unknown as Inventory;
   const said: string[] = [];
   const stop = new AbortController();
   const log = (_: object, text: string) => said.push(text) === 2 && stop.abort();
   await keepTokensRenewed({ inventory, logger: { info: log, warn: log } as never, signal: stop.signal });
-  assert.equal(said[0], "cpr's own token was renewed");
+  assert.equal(said[0], 'service account token renewed');
   assert.match(
     said[1] ?? '',
-    /^cpr's own token for forbidden could not be renewed: .*403.* It ends at 20.*05-own-token\.yaml/,
+    /^Could not renew the cpr service account token for forbidden: .*403.* The token expires at 20.*05-own-token\.yaml/,
   );
   assert.doesNotMatch(said.join(), /eyJ/);
 });

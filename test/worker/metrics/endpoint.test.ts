@@ -21,16 +21,20 @@ describe('/metrics and /healthz', () => {
     return { status: response.status, text: await response.text() };
   }
 
-  it('answer while the worker still starts', async () => {
+  it('respond while the worker is starting', async () => {
     assert.deepEqual(await ask('/healthz'), { status: 503, text: 'The worker is starting.\n' });
     const { status, text } = await ask('/metrics?of=any');
     assert.equal(status, 200);
     assert.match(text, /^cpr_worker_ready 0$/m);
   });
 
-  it('are all that is there, and can only be read', async () => {
+  it('are the only paths, and are read-only', async () => {
     for (const path of ['/', '/metrics/', '/constructor', '/%00'])
-      assert.deepEqual(await ask(path), { status: 404, text: 'Here are /metrics and /healthz.\n' }, path);
+      assert.deepEqual(
+        await ask(path),
+        { status: 404, text: 'Not found. Use /metrics or /healthz.\n' },
+        path,
+      );
     assert.equal((await ask('/metrics', 'POST')).status, 405);
     assert.deepEqual(await ask('/healthz', 'HEAD'), { status: 503, text: '' });
   });
@@ -44,14 +48,14 @@ describe('/metrics and /healthz', () => {
     'http://127.0.0.1:9464',
     '::1:9464',
   ])
-    it(`are not served on '${address}', which is no IP:PORT`, async () => {
+    it(`are not served on '${address}', which is not IP:PORT`, async () => {
       await assert.rejects(
         openEndpoint(address),
         (error: unknown) => isWorkerError(error) && error.code === 'BadConfiguration',
       );
     });
 
-  it('are not served on a port that is taken', async () => {
+  it('are not served on a port that is in use', async () => {
     await using squatter = createServer().listen(0, '127.0.0.1');
     await once(squatter, 'listening');
     const { port } = squatter.address() as AddressInfo;

@@ -8,13 +8,13 @@ import { healedRun, waitingRun } from '../../support/run-state.ts';
 const request = { by: 'grace', reason: 'wrong night' };
 const abort = { how: 'abort', ...request } as const;
 
-/** Steps by their order, as a run leaves them; those that are not named were not begun. */
+/** Sets the states of the steps in order. The remaining steps have not started. */
 function after(state: RunState, ...became: StepState['state'][]): RunState {
   became.forEach((each, index) => Object.assign(state.steps[index]!, { state: each, startedAt: observedAt }));
   return state;
 }
 
-/** A run of Cleanup: two steps that change something and have no undo, then the proof. */
+/** A Cleanup run: two mutating steps without a rollback, then verification. */
 function cleanup(): RunState {
   const state = waitingRun({ runbook: 'Cleanup' });
   const [first, second, third] = state.plan!.steps;
@@ -28,7 +28,7 @@ function cleanup(): RunState {
   return state;
 }
 
-test('a run that ends at its first gate says that nothing was done, and which command starts it again', () => {
+test('a run that ends at its first approval request reports no changes, and the command to start again', () => {
   const endings = [
     (state: RunState) => stopped(state, { how: 'reject', ...request }),
     (state: RunState) => expired(state, state.gate!),
@@ -37,58 +37,58 @@ test('a run that ends at its first gate says that nothing was done, and which co
   ];
   for (const end of endings) {
     const { sentence, handOver } = end(waitingRun());
-    assert.match(sentence, /Nothing was done\.$/);
-    assert.match(handOver ?? '', /"cpr recover lab" proposes the plan again/);
-    assert.match(end(cleanup()).handOver ?? '', /"cpr clean lab" proposes the plan again/);
+    assert.match(sentence, /No changes were made\.$/);
+    assert.match(handOver ?? '', /To propose the plan again, run "cpr recover lab"/);
+    assert.match(end(cleanup()).handOver ?? '', /To propose the plan again, run "cpr clean lab"/);
   }
 });
 
-test('no end after a Reset says that nothing was done', () => {
+test('a run that was reset never claims that it made no changes', () => {
   const state = waitingRun({ actedBefore: true });
   for (const end of [
     stopped(state, { how: 'reject', ...request }),
     expired(state, state.gate!),
     stopped(state, abort),
   ]) {
-    assert.doesNotMatch(`${end.sentence} ${end.handOver}`, /Nothing was done\.|changed nothing/);
-    assert.match(end.sentence, /What it may have done before that stands/);
+    assert.doesNotMatch(`${end.sentence} ${end.handOver}`, /No changes were made\.|made no changes/);
+    assert.match(end.sentence, /Any changes it made before then remain in place/);
     assert.match(end.handOver ?? '', /cpr diagnose lab/);
   }
 });
 
-test('an abort of KubeletAuthRecovery that put everything back says so', () => {
+test('an abort of KubeletAuthRecovery reports a complete rollback', () => {
   const { sentence, handOver } = stopped(after(waitingRun(), 'undone', 'undone'), abort);
-  assert.match(sentence, /What the run had changed was put back\.$/);
-  assert.match(handOver ?? '', /bootstrap file is again the one that was found/);
+  assert.match(sentence, /The run's changes were rolled back\.$/);
+  assert.match(handOver ?? '', /original bootstrap kubeconfig is restored/);
 });
 
-test('an abort of Cleanup names what was done and stays, and what may be half done', () => {
+test('an abort of Cleanup lists the completed and the possibly incomplete steps', () => {
   const { sentence, handOver } = stopped(after(cleanup(), 'done', 'blocked'), abort);
-  assert.match(sentence, /Done, and not put back: bootstrap\./);
-  assert.match(sentence, /perhaps half done: conclude-0b1c2d3e4f50\./);
-  assert.doesNotMatch(sentence, /Nothing was done/);
+  assert.match(sentence, /Completed and not rolled back: bootstrap\./);
+  assert.match(sentence, /Possibly incomplete and not rolled back: conclude-0b1c2d3e4f50\./);
+  assert.doesNotMatch(sentence, /No changes were made/);
   assert.match(handOver ?? '', /cpr clean lab/);
-  assert.doesNotMatch(handOver ?? '', /bootstrap file|cpr recover/);
+  assert.doesNotMatch(handOver ?? '', /bootstrap kubeconfig|cpr recover/);
 });
 
-test('a step that was postponed before it began, or found nothing to do, has done nothing', () => {
+test('a step that was postponed before it started, or had nothing to do, counts as no change', () => {
   const state = after(waitingRun(), 'already-so');
-  state.steps[1]!.note = 'the brake is on';
-  assert.match(stopped(state, abort).sentence, /Nothing was done\.$/);
+  state.steps[1]!.note = 'recoveries are paused';
+  assert.match(stopped(state, abort).sentence, /No changes were made\.$/);
 });
 
-test('an abort during the last step came too late, and the end says so', () => {
+test('an abort during the last step is reported as too late', () => {
   const proved = [{ fact: 'its Node is Ready', source: 'observed' }];
   const state = healedRun();
   const plan = state.plan!;
   assert.match(
-    healed({ stop: abort, state }, plan, { sentence: 'It is well.' }, proved).sentence,
-    /^It is well\. The abort by grace .*too late/,
+    healed({ stop: abort, state }, plan, { sentence: 'Recovered.' }, proved).sentence,
+    /^Recovered\. The abort by grace .*too late/,
   );
-  assert.equal(healed({ state }, plan, { sentence: 'It is well.' }, proved).sentence, 'It is well.');
+  assert.equal(healed({ state }, plan, { sentence: 'Recovered.' }, proved).sentence, 'Recovered.');
 });
 
-test('the end names the skipped steps and not what the runbook would have achieved', () => {
+test('the outcome lists skipped steps instead of the success message', () => {
   const state = cleanup();
   const plan = state.plan!;
   state.steps[0]!.state = 'skipped';
@@ -97,7 +97,7 @@ test('the end names the skipped steps and not what the runbook would have achiev
   assert.ok(sentence.includes(plan.steps[0]!.id), sentence);
 });
 
-test('where approvals are not configured, the end names both modes and the command to run again', () => {
+test('if approvals are not configured, the outcome names both modes and the command to run again', () => {
   for (const [state, command] of [
     [waitingRun(), 'cpr recover lab'],
     [cleanup(), 'cpr clean lab'],

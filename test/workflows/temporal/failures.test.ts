@@ -20,30 +20,30 @@ function asActivity(cause: Error): ActivityFailure {
   );
 }
 
-describe('why a step failed', () => {
+describe('the description of a step failure', () => {
   const unreachable = ApplicationFailure.create({
     type: 'NodeUnreachable',
     message: 'ssh: Connection refused',
   });
 
-  it('is what the activity said, not that an activity failed', () => {
+  it('is the error of the activity, not the generic wrapper', () => {
     assert.deepEqual(describeFailure(asActivity(unreachable)), {
       type: 'NodeUnreachable',
       message: 'ssh: Connection refused',
     });
   });
 
-  it('is the last error, when trying again ran out of time', () => {
+  it('is the last error if the retries timed out', () => {
     const timeout = new TimeoutFailure('timed out', undefined, TimeoutType.SCHEDULE_TO_CLOSE);
     Object.assign(timeout, { cause: unreachable });
     assert.equal(describeFailure(asActivity(timeout)).type, 'NodeUnreachable');
   });
 
-  it('is that nobody answered, when there is nothing but a timeout', () => {
+  it('suggests checking the worker if there is only a timeout', () => {
     const timeout = new TimeoutFailure('timed out', undefined, TimeoutType.START_TO_CLOSE);
     const failure = describeFailure(asActivity(timeout));
     assert.equal(failure.type, 'TimeoutSTART_TO_CLOSE');
-    assert.match(failure.message, /is a worker for this cluster running/);
+    assert.match(failure.message, /check that a worker for this cluster is running/);
   });
 
   it('is short, whatever was thrown', () => {
@@ -52,7 +52,7 @@ describe('why a step failed', () => {
     assert.equal(describeFailure(undefined).type, 'Error');
   });
 
-  it('is found in a chain without end', () => {
+  it('is found in a circular cause chain', () => {
     const first = new Error('first');
     first.cause = first;
     assert.equal(describeFailure(first).message, 'first');

@@ -4,7 +4,7 @@ import { truncateToFit } from '../../../workflows/temporal/payload-limits.ts';
 
 const bytesOf = (value: object) => Buffer.byteLength(JSON.stringify(value));
 
-test('a result of the usual size stays as it is', () => {
+test('a result of typical size is unchanged', () => {
   const usual = {
     state: { timeline: Array.from({ length: 400 }, () => 'é'.repeat(600)) },
     report: 'x'.repeat(500_000),
@@ -12,7 +12,7 @@ test('a result of the usual size stays as it is', () => {
   assert.deepEqual(truncateToFit(usual), usual);
 });
 
-test('one that Temporal would refuse loses only the ends of its longest lists and texts', () => {
+test('an oversized result loses only the ends of its longest lists and strings', () => {
   const large = {
     status: 'healed',
     evidence: Array.from({ length: 30_000 }, (_, index) => `${index}: ${'é'.repeat(50)}`),
@@ -25,7 +25,7 @@ test('one that Temporal would refuse loses only the ends of its longest lists an
   assert.match(cut.report, /^# Incident\n[^]*too large for Temporal\)$/);
 });
 
-test('even one that is large in every part fits', () => {
+test('a result that is large in every part still fits', () => {
   const part = Array.from({ length: 900 }, () => '\u{1F9EF}'.repeat(9_000));
   assert.ok(bytesOf(truncateToFit({ one: part, other: part })) < 2 ** 21);
 });

@@ -6,7 +6,7 @@ import {
   maxObservationAgeMs,
 } from '../../../../workflows/engine/execute/fresh-observation.ts';
 
-/** Looks that take so long each, by a clock of the test's own; holds as it is told. */
+/** Counts the observations, each lasting `took` on a fake clock. `held` marks those followed by a pause. */
 function looking({ took, held = [] }: { took: number[]; held?: boolean[] }) {
   let now = 1_000;
   let looks = 0;
@@ -23,17 +23,17 @@ function looking({ took, held = [] }: { took: number[]; held?: boolean[] }) {
   return done.then(() => looks);
 }
 
-describe('before an act that cannot be taken back', () => {
-  it('a look that is recent enough is enough', async () => {
+describe('before an irreversible action', () => {
+  it('a recent observation is not repeated', async () => {
     assert.equal(await looking({ took: [maxObservationAgeMs] }), 1);
   });
 
-  it('a look that has become too old is repeated', async () => {
+  it('a stale observation is repeated', async () => {
     assert.equal(await looking({ took: [maxObservationAgeMs + 1, 5_000] }), 2);
     assert.equal(await looking({ took: [3_600_000, 3_600_000, 5_000] }), 3);
   });
 
-  it('three looks in a row that became too old block the act, without a fourth', async () => {
+  it('three consecutive stale observations block the action', async () => {
     let asked = 0;
     const old = ensureFreshObservation({
       verify: async () => {
@@ -46,12 +46,12 @@ describe('before an act that cannot be taken back', () => {
     await assert.rejects(old, (error) => {
       assert.ok(error instanceof ApplicationFailure);
       assert.deepEqual([error.type, error.nonRetryable], ['PreconditionFailed', true]);
-      return /older than 3 minutes/.test(error.message);
+      return /more than 3 minutes old/.test(error.message);
     });
     assert.equal(asked, 3);
   });
 
-  it('a look from before a pause does not count, however short the pause, and a pause of a night uses up no look', async () => {
+  it('an observation is repeated after any pause, and a long pause does not use up an attempt', async () => {
     assert.equal(await looking({ took: [10, 10], held: [true, false] }), 2);
     const night = 8 * 3_600_000;
     assert.equal(
