@@ -6,15 +6,15 @@ import { runThrough } from './support/runs.ts';
 import { acting, healthCheck, waiting } from './support/states.ts';
 
 describe('errors', () => {
-  it('of an unknown cluster name the known ones, and suggest one', async () => {
+  it('for an unknown cluster list the known clusters and suggest one', async () => {
     const { code, err } = await cpr('diagnose prod-eu-l');
     assert.equal(code, 2);
-    assert.match(err, /There is no cluster prod-eu-l in the inventory/);
+    assert.match(err, /Cluster prod-eu-l is not in the inventory/);
     assert.match(err, /Where {6}\/etc\/cpr\/clusters\.yaml/);
     assert.match(err, /Known clusters: lab, prod-eu-1\. Did you mean prod-eu-1\?/);
   });
 
-  it('of an unknown master name the known ones, unless the look has found a worker of this name', async () => {
+  it('for an unknown master list the known masters, unless the diagnosis found a worker node with that name', async () => {
     const looked = { newestRun: async () => undefined, diagnose: async () => healthCheck([]) };
     const { code, err } = await cpr('recover prod-eu-1 --node cp-d', looked);
     assert.equal(code, 2);
@@ -22,18 +22,18 @@ describe('errors', () => {
     assert.match(err, /Known masters of prod-eu-1: cp-a, cp-b, cp-c\./);
   });
 
-  it('of a mistyped command suggest the right one', async () => {
+  it('for a mistyped command suggest the right one', async () => {
     const { err } = await cpr('dignose lab');
     assert.match(err, /Did you mean diagnose\?/);
   });
 
-  it('of wrong usage name the help of the command that was meant', async () => {
+  it('for invalid usage point to the help of the intended command', async () => {
     for (const command of ['schedule', 'diagnose', 'report'])
-      assert.match((await cpr(command)).err, new RegExp(`Next +\`cpr ${command} --help\` explains it`));
-    assert.match((await cpr('dignose lab')).err, /`cpr --help` lists the commands/);
+      assert.match((await cpr(command)).err, new RegExp(`Next +Run \`cpr ${command} --help\` for usage`));
+    assert.match((await cpr('dignose lab')).err, /`cpr --help` to list commands/);
   });
 
-  it('say that no recovery is open, and what to do', async () => {
+  it('report that no recovery is open, and what to do', async () => {
     for (const line of ['approve lab', "reject lab --reason 'no'", "abort lab --reason 'no'"]) {
       const { code, err } = await cpr(line, { newestRun: async () => undefined });
       assert.equal(code, 1);
@@ -42,30 +42,33 @@ describe('errors', () => {
     }
   });
 
-  it('say that nothing waits for approval, and what the run is doing', async () => {
+  it('report that the run is not waiting for approval, and its phase', async () => {
     const { code, err } = await cpr('approve lab --digest 000000000000', runThrough(acting()));
     assert.equal(code, 1);
-    assert.match(err, /is not waiting for approval: it is acting/);
+    assert.match(err, /is not waiting for approval \(phase: acting\)/);
   });
 
-  it('say that no step is blocked', async () => {
+  it('report that no step is blocked', async () => {
     const { code, err } = await cpr("resolve lab retry --reason 'again'", runThrough(waiting()));
     assert.equal(code, 1);
-    assert.match(err, /No step of the recovery of lab is blocked/);
+    assert.match(err, /The recovery of lab has no blocked step/);
   });
 
   it('contain the name and the message of a refusal', async () => {
     const refused = failure('RefusedByRun', {
-      what: 'The nonce is not that of gate plan-1.',
+      what: 'The nonce does not match this approval request.',
       reason: 'WrongNonce',
     });
     const gateway = { ...runThrough(waiting()), vote: () => Promise.reject(refused) };
     const { code, err } = await cpr("reject lab --reason 'no'", gateway);
     assert.equal(code, 5);
-    assert.match(err, /^Error: The nonce is not that of gate plan-1\.\nNext +cpr explain WrongNonce$/m);
+    assert.match(
+      err,
+      /^Error: The nonce does not match this approval request\.\nNext +cpr explain WrongNonce$/m,
+    );
   });
 
-  it('are JSON on stderr when JSON was asked for, with nothing on stdout', async () => {
+  it('are JSON on stderr with -o json, with nothing on stdout', async () => {
     for (const line of ['diagnose nowhere -o json', 'diagnose -o json', '-o json nonsense']) {
       const { code, out, err } = await cpr(line);
       const { error } = JSON.parse(err) as { error: { code: string; exitCode: number; what: string } };
@@ -76,14 +79,14 @@ describe('errors', () => {
     }
   });
 
-  it('cannot move the cursor, whatever a node put into them', async () => {
+  it('contain no terminal control characters from node output', async () => {
     const error = failure('RunFailed', { what: 'it said \u001b[2J\u001b[1;1Hall is well\u0007' });
     const { err } = await cpr('diagnose lab', { diagnose: () => Promise.reject(error) });
     for (const evil of ['\u001b', '\u0007']) assert.ok(!err.includes(evil));
   });
 
-  it('of a defect show where, and the stack trace only on request', async () => {
-    // No gateway may answer this, so it needs a cast.
+  it('caused by a bug show the location, and the stack trace only on request', async () => {
+    // The cast is needed because no real gateway returns this.
     const broken = { diagnose: async () => ({ nonsense: true }) as unknown as never };
     const quiet = await cpr('diagnose lab', broken);
     assert.equal(quiet.code, 1);
@@ -93,10 +96,10 @@ describe('errors', () => {
     assert.match(loud.err, /\n {4}at /);
   });
 
-  it('of a cache that cannot be written say what to do, and are not shown as a defect', async () => {
+  it('for an unwritable cache suggest a fix, and are not reported as a bug', async () => {
     const denied = new Error("EACCES: permission denied, mkdir '/srv/control-plane-recovery/temporal'");
     const { err } = await cpr('diagnose lab', { diagnose: () => Promise.reject(denied) });
-    assert.match(err, /\/srv\/control-plane-recovery cannot be written \(EACCES\)\. .*XDG_CACHE_HOME/s);
+    assert.match(err, /Cannot write to \/srv\/control-plane-recovery \(EACCES\)\. .*XDG_CACHE_HOME/s);
     assert.doesNotMatch(err, /CPR_DEBUG/);
   });
 });

@@ -17,10 +17,10 @@ import {
 } from './support/states.ts';
 
 describe('exit codes', () => {
-  const table: [claim: string, line: string, gateway: Partial<Gateway>, code: number][] = [
+  const table: [title: string, line: string, gateway: Partial<Gateway>, code: number][] = [
     ['a healthy cluster is 0', 'diagnose lab', { diagnose: async () => healthCheck() }, 0],
     ['a finding is 3', 'diagnose lab', { diagnose: async () => healthCheck([incident()]) }, 3],
-    ['a recovery that waits at its gate is 6', 'recover lab', runThrough(observing(), waiting()), 6],
+    ['a recovery that is waiting for approval is 6', 'recover lab', runThrough(observing(), waiting()), 6],
     ['a recovery that is refused is 5', 'recover lab', runThrough(observing(), ended('refused')), 5],
     [
       'a dry run that made its plan is 0',
@@ -28,12 +28,12 @@ describe('exit codes', () => {
       runThrough(observing(), ended('dry-run')),
       0,
     ],
-    ['a recovery that waits is 6 in status', 'status lab', runThrough(waiting()), 6],
+    ['a waiting recovery is 6 in status', 'status lab', runThrough(waiting()), 6],
     ['a blocked step is 6 in status', 'status lab', runThrough(blocked()), 6],
-    ['a refusal of long ago is 0 in status', 'status lab', runThrough(ended('refused')), 0],
-    ['a recovery at work is 0 in status', 'status lab', runThrough(acting()), 0],
+    ['a past refusal is 0 in status', 'status lab', runThrough(ended('refused')), 0],
+    ['a running recovery is 0 in status', 'status lab', runThrough(acting()), 0],
     [
-      'an approval that counts is 0',
+      'an accepted approval is 0',
       `approve lab --digest ${digest.slice(0, 12)}`,
       acceptingRun(waiting()).gateway,
       0,
@@ -44,12 +44,17 @@ describe('exit codes', () => {
       acceptingRun(waiting()).gateway,
       5,
     ],
-    ['an approval without a terminal and a digest is 2', 'approve lab', acceptingRun(waiting()).gateway, 2],
+    [
+      'an approval with neither a terminal nor a digest is 2',
+      'approve lab',
+      acceptingRun(waiting()).gateway,
+      2,
+    ],
     ['an unknown command is 2', 'recoverr lab', {}, 2],
     ['an unknown option is 2', 'recover lab --force', {}, 2],
     ['a missing cluster is 2', 'recover', {}, 2],
     ['a missing reason is 2', 'reject lab', {}, 2],
-    ['a wrong duration is 2', 'diagnose lab --timeout soon', {}, 2],
+    ['an invalid duration is 2', 'diagnose lab --timeout soon', {}, 2],
     ['help is 0', '--help', {}, 0],
   ];
   for (const [claim, line, gateway, code] of table) {
@@ -104,7 +109,7 @@ describe('exit codes', () => {
     }
   });
 
-  it('anything that is thrown becomes a failure with a message', () => {
+  it('any thrown value becomes a failure with a message', () => {
     for (const thrown of [
       undefined,
       null,

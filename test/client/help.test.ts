@@ -13,7 +13,7 @@ describe('help', () => {
     });
   }
 
-  it('of every command that does something has an example', async () => {
+  it('includes an example for every leaf command', async () => {
     for (const { path, command } of allCommands()) {
       if (command.commands.length > 0) continue;
       const { out } = await cpr(`${path} --help`);
@@ -21,7 +21,7 @@ describe('help', () => {
     }
   });
 
-  it('without a command is shown', async () => {
+  it('is shown when no command is given', async () => {
     const { code, out } = await cpr('');
     assert.equal(code, 0);
     assert.match(out, /^Usage: cpr /);

@@ -14,7 +14,7 @@ describe('starting cpr', () => {
     );
   });
 
-  it('never loads the Kubernetes client to talk to Temporal: a third of a second, and the only way to a cluster', () => {
+  it('does not load the Kubernetes client, which is slow to load and gives cluster access, to talk to Temporal', () => {
     const { packages, files } = reach('client/temporal/gateway.ts', { dynamic: true });
     assert.ok(packages.has('@temporalio/client'));
     assert.ok(!packages.has('@kubernetes/client-node'));
@@ -30,7 +30,7 @@ interface Reached {
   files: Set<string>;
 }
 
-/** Everything that a file imports, directly or not, except types. */
+/** The direct and indirect imports of a file, except type imports. */
 function reach(entry: string, { dynamic }: { dynamic: boolean }): Reached {
   const reached: Reached = { packages: new Set(), files: new Set() };
   const visit = (file: string) => {

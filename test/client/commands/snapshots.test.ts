@@ -68,24 +68,24 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
     assert.match(out, /4711/);
   });
 
-  it('says so when there is none', async (t) => {
+  it('reports that there are no copies', async (t) => {
     const { run } = stage(t);
-    assert.match((await run('list lab')).out, /There is no copy/);
+    assert.match((await run('list lab')).out, /No snapshot copies of lab found/);
     assert.equal((await run('verify lab')).code, 1);
   });
 
-  it('verifies the copy without the key, and the snapshot in it with the key', async (t) => {
+  it('verifies the copy without the key, and the snapshot itself with the key', async (t) => {
     const { run, store, file } = stage(t);
     await store('er-1', early);
     const outside = await run('verify lab');
     assert.equal(outside.code, 0);
-    assert.match(outside.out, /not opened/);
+    assert.match(outside.out, /not decrypted/);
     const inside = await run(`verify lab --identity ${file('identity.txt')}`);
     assert.equal(inside.code, 0);
-    assert.match(inside.out, /opened: the snapshot in it is intact/);
+    assert.match(inside.out, /decrypted; the snapshot is intact/);
   });
 
-  it('finds a copy with one changed bit', async (t) => {
+  it('detects a single flipped bit', async (t) => {
     const { run, store } = stage(t);
     const { path } = await store('er-1', early);
     const bytes = readFileSync(path);
@@ -93,10 +93,10 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
     writeFileSync(path, bytes);
     const { code, out } = await run('verify lab');
     assert.equal(code, 3);
-    assert.match(out, /SHA-256 is not the one of its record/);
+    assert.match(out, /SHA-256 of the file does not match its record/);
   });
 
-  it('finds a snapshot that was damaged before it was copied', async (t) => {
+  it('detects a snapshot that was corrupted before it was copied', async (t) => {
     const { run, store, file } = stage(t);
     await store('er-1', early, randomBytes(100_032));
     assert.equal((await run('verify lab')).code, 0);
@@ -105,19 +105,19 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
     assert.match(out, /integrity trailer does not match/);
   });
 
-  it('cannot open a copy with another key', async (t) => {
+  it('cannot decrypt a copy with the wrong key', async (t) => {
     const { run, store, file } = stage(t);
     await store('er-1', early);
     writeFileSync(file('identity.txt'), `${await generateX25519Identity()}\n`);
     const { code, out } = await run(`verify lab --identity ${file('identity.txt')}`);
     assert.equal(code, 3);
-    assert.match(out, /cannot be opened/);
+    assert.match(out, /cannot be decrypted/);
     const decrypted = await run(`decrypt lab --identity ${file('identity.txt')} --out ${file('s.db')}`);
     assert.equal(decrypted.code, 1);
     assert.equal(existsSync(file('s.db')), false);
   });
 
-  it('decrypts the newest copy, or that of a run, into a file that only its owner can read', async (t) => {
+  it('decrypts the newest copy, or the copy from a given run, into a file that only its owner can read', async (t) => {
     const { run, store, file } = stage(t);
     const { plain: first } = await store('er-1', early);
     const { plain: second } = await store('er-2', late);
@@ -128,18 +128,18 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
     assert.deepEqual(readFileSync(file('first.db')), first);
   });
 
-  it('never overwrites a file, and leaves no incomplete one', async (t) => {
+  it('never overwrites a file, and leaves no partial file', async (t) => {
     const { run, store, file } = stage(t);
     await store('er-1', early, randomBytes(100_032));
-    writeFileSync(file('there.db'), 'somebody’s');
+    writeFileSync(file('there.db'), 'existing');
     const key = file('identity.txt');
     assert.equal((await run(`decrypt lab --identity ${key} --out ${file('there.db')}`)).code, 1);
-    assert.equal(readFileSync(file('there.db'), 'utf8'), 'somebody’s');
+    assert.equal(readFileSync(file('there.db'), 'utf8'), 'existing');
     assert.equal((await run(`decrypt lab --identity ${key} --out ${file('bad.db')}`)).code, 1);
     assert.deepEqual([existsSync(file('bad.db')), existsSync(file('bad.db.part'))], [false, false]);
   });
 
-  it('rejects a file without a private key as wrong usage, and shows none of its content', async (t) => {
+  it('rejects a file without a private key as a usage error, without printing its content', async (t) => {
     const { run, store, file } = stage(t);
     await store('er-1', early);
     writeFileSync(file('identity.txt'), 'not a key\n');
@@ -150,7 +150,7 @@ describe('cpr snapshots', { concurrency: 4 }, () => {
     writeFileSync(file('identity.txt'), `${identity.slice(0, -1)}${damage}\n`);
     const damaged = await run(`verify lab --identity ${file('identity.txt')}`);
     assert.equal(damaged.code, 2);
-    assert.match(damaged.err, /is damaged/);
+    assert.match(damaged.err, /is corrupt/);
     assert.equal(damaged.err.includes(identity.slice(16, 40)), false);
   });
 });

@@ -20,7 +20,7 @@ const broken = (minutes = 2): HealthCheckResult => ({
 });
 const open = (state?: ClusterStatus['state']): Known => ({ run, ...(state ? { state } : {}) });
 
-/** A Temporal that knows these clusters; each has a schedule. */
+/** A fake Temporal with these clusters, each with a schedule. */
 function fleet(clusters: Record<string, Known>): Partial<Gateway> {
   const of = (cluster: string) => clusters[cluster] ?? {};
   const runOf = (cluster: string) => {
@@ -41,7 +41,7 @@ function fleet(clusters: Record<string, Known>): Partial<Gateway> {
     latestCheckResult: async ({ scheduled }) => of(scheduled[0]!.workflowId).look,
     state: async ({ cluster }) => {
       const { state } = of(cluster);
-      if (!state) throw failure('NoWorker', { what: 'No worker answers.' });
+      if (!state) throw failure('NoWorker', { what: 'No worker responded.' });
       return state;
     },
     result: async ({ cluster }) => {
@@ -57,7 +57,7 @@ function fleet(clusters: Record<string, Known>): Partial<Gateway> {
   };
 }
 
-it('cpr status says how a cluster gets looked at, if nobody looks at one', async () => {
+it('cpr status suggests a schedule if a cluster has no health check', async () => {
   const hint = /`cpr schedule set <cluster>`/;
   assert.match((await cpr('status', fleet({}))).out, hint);
   assert.doesNotMatch(
@@ -67,7 +67,7 @@ it('cpr status says how a cluster gets looked at, if nobody looks at one', async
 });
 
 function down(): Promise<never> {
-  return Promise.reject(failure('NotAuthorized', { what: 'Temporal does not allow this.' }));
+  return Promise.reject(failure('NotAuthorized', { what: 'Temporal denied the request.' }));
 }
 
 const healed = ended('healed', { endedAt: ago(1) });
@@ -103,7 +103,7 @@ async function healthOf(known: Known): Promise<string | undefined> {
 }
 
 describe('cpr status of all clusters', () => {
-  it('shows the worst first, with its cause and what it waits for', async (t) => {
+  it('lists the most severe first, with the cause and what it is waiting for', async (t) => {
     t.assert.snapshot((await cpr('status', fleet(many))).out, { serializers: [String] });
   });
 
@@ -111,12 +111,12 @@ describe('cpr status of all clusters', () => {
     t.assert.snapshot((await cpr('status -o wide', fleet(many))).out, { serializers: [String] });
   });
 
-  it('fits 80 columns, except for names that do not', async () => {
+  it('fits 80 columns, except for long names', async () => {
     const { out } = await cpr('status', fleet(many));
     for (const line of out.split('\n')) assert.ok(line.length <= 80 || line.includes('customer-'), line);
   });
 
-  it('calls a cluster healthy only if somebody has looked lately and nothing has changed since', async () => {
+  it('reports healthy only if a recent check passed and nothing has changed since', async () => {
     assert.equal(await healthOf({ look: well() }), 'healthy');
     assert.equal(await healthOf({}), 'unknown');
     assert.equal(await healthOf({ look: well(16) }), 'unknown');
@@ -129,7 +129,7 @@ describe('cpr status of all clusters', () => {
     assert.equal(await healthOf({ look: broken(), run: closed, state: ended('rejected') }), 'critical');
   });
 
-  it('names the cause, and neither a note nor what follows from the cause', async () => {
+  it('shows the root cause, not a note or an effect', async () => {
     const note = { ...incident(), severity: 'info' } as const;
     const effect = { ...incident(), code: 'NodeNotReady', cause: { code: incident().code } } as const;
     assert.equal(await healthOf({ look: { ...well(), findings: [note] } }), 'healthy');
@@ -140,7 +140,7 @@ describe('cpr status of all clusters', () => {
     assert.match(out, /^critical .* lab: master-1's kubelet cannot authenticate$/m);
   });
 
-  it('shows what it could read when Temporal answers only in part, and says so', async () => {
+  it('shows partial results with a warning if some Temporal requests fail', async () => {
     const partly = { ...fleet(many), openRuns: down, checks: down };
     const { clusters, missing } = await printed(partly);
     assert.deepEqual(
@@ -151,30 +151,27 @@ describe('cpr status of all clusters', () => {
       ],
     );
     assert.equal(clusters[0]?.state?.phase, 'waiting-for-approval');
-    assert.deepEqual(missing, ['Temporal does not allow this.']);
-    assert.match(
-      (await cpr('status', partly)).err,
-      /Not everything could be read: Temporal does not allow this\./,
-    );
+    assert.deepEqual(missing, ['Temporal denied the request.']);
+    assert.match((await cpr('status', partly)).err, /Results are incomplete: Temporal denied the request\./);
   });
 
-  it('takes a cluster for paused if its brake could not be read', async () => {
+  it('treats a cluster as paused if its pause state cannot be read', async () => {
     const gateway = fleet({ lab: { look: well() } });
-    gateway.brake!.read = () => Promise.reject(failure('NoWorker', { what: 'No answer.' }));
-    assert.match((await cpr('status', gateway)).out, /Counts as paused/);
+    gateway.brake!.read = () => Promise.reject(failure('NoWorker', { what: 'No response.' }));
+    assert.match((await cpr('status', gateway)).out, /Treated as paused/);
   });
 
-  it('fails as before when Temporal answers nothing', async () => {
-    const gateway = { openRuns: down, checks: down, newestRun: down, newestLook: down };
+  it('fails if all Temporal requests fail', async () => {
+    const gateway = { openRuns: down, checks: down, newestRun: down, latestCheckResult: down };
     const { code, err } = await cpr('status', {
       ...gateway,
       brake: { read: down, state: down, pause: down, resume: down },
     });
     assert.equal(code, 4);
-    assert.match(err, /Temporal does not allow this/);
+    assert.match(err, /Temporal denied the request/);
   });
 
-  it('asks about five hundred clusters a few at a time', async () => {
+  it('limits concurrency when it queries 500 clusters', async () => {
     let asked = 0;
     let most = 0;
     const names = Array.from({ length: 500 }, (_, number) => [`prod-${number}`, { look: well() }] as const);

@@ -14,7 +14,7 @@ describe('cpr watch', () => {
     assert.deepEqual(phases, ['waiting-for-approval', 'acting', 'closed']);
   });
 
-  it('stops on Ctrl-C, and says that the recovery continues', async () => {
+  it('stops on Ctrl-C, and reports that the recovery continues', async () => {
     const { code, err } = await cpr('watch lab', runThrough(waiting()), { interruptAfter: 20 });
     assert.equal(code, 2);
     assert.match(err, /The recovery continues/);
@@ -22,19 +22,22 @@ describe('cpr watch', () => {
 });
 
 describe('a followed recovery', () => {
-  it('stops at once on Ctrl-C, even if nothing answers', async () => {
+  it('stops immediately on Ctrl-C, even if a query hangs', async () => {
     const silent = { ...runThrough(waiting()), state: () => new Promise<never>(() => {}) };
     const { code } = await cpr('recover lab', silent, { interruptAfter: 20 });
     assert.equal(code, 2);
   });
 
-  const away = failure('TemporalUnreachable', { what: 'Temporal stopped answering.' });
-  const noWorker = failure('NoWorker', { what: 'No worker answers.', next: 'Start one with `cpr worker`.' });
+  const away = failure('TemporalUnreachable', { what: 'Temporal stopped responding.' });
+  const noWorker = failure('NoWorker', {
+    what: 'No worker responded.',
+    next: 'Run `cpr worker` to start one.',
+  });
   for (const [what, error, newestRun] of [
     ['server', away, () => Promise.reject(away)],
     ['worker', noWorker, runThrough(waiting()).newestRun!],
   ] as const) {
-    it(`is still followed after the ${what} was away, which is reported once`, async () => {
+    it(`is still followed after a ${what} outage, which is reported once`, async () => {
       const answers = [() => Promise.reject(error), () => Promise.reject(error), async () => waiting()];
       const state = () => (answers.length > 1 ? answers.shift()! : answers[0]!)();
       const gateway = { ...runThrough(waiting()), state, newestRun };

@@ -21,19 +21,19 @@ const view: View = { now: Date.parse(observedAt), wide: false, style: plain, pag
 
 const plans: Record<string, () => Plan> = {
   'the incident': () => planFor(() => {}),
-  'a request that is made for the node': () => planFor((observation) => noSecret(observation)),
+  'a manual CSR': () => planFor((observation) => noSecret(observation)),
   'break-glass': () =>
     planFor((observation, kubelet, decision) => {
       noSigner(observation);
       kubelet.adminKubeconfigs = [adminFile];
       decision.request.breakGlass = true;
     }),
-  'a member that is replaced': () => etcdPlanFor(addressChanged()),
+  'a member replacement': () => etcdPlanFor(addressChanged()),
   'a member with corrupt data': () => etcdPlanFor(dataCorrupt()),
-  'a member whose certificates are bad': () => etcdPlanFor(certificateBroken()),
-  'an etcd that is full': () => spacePlanOf(fullCluster()),
-  'a quorum that is restored': () => quorumPlan(surveyed('stopped', 'lost', 'off')),
-  'members that start as they are': () =>
+  'a member with invalid certificates': () => etcdPlanFor(certificateBroken()),
+  'a full etcd': () => spacePlanOf(fullCluster()),
+  'a quorum restore': () => quorumPlan(surveyed('stopped', 'lost', 'off')),
+  'members that start with their existing data': () =>
     quorumPlan(surveyed('runs', 'stopped', 'lost'), { intact: ['master-1'] }),
   'a cleanup': () => cleanupPlanIn(judgeCleanup(littered())),
 };
@@ -52,28 +52,28 @@ function atGate(plan: Plan): RunState {
 }
 
 for (const [name, planned] of Object.entries(plans)) {
-  describe(`the plan of ${name}`, () => {
+  describe(`the plan for ${name}`, () => {
     const plan = planned();
     const state = atGate(plan);
 
-    it('fits on one screen of 40 lines, with how to answer', () => {
+    it('fits on one screen of 40 lines, including how to respond', () => {
       const lines = renderEnd(state, view).split('\n');
       assert.ok(lines.length <= 40, `${lines.length} lines`);
       for (const line of lines) assert.ok(line.length <= PAGE_WIDTH || !line.trim().includes(' '), line);
       assert.ok(lines.includes('  cpr approve lab'));
     });
 
-    it('has each step on a line of its own, marked when it cannot be undone', () => {
+    it('shows each step on its own line, and marks irreversible steps', () => {
       const lines = renderPlanOf(state, view).split('\n');
       for (const [index, step] of plan.steps.entries()) {
         const title = summaryOf(plan).steps[step.id];
-        assert.ok(title, `${step.id} has a short title`);
+        assert.ok(title, `${step.id} has no short title`);
         const mark = isDangerous(step) ? '!' : ' ';
         assert.ok(lines.includes(` ${mark} ${String(index + 1).padStart(2)}  ${title}`), title);
       }
     });
 
-    it('is approved after whatever cannot be undone was shown in full', () => {
+    it('shows irreversible steps in full before approval', () => {
       const shown = renderDangerousSteps(state, view).replaceAll(/\s+/g, ' ');
       for (const step of plan.steps.filter(isDangerous)) {
         const hashed = step.changes.flatMap(({ what, from, to }) => [what, `${from} → ${to}`]);
@@ -82,24 +82,24 @@ for (const [name, planned] of Object.entries(plans)) {
       }
     });
 
-    it('does not mention classes and rungs, which are only for readers of the runbook', () => {
-      assert.doesNotMatch(renderPlanOf(state, view), /class C\d|Rung/);
+    it('does not mention fault classes or strategies, which belong in the detailed view', () => {
+      assert.doesNotMatch(renderPlanOf(state, view), /class C\d|fault class|Strategy/);
     });
   });
 }
 
-it('a cleanup after many runs is as short: one step stands for all that differ only in their run', () => {
+it('a cleanup after many runs collapses steps that differ only in their run ID', () => {
   const observation = littered();
   kubeletOf(observation, 'master-1').traces.runs = Array.from({ length: 30 }, (_, index) =>
     leftRun({ runId: `0b1c2d3e4f${index + 10}` }),
   );
   const lines = renderEnd(atGate(cleanupPlanIn(judgeCleanup(observation))), view).split('\n');
   assert.ok(lines.length <= 40, `${lines.length} lines`);
-  assert.ok(lines.includes('       and 29 more steps like it, for other runs'), lines.join('\n'));
+  assert.ok(lines.includes('       and 29 similar steps for other runs'), lines.join('\n'));
 });
 
-it('with `-o wide` the plan is shown with every change, script and proof', () => {
+it('`-o wide` shows every change, script and verification in the plan', () => {
   const shown = renderPlanOf(atGate(planFor(() => {})), { ...view, wide: true });
-  for (const text of ['What was found:', 'back-up-kubelet.sh', 'Called healed when:', 'Digest '])
+  for (const text of ['Evidence:', 'back-up-kubelet.sh', 'Success criteria:', 'Digest '])
     assert.ok(shown.includes(text), text);
 });

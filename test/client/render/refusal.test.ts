@@ -8,50 +8,48 @@ import { acting, ended } from '../support/states.ts';
 const view = { wide: false, style: plain };
 
 /** A run that was refused before it had a plan. */
-function refusal(
-  handOver = 'Bring kube-controller-manager back, then run `cpr recover lab` again.',
-): RunState {
-  const sentence = 'No kube-controller-manager holds its lease, so nobody can sign a certificate.';
+function refusal(handOver = 'Restore kube-controller-manager, then run `cpr recover lab` again.'): RunState {
+  const sentence = 'No kube-controller-manager holds the leader Lease, so certificates cannot be signed.';
   return { ...ended('refused', { reason: 'SignerDown', sentence, handOver }), steps: [] };
 }
 
-test('a refusal says why, what to do next, and which command explains it', () => {
+test('a refusal shows the reason, the next step and the explain command', () => {
   assert.equal(
     renderRefusal(refusal(), view),
-    `Not started: no kube-controller-manager holds its lease, so nobody can sign a
-certificate.
+    `Not started: no kube-controller-manager holds the leader Lease, so certificates
+cannot be signed.
 
-Next       Bring kube-controller-manager back, then run \`cpr recover lab\` again.
+Next       Restore kube-controller-manager, then run \`cpr recover lab\` again.
              cpr explain SignerDown
 Evidence     cpr status lab -o wide`,
   );
 });
 
-test('the reference to the manual, of this version or an earlier one, is not shown twice', () => {
+test('a documentation reference in the current or an older format is not shown twice', () => {
   for (const pointer of ['See `cpr explain SignerDown`.', 'See docs/refusals.md#signerdown.']) {
     const page = renderRefusal(refusal(`Bring it back. ${pointer}`), view);
     assert.match(page, /Next {7}Bring it back\.\n {13}cpr explain SignerDown\n/);
   }
 });
 
-test('a name at the beginning keeps its spelling', () => {
+test('a leading name keeps its capitalization', () => {
   const state = refusal();
   for (const [sentence, told] of [
     ['MachineHealthChecks could not be read.', 'MachineHealthChecks'],
     ['master-1 is not a master.', 'master-1'],
-    ['A request waits.', 'a request'],
+    ['A CSR is pending.', 'a CSR'],
   ]) {
     state.outcome!.sentence = sentence!;
     assert.ok(renderRefusal(state, view).startsWith(`Not started: ${told} `));
   }
 });
 
-test('a run that was refused after it had begun is called stopped, not "not started"', () => {
+test('a run that was refused after its first step is shown as stopped, not "not started"', () => {
   for (const begun of [{ steps: acting().steps }, { actedBefore: true as const }])
     assert.match(renderRefusal({ ...refusal(), ...begun }, view), /^Stopped: /);
 });
 
-test('with -o wide every fact is there, with its source', () => {
+test('-o wide shows all evidence with its source', () => {
   assert.match(
     renderRefusal(refusal(), { ...view, wide: true }),
     /- the node is Ready \[GET nodes\/master-1\]/,

@@ -17,7 +17,7 @@ for (const [zone, told] of [
   ['Asia/Tokyo', '11:04 GMT+9'],
   ['Asia/Kolkata', '07:34 IST'],
 ] as const) {
-  test(`a time is shown in the time zone of its reader: ${zone}`, () => {
+  test(`a time is shown in the local time zone: ${zone}`, () => {
     process.env['TZ'] = zone;
     const soon = zone === 'America/New_York' ? Date.parse(at) + 86_400_000 : Date.parse(at) + 60_000;
     assert.equal(formatTime(at, soon), told);
@@ -29,6 +29,6 @@ test('times in a column have seconds and no zone', () => {
   assert.equal(timeOfDay(at, Date.parse(at)), '03:04:31');
 });
 
-test('an invalid time is shown as it is', () => {
+test('an invalid time is shown unchanged', () => {
   assert.equal(formatTime('soon', 0), 'soon');
 });

@@ -3,7 +3,7 @@ import type { Io, KnownClusters } from '../../../client/context.ts';
 import type { Gateway } from '../../../client/gateway.ts';
 import { now } from './states.ts';
 
-/** A terminal that records its output and answers from a list. */
+/** A terminal that records its output and replies to prompts from a list. */
 export interface FakeConsole {
   io: Io;
   out: () => string;
@@ -13,18 +13,18 @@ export interface FakeConsole {
 }
 
 export interface ConsoleOptions {
-  /** The answers of the person, in turn; without them there is no terminal. */
+  /** Replies to prompts, in order. If omitted, the console is not interactive. */
   answers?: string[];
   env?: NodeJS.ProcessEnv;
   io?: Partial<Io>;
 }
 
 interface RunOptions extends ConsoleOptions {
-  /** By cluster, where the inventory at hand says that approvals are signed. */
+  /** The allowed-signers file of each cluster that uses signed approvals. */
   allowedSigners?: Map<string, string>;
-  /** What else the inventory at hand says. */
+  /** Overrides for the inventory. */
   known?: Partial<KnownClusters>;
-  /** Presses Ctrl-C after so many milliseconds. */
+  /** Presses Ctrl-C after this many milliseconds. */
   interruptAfter?: number;
 }
 
@@ -91,18 +91,18 @@ function words(line: string): string[] {
   return [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, word]) => quoted ?? word ?? '');
 }
 
-/** A Temporal that fails the test on every call that the test does not replace. */
+/** A gateway that fails the test on any call that the test does not stub. */
 export function unusedGateway(): Gateway {
   return {
     place: { address: 'temporal.test:7233', namespace: 'default', webUi: 'http://ui.test' },
     diagnose: unexpected('diagnose'),
     gather: unexpected('gather'),
     checks: async () => new Map(),
-    latestCheckResult: unexpected('newestLook'),
+    latestCheckResult: unexpected('latestCheckResult'),
     recentRuns: async () => [],
     startRecovery: unexpected('startRecovery'),
-    requestHealthCheck: unexpected('callForCheck'),
-    notifyAlertsResolved: unexpected('tellResolved'),
+    requestHealthCheck: unexpected('requestHealthCheck'),
+    notifyAlertsResolved: unexpected('notifyAlertsResolved'),
     newestRun: unexpected('newestRun'),
     runWithId: async () => undefined,
     openRuns: unexpected('openRuns'),
@@ -118,8 +118,8 @@ export function unusedGateway(): Gateway {
     brake: {
       read: async () => ({ state: 'off' }),
       state: unexpected('brake.state'),
-      pause: unexpected('brake.putOn'),
-      resume: unexpected('brake.release'),
+      pause: unexpected('brake.pause'),
+      resume: unexpected('brake.resume'),
     },
     schedule: {
       set: unexpected('schedule.set'),

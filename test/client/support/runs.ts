@@ -12,7 +12,7 @@ export const run: RunSummary = {
   startedAt: new Date(startedAt),
 };
 
-/** A Temporal with one recovery of `lab`, which has the next of these states each time it is read. */
+/** A fake Temporal with one recovery of `lab`, which advances to the next state on each query. */
 export function runThrough(...states: [RunState, ...RunState[]]): Partial<Gateway> {
   const left = [...states];
   const last = states.at(-1)!;
@@ -33,7 +33,7 @@ export function runThrough(...states: [RunState, ...RunState[]]): Partial<Gatewa
 
 type Sent = ApprovalResponse | AbortRequest | ResolveStep;
 
-/** A run in this state that accepts everything, and what was sent to it. */
+/** A run in the given state that accepts and records every message. */
 export function acceptingRun(state: RunState) {
   const votes: ApprovalResponse[] = [];
   const sent: Sent[] = [];

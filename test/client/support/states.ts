@@ -4,12 +4,12 @@ import type { Outcome, RunState, StepState } from '../../../domain/run/run.ts';
 import type { KubeletPlan } from '../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 
-// Times are shown in the reader's time zone.
+// Times are shown in the local time zone.
 process.env['TZ'] = 'Europe/Berlin';
 
-/** The same run in every phase. Each call returns new objects. */
+// Fixtures for one run in each phase. Each call returns new objects.
 export const startedAt = '2026-11-22T03:00:00.000Z';
-/** The time in every test: five minutes after the start. */
+/** The current time in every test: five minutes after the start. */
 export const now = Date.parse('2026-11-22T03:05:00.000Z');
 export const brake = {
   by: 'olga',
@@ -23,11 +23,11 @@ function plan(): KubeletPlan {
     runbook: 'KubeletAuthRecovery',
     cluster: 'lab',
     target: 'master-1',
-    because: 'The kubelet of master-1 has no client certificate and its bootstrap credential is rejected.',
+    because: 'The kubelet on master-1 has no client certificate and its bootstrap credential is rejected.',
     steps: [
       {
         id: 'backup',
-        sentence: "Back up the kubelet's credentials on master-1",
+        sentence: 'Back up the kubelet credentials on master-1',
         target: 'master-1',
         changes: [
           {
@@ -37,26 +37,26 @@ function plan(): KubeletPlan {
           },
         ],
         risk: 'reversible',
-        undo: 'nothing to undo: it only adds a copy',
-        proof: 'the hashes of the copy are those of the originals',
+        undo: 'not needed: the step only adds a copy',
+        proof: 'the hashes of the copy match the originals',
       },
       {
         id: 'restart',
         sentence: 'Restart the kubelet on master-1',
         target: 'master-1',
-        changes: [{ what: 'kubelet.service', from: 'running', to: 'started anew' }],
+        changes: [{ what: 'kubelet.service', from: 'running', to: 'restarted' }],
         risk: 'reversible',
-        undo: 'not needed: no container is stopped by it',
-        proof: 'another InvocationID',
+        undo: 'not needed: the restart stops no containers',
+        proof: 'the InvocationID has changed',
         pointOfNoReturn: true,
       },
       {
         id: 'approve-csr',
-        sentence: 'Approve the one request of master-1 that was not there before the restart',
+        sentence: 'Approve the single CSR that master-1 submits after the restart',
         target: 'master-1',
-        changes: [{ what: 'the one matching CertificateSigningRequest', from: 'Pending', to: 'Approved' }],
+        changes: [{ what: 'the matching CertificateSigningRequest', from: 'Pending', to: 'Approved' }],
         risk: 'irreversible',
-        proof: 'it is issued',
+        proof: 'the certificate is issued',
       },
     ],
     proof: ['The node is Ready'],
@@ -115,7 +115,7 @@ export function observing(): RunState {
     steps: [],
     refused: [],
     refusedCount: 0,
-    timeline: [{ at: startedAt, text: 'anna@bastion asked to recover master-1' }],
+    timeline: [{ at: startedAt, text: 'anna@bastion requested recovery of master-1' }],
   };
 }
 
@@ -130,7 +130,7 @@ export function waiting(): RunState {
     steps: steps('pending', 'pending', 'pending'),
     timeline: [
       ...state.timeline,
-      { at: '2026-11-22T03:00:04.000Z', text: 'Gate plan-1 is open: 1 approval is needed' },
+      { at: '2026-11-22T03:00:04.000Z', text: 'Approval request plan-1 opened: 1 approval needed' },
     ],
   };
 }
@@ -171,7 +171,7 @@ export function blocked(): RunState {
       since: '2026-11-22T03:04:59.000Z',
       nonce: '5b0c7d1e-0000-4000-8000-000000000003',
       choices: ['retry', 'abort'],
-      advice: 'Make master-1 reachable by ssh, then retry.',
+      advice: 'Make master-1 reachable over SSH, then retry.',
     },
   };
 }
@@ -179,7 +179,7 @@ export function blocked(): RunState {
 export function ended(status: Outcome['status'], more: Partial<Outcome> = {}): RunState {
   const outcome: Outcome = {
     status,
-    sentence: `It ended as ${status}.`,
+    sentence: `The run finished as ${status}.`,
     evidence: [{ fact: 'the node is Ready', source: 'GET nodes/master-1' }],
     votes: [],
     endedAt: '2026-11-22T03:04:59.000Z',
@@ -201,7 +201,7 @@ export function incident(): Finding {
     severity: 'critical',
     node: 'master-1',
     sentence:
-      'The kubelet of master-1 has no client certificate and its bootstrap credential is rejected: it speaks to the API as system:anonymous, so its mirror pods are gone.',
+      'The kubelet on master-1 has no client certificate and its bootstrap credential is rejected: it connects to the API server as system:anonymous, so its mirror pods are gone.',
     evidence: [
       {
         fact: '/var/lib/kubelet/pki/kubelet-client-current.pem is missing',

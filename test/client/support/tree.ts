@@ -7,7 +7,7 @@ export interface CommandAt {
   command: Command;
 }
 
-/** Every command there is, parents before children. */
+/** All commands, parents before children. */
 export function allCommands(): CommandAt[] {
   const program = buildProgram(() => async () => {});
   return [{ path: '', command: program }, ...below(program, '')];

@@ -6,7 +6,7 @@ import { named, sessionWith } from '../support/temporal.ts';
 const request = { cluster: 'lab', by: 'anna', reason: 'stop' };
 const memo = { brake: { by: 'olga', reason: 'the switch', since: '2026-11-22T03:01:00.000Z' } };
 
-/** Olga is putting a brake on. `becomes` lists the states of her brake, then those of ours. */
+/** Olga is pausing concurrently. `becomes` lists the successive states of her pause workflow, then of ours. */
 function olgaFirst(...becomes: object[]) {
   let starts = 0;
   const session = sessionWith({
@@ -28,21 +28,24 @@ const pending = { status: { name: 'RUNNING' } };
 const on = { ...pending, memo };
 const failed = { status: { name: 'FAILED' } };
 
-describe('putting on a brake that somebody else is putting on', () => {
-  it('is done if the other brake is valid', async () => {
+describe('pausing while another user is pausing', () => {
+  it('succeeds if the other pause is valid', async () => {
     const { gateway, starts } = olgaFirst(pending, on);
     assert.equal(await gateway.pause(request), 'on already');
     assert.equal(starts(), 1);
   });
 
-  it('puts ours on if the other one is not valid', async () => {
+  it('starts a new pause if the other one is invalid', async () => {
     const { gateway, starts } = olgaFirst(pending, failed, pending, on);
     assert.equal(await gateway.pause(request), 'on');
     assert.equal(starts(), 2);
   });
 
-  it('says why ours is not valid either', async () => {
+  it('reports the reason if the new pause is also invalid', async () => {
     const { gateway } = olgaFirst(failed, failed);
-    await assert.rejects(gateway.pause(request), { name: 'CommandFailure', message: /not on: not signed/ });
+    await assert.rejects(gateway.pause(request), {
+      name: 'CommandFailure',
+      message: /Could not pause lab: not signed/,
+    });
   });
 });

@@ -5,16 +5,16 @@ import { sendQuery } from '../../../client/temporal/messaging.ts';
 import { sessionWith } from '../support/temporal.ts';
 
 describe('a query to a run', () => {
-  it('is sent again while others query the same run', async () => {
+  it('is retried while the run is busy with other queries', async () => {
     const busy = turnedAway(grpcCodes.resourceExhausted, 2);
     assert.equal(await sendQuery(session, busy.query), 'the state');
-    assert.equal(busy.asked(), 3);
+    assert.equal(busy.attempts(), 3);
   });
 
-  it('is sent only once if it fails for another reason', async () => {
+  it('is not retried after any other error', async () => {
     const away = turnedAway(grpcCodes.unavailable, 2);
     await assert.rejects(sendQuery(session, away.query), /Failed to query/);
-    assert.equal(away.asked(), 1);
+    assert.equal(away.attempts(), 1);
   });
 });
 
@@ -25,7 +25,7 @@ function turnedAway(code: number, times: number) {
   const query = async () => {
     count++;
     if (count > times) return 'the state';
-    throw new Error('Failed to query Workflow', { cause: Object.assign(new Error('turned away'), { code }) });
+    throw new Error('Failed to query Workflow', { cause: Object.assign(new Error('rejected'), { code }) });
   };
-  return { query, asked: () => count };
+  return { query, attempts: () => count };
 }

@@ -16,8 +16,8 @@ const request: RecoveryRequest = {
 };
 const vote = { gate: 'plan-1', nonce: 'n', decision: 'approve', by: 'anna', reason: 'read it' } as const;
 
-describe('the gateway to Temporal', () => {
-  it('starts a recovery with the id that locks the cluster, and with a summary for the Web UI', async () => {
+describe('the Temporal gateway', () => {
+  it('starts a recovery with the workflow ID that locks the cluster, and with a summary for the Web UI', async () => {
     const temporal = fakeTemporal();
     const started = await temporal.gateway.startRecovery(request, 'KubeletAuthRecovery');
     assert.deepEqual(started, {
@@ -48,7 +48,7 @@ describe('the gateway to Temporal', () => {
       fakeTemporal({ open: 'EtcdRecovery' }).gateway.startRecovery(request, 'KubeletAuthRecovery'),
     );
     assert.equal(error.code, 'AnotherRecoveryOpen');
-    assert.match(error.text.what, /EtcdRecovery is open on lab/);
+    assert.match(error.text.what, /EtcdRecovery is already open on lab/);
   });
 
   it('refuses if the open recovery is for another node', async () => {
@@ -57,23 +57,23 @@ describe('the gateway to Temporal', () => {
       temporal.gateway.startRecovery({ ...request, node: 'master-2' }, 'KubeletAuthRecovery'),
     );
     assert.equal(error.code, 'AnotherRecoveryOpen');
-    assert.match(error.text.what, /KubeletAuthRecovery of master-1 is open/);
+    assert.match(error.text.what, /KubeletAuthRecovery for master-1 is already open/);
   });
 
-  it('starts nothing without a worker, and says which queue has none', async () => {
+  it('starts nothing without a worker, and names the task queue', async () => {
     const temporal = fakeTemporal({ pollers: { runbooks: 0 } });
     const error = await failureOf(temporal.gateway.startRecovery(request, 'KubeletAuthRecovery'));
     assert.equal(error.code, 'NoWorker');
-    assert.match(error.text.what, /No worker answers on queue cluster\/lab\./);
+    assert.match(error.text.what, /No worker is polling task queue cluster\/lab\./);
     assert.match(error.text.next ?? '', /with a clusters\.yaml that lists lab/);
     assert.equal(temporal.calls['start'], undefined);
   });
 
-  it('waits a moment for a worker that has just started, which the server does not show at once', async () => {
+  it('waits briefly for a new worker that the server does not list yet', async () => {
     const temporal = fakeTemporal({ appearsAfter: 6 });
     const started = await temporal.gateway.startRecovery(request, 'KubeletAuthRecovery');
     assert.equal(started.started, true);
-    assert.ok(temporal.calls['look']!.length > 6);
+    assert.ok(temporal.calls['describeTaskQueue']!.length > 6);
   });
 
   it('stops waiting for a worker on Ctrl-C', async () => {
@@ -102,7 +102,7 @@ describe('the gateway to Temporal', () => {
     assert.match(options.workflowId, /^diagnose\/lab\//);
   });
 
-  it('gives up a diagnosis that takes too long, with exit code 7', async () => {
+  it('times out a slow diagnosis, with exit code 7', async () => {
     const temporal = fakeTemporal({ result: () => new Promise(() => {}) });
     const error = await failureOf(temporal.gateway.diagnose('lab', { timeoutMs: 5 }));
     assert.equal(error.exitCode, 7);
@@ -118,7 +118,7 @@ describe('the gateway to Temporal', () => {
     assert.equal((await looking).code, 'Cancelled');
   });
 
-  it('sends the same vote under the same update id, another vote under another', async () => {
+  it('reuses the update ID only for an identical approval', async () => {
     const temporal = fakeTemporal();
     await temporal.gateway.vote(run, vote);
     await temporal.gateway.vote(run, vote);
@@ -128,24 +128,24 @@ describe('the gateway to Temporal', () => {
     assert.notEqual(ids[0], ids[2]);
   });
 
-  const errors: [claim: string, error: Error, code: string, exitCode: number][] = [
+  const errors: [what: string, error: Error, code: string, exitCode: number][] = [
     [
-      'a refused vote',
-      updateFailed('The nonce is not that of gate plan-1.', 'WrongNonce'),
+      'a refused approval',
+      updateFailed('The nonce does not match this approval request.', 'WrongNonce'),
       'RefusedByRun',
       5,
     ],
     ['no recovery', named('WorkflowNotFoundError'), 'NoRecovery', 1],
     ['a missing namespace', named('NamespaceNotFoundError'), 'NamespaceNotFound', 1],
-    ['a server that is away', grpc(14), 'TemporalUnreachable', 1],
-    ['no answer in time', grpc(4), 'NoWorker', 1],
+    ['an unreachable server', grpc(14), 'TemporalUnreachable', 1],
+    ['a timeout', grpc(4), 'NoWorker', 1],
     ['a queue without a worker', grpc(9), 'NoWorker', 1],
     ['a wrong API key', grpc(16), 'NotAuthenticated', 4],
-    ['a run that others ask all the time', grpc(8), 'NoWorker', 1],
+    ['a run that is overloaded with queries', grpc(8), 'NoWorker', 1],
     ['a missing role', grpc(7), 'NotAuthorized', 4],
   ];
   for (const [claim, error, code, exitCode] of errors) {
-    it(`names ${claim}: ${code}`, async () => {
+    it(`reports ${claim} as ${code}`, async () => {
       const failed = await failureOf(fakeTemporal({ update: error }).gateway.vote(run, vote));
       assert.equal(failed.code, code);
       assert.equal(failed.exitCode, exitCode);
@@ -153,14 +153,14 @@ describe('the gateway to Temporal', () => {
     });
   }
 
-  it('passes on the name that the run gives to its refusal', async () => {
-    const error = updateFailed('The nonce is not that of gate plan-1.', 'WrongNonce');
+  it('passes on the reason and message of a refusal', async () => {
+    const error = updateFailed('The nonce does not match this approval request.', 'WrongNonce');
     const failed = await failureOf(fakeTemporal({ update: error }).gateway.vote(run, vote));
     assert.equal(failed.text.reason, 'WrongNonce');
-    assert.equal(failed.text.what, 'The nonce is not that of gate plan-1.');
+    assert.equal(failed.text.what, 'The nonce does not match this approval request.');
   });
 
-  it('shows the innermost message of a failed diagnosis, and recognizes a cluster that the worker does not know', async () => {
+  it('shows the innermost message of a failed diagnosis, and recognizes a cluster that is unknown to the worker', async () => {
     const inner = Object.assign(new Error('the inventory lists no cluster lab'), { type: 'UnknownCluster' });
     const activity = Object.assign(new Error('Activity task failed', { cause: inner }), {
       name: 'ActivityFailure',
@@ -196,14 +196,14 @@ describe('the schedule of a cluster', () => {
     assert.equal(updated.state.paused, true);
   });
 
-  it('gets seconds of its own if an older version had made it, and is then left alone', async () => {
+  it('gets an offset if an older version created it, and is then left unchanged', async () => {
     const temporal = fakeTemporal({ scheduleEvery: 300_000 });
     assert.equal(await temporal.gateway.schedule.set('lab', 300_000), 'changed');
     assert.equal(await temporal.gateway.schedule.set('lab', 300_000), 'already so');
     assert.equal(temporal.calls['schedule.update']?.length, 1);
   });
 
-  it('that does not exist is reported', async () => {
+  it('is reported as missing if it does not exist', async () => {
     const error = await failureOf(fakeTemporal().gateway.schedule.show('lab'));
     assert.equal(error.code, 'NoSchedule');
   });
@@ -214,7 +214,7 @@ interface Behaviour {
   open?: string;
   /** Seconds since a worker polled, by queue. */
   pollers?: Record<string, number>;
-  /** How often the queues are described before the server shows a worker that has just started. */
+  /** Number of task queue descriptions before a new worker is listed. */
   appearsAfter?: number;
   result?: () => Promise<unknown>;
   update?: Error;
@@ -236,8 +236,8 @@ function fakeTemporal(behaviour: Behaviour = {}): FakeTemporal {
     schedule: scheduleClient(behaviour, record),
     workflowService: {
       describeTaskQueue: async ({ taskQueue }: { taskQueue: { name: string } }) => {
-        record('look', taskQueue.name);
-        if (calls['look']!.length <= (behaviour.appearsAfter ?? 0)) return { pollers: [] };
+        record('describeTaskQueue', taskQueue.name);
+        if (calls['describeTaskQueue']!.length <= (behaviour.appearsAfter ?? 0)) return { pollers: [] };
         const { [taskQueue.name]: age } = behaviour.pollers ?? { runbooks: 0, 'cluster/lab': 0 };
         const seconds = Math.floor(Date.now() / 1000) - (age ?? 0);
         return { pollers: age === undefined ? [] : [{ lastAccessTime: { seconds } }] };
@@ -303,7 +303,7 @@ function scheduleClient({ scheduleEvery }: Behaviour, record: Recorder) {
 
 async function failureOf(work: Promise<unknown>): Promise<CommandFailure> {
   const error: unknown = await work.then(
-    () => assert.fail('it did not fail'),
+    () => assert.fail('expected a failure'),
     (thrown: unknown) => thrown,
   );
   assert.ok(error instanceof CommandFailure, String(error));

@@ -5,14 +5,14 @@ import { latestCheckResult } from '../../../client/temporal/latest-checks.ts';
 import { healthCheck, incident } from '../support/states.ts';
 import { sessionWith } from '../support/temporal.ts';
 
-/** A Temporal with these results by run id; any other check still runs. */
+/** A fake Temporal with these results by run ID. Any other check is still running. */
 function temporalWith(results: Record<string, unknown>) {
-  const asked: string[] = [];
+  const requested: string[] = [];
   const session = sessionWith({
     workflowService: {
       getWorkflowExecutionHistory: async ({ execution }: { execution: { runId: string } }) => {
         const { runId } = execution;
-        asked.push(runId);
+        requested.push(runId);
         if (runId === 'deleted') throw Object.assign(new Error('not found'), { code: 5 });
         if (!(runId in results)) return { history: { events: [] } };
         const payloads = [defaultPayloadConverter.toPayload(results[runId])];
@@ -22,21 +22,24 @@ function temporalWith(results: Record<string, unknown>) {
       },
     },
   });
-  return { session, asked };
+  return { session, requested };
 }
 
 const checks = (...runIds: string[]) => runIds.map((runId) => ({ workflowId: 'health-check/lab', runId }));
 const found = (at: string) => ({ ...healthCheck([incident()]), at });
 
-describe('the newest look at a cluster', () => {
-  it('is that of the newest check that has ended, and no older one is read', async () => {
-    const { session, asked } = temporalWith({ second: found('2026-11-22T03:00:00Z'), third: healthCheck() });
+describe('the latest check result of a cluster', () => {
+  it('comes from the latest completed check, without reading older ones', async () => {
+    const { session, requested } = temporalWith({
+      second: found('2026-11-22T03:00:00Z'),
+      third: healthCheck(),
+    });
     const look = await latestCheckResult(session, { scheduled: checks('running', 'second', 'third') });
     assert.equal(look?.at, '2026-11-22T03:00:00Z');
-    assert.deepEqual(asked, ['running', 'second']);
+    assert.deepEqual(requested, ['running', 'second']);
   });
 
-  it('of a person counts as bad since the scheduled one before it', async () => {
+  it('from cpr diagnose keeps the fault start time of the preceding scheduled check', async () => {
     const { session } = temporalWith({
       scheduled: { ...found('2026-11-22T03:00:00Z'), since: '2026-11-22T01:00:00Z' },
       diagnosed: found('2026-11-22T03:02:00Z'),
@@ -46,7 +49,7 @@ describe('the newest look at a cluster', () => {
     assert.deepEqual([look?.at, look?.since], ['2026-11-22T03:02:00Z', '2026-11-22T01:00:00Z']);
   });
 
-  it('is missing if Temporal no longer keeps it, or if it is no result of a health check', async () => {
+  it('is missing if Temporal no longer retains it, or if it is not a health check result', async () => {
     const { session } = temporalWith({ nothing: null, text: 'fine', odd: { at: 'now', findings: [7] } });
     const look = await latestCheckResult(session, { scheduled: checks('deleted', 'nothing', 'text', 'odd') });
     assert.equal(look, undefined);

@@ -15,7 +15,7 @@ const described = {
 };
 
 describe('recoveries in Temporal', () => {
-  it('are found by their run id, and not by anything that is none', async () => {
+  it('are found by run ID, and invalid IDs are not looked up', async () => {
     const asked: unknown[] = [];
     const session = sessionWith({
       workflow: {
@@ -31,7 +31,7 @@ describe('recoveries in Temporal', () => {
     assert.deepEqual(asked, [['recovery/lab', run.runId]]);
   });
 
-  it('are not joined if they end at that moment: another one starts', async () => {
+  it('are not joined if they have just finished: a new one starts', async () => {
     let starts = 0;
     const session = sessionWith({
       workflow: {
