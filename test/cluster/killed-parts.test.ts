@@ -11,7 +11,7 @@ describe('A recovery through a production Temporal', { timeout: 1_200_000 }, () 
   });
   after(() => site?.close());
 
-  it('heals while a worker, Temporal and its database are killed in turn, and does each act once', async () => {
+  it('recovers while a worker, Temporal and its database are killed in turn, and makes each change once', async () => {
     const { temporal, session } = site;
     const workers = [await site.startWorker(), await site.startWorker()];
     const recovery = await startRecovery(session, { cluster });

@@ -29,7 +29,7 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
     const config = join(directory, 'clusters.yaml');
     const clusters = {
       'simulated-eu-1': { simulated: './practice.db', approvals: 'open' },
-      // Not a practice cluster's file, so whatever looks at it fails.
+      // Not a practice cluster's state file, so every observation fails.
       'simulated-lost': { simulated: './clusters.yaml' },
       east: { api: { kubeconfig: './none' }, masters: { 'master-0': { address: '192.0.2.1' } } },
     };
@@ -47,12 +47,12 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
     await rm(directory, { recursive: true, force: true });
   });
 
-  it('has rules that fire when they should, and not before', async () => {
+  it('has alert rules that fire on time and not earlier', async () => {
     await mustRun(['promtool', 'check', 'rules', alerts]);
     await mustRun(['promtool', 'test', 'rules', join(root, 'test/deploy/alerts.yaml')]);
   });
 
-  it('asks in rules and dashboard only for what a worker tells', async () => {
+  it('uses only metrics that the worker exports in its rules and dashboard', async () => {
     await makeTrouble();
     const queries = [...(await selectorsOfRules()), ...(await queriesOfDashboard())];
     let empty = queries;
@@ -70,7 +70,7 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
     );
   });
 
-  /** One of everything that is worth an alert. */
+  /** Triggers one of each condition that raises an alert. */
   async function makeTrouble(): Promise<void> {
     const { workflow, schedule } = temporal.client;
     for (const cluster of ['simulated-eu-1', 'simulated-lost']) {
@@ -98,7 +98,7 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
       taskQueue,
       args: [{ cluster, by: 'ada', reason: 'a drill' }],
     });
-    // No worker can carry it on, or say since when it is blocked.
+    // No worker can continue this run or report how long it has been blocked.
     await workflow.start('OfAnotherVersion', {
       workflowId: 'recovery/east',
       taskQueue,
@@ -107,7 +107,7 @@ describe('deploy/monitoring', { timeout: 540_000 }, () => {
   }
 });
 
-/** Each metric with the labels that a rule asks for, whatever their values. */
+/** Selectors for each metric and label that a rule uses, with any label value. */
 async function selectorsOfRules(): Promise<string[]> {
   const { groups } = parse(await readFile(alerts, 'utf8')) as { groups: { rules: { expr: string }[] }[] };
   const expressions = groups.flatMap(({ rules }) => rules.map(({ expr }) => expr)).join('\n');
@@ -119,7 +119,7 @@ async function selectorsOfRules(): Promise<string[]> {
   });
 }
 
-/** As Grafana would send them for all clusters. */
+/** The dashboard's queries as Grafana would send them for all clusters. */
 async function queriesOfDashboard(): Promise<string[]> {
   const { panels } = JSON.parse(await readFile(join(root, 'deploy/monitoring/dashboard.json'), 'utf8')) as {
     panels: { targets?: { expr: string }[] }[];
@@ -131,7 +131,7 @@ async function queriesOfDashboard(): Promise<string[]> {
       .replaceAll('$cluster', '.*')
       .replaceAll('$__rate_interval', '1m')
       .replaceAll('$__range', '10m')
-      // A panel shows 0 where nothing is; here something must be.
+      // A panel shows 0 when there is no data, but this test requires data.
       .replace(/ or vector\(0\)$/, ''),
   );
 }

@@ -8,13 +8,13 @@ import { freePorts } from '../../lab/temporal/ports.ts';
 import { until } from '../temporal/support/processes.ts';
 
 const PROMETHEUS: readonly HostCommand[] = [
-  { command: 'prometheus', package: 'prometheus', why: 'for the tests of alert rules and dashboard' },
+  { command: 'prometheus', package: 'prometheus', why: 'to test the alert rules and the dashboard' },
 ];
 
 export interface Prometheus {
-  /** The samples that the expression gives now. */
+  /** Runs an instant query. */
   query(expression: string): Promise<unknown[]>;
-  /** The health of each alert rule, by name: `ok` once it was evaluated. */
+  /** The health of each alert rule, by name: `ok` once it has been evaluated. */
   rules(): Promise<Map<string, string>>;
   stop(): Promise<void>;
 }
@@ -23,7 +23,7 @@ export async function installPrometheus(): Promise<void> {
   await ensureCommands(PROMETHEUS, terminalProgress());
 }
 
-/** A real one that asks `target` every two seconds, with its files in `directory`. */
+/** Starts a real Prometheus that scrapes `target` every two seconds and stores its files in `directory`. */
 export async function startPrometheus(options: {
   directory: string;
   target: string;

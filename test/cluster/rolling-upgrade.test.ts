@@ -14,24 +14,24 @@ describe('A rolling upgrade with an open run', { timeout: 1_200_000 }, () => {
   });
   after(() => site?.close());
 
-  it('goes from the released worker through both to this one, and does each act once', async (t) => {
+  it('hands the run over from the released worker to the current one, and makes each change once', async (t) => {
     const why = await noRelease();
     if (why) return t.skip(why);
     const release = await checkOutRelease(join(site.temporal.directory, 'release'));
     const old = await site.startWorker(release);
     const recovery = await startRecovery(site.session, { cluster });
     await approve(recovery);
-    // A plan that has not begun needs a new approval when the node scripts change.
+    // A plan that has not started needs a new approval when the node scripts change.
     await untilState(recovery, ({ steps }) => steps.some(({ state }) => state !== 'pending'));
     const brake = await pause({ temporal: site.session }, cluster);
     await untilState(recovery, ({ paused }) => paused !== undefined);
 
     const upgraded = await site.startWorker();
     const ready = await upgraded.untilLogged(({ msg }) => msg === 'worker ready');
-    assert.deepEqual(ready['queues'], [`cluster/${cluster}`], 'the runs are left to the released worker');
+    assert.deepEqual(ready['queues'], [`cluster/${cluster}`], 'the released worker keeps the runs');
     assert.ok(
-      !upgraded.lines.some(({ msg }) => msg?.includes('cannot carry on')),
-      'and it can carry them on',
+      !upgraded.lines.some(({ msg }) => msg?.includes('cannot continue')),
+      'the upgraded worker can continue the runs',
     );
     await resume(brake);
     await untilState(recovery, ({ steps }) =>

@@ -6,18 +6,18 @@ import { join } from 'node:path';
 export interface Child {
   pid: number;
   hasEnded(): boolean;
-  /** Resolves when it has ended. */
+  /** Resolves when the process has exited. */
   kill(signal: 'SIGKILL' | 'SIGTERM' | 'SIGINT'): Promise<void>;
 }
 
 export interface ChildOptions {
   log: string;
   env?: NodeJS.ProcessEnv;
-  /** Of another user; only root can. */
+  /** Run as another user; requires root. */
   user?: { uid: number; gid: number } | undefined;
 }
 
-/** A process that does not outlive this one, however this one ends. */
+/** Starts a process that exits with this one, even if this one is killed. */
 export function startChild(argv: readonly string[], { log, env = {}, user }: ChildOptions): Child {
   const out = openSync(log, 'a');
   const watched = join(import.meta.dirname, '../../../lab/temporal/while-starter-lives.sh');
@@ -28,7 +28,7 @@ export function startChild(argv: readonly string[], { log, env = {}, user }: Chi
   });
   closeSync(out);
   const ended = once(child, 'exit');
-  // Ends the watcher.
+  // Stops the watcher.
   void ended.then(() => child.stdin?.destroy());
   child.stdin?.on('error', () => {});
   return {

@@ -6,15 +6,15 @@ import { waitUntil } from '../../../lab/host/wait.ts';
 import { type Child, startChild } from './children.ts';
 
 export interface Postgres {
-  /** `kill -9` of the server; its other processes notice, and end by themselves. */
+  /** Sends SIGKILL to the server; its other processes then exit on their own. */
   kill(): Promise<void>;
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
 /**
- * An empty PostgreSQL with the configuration of deploy/temporal/ in `directory`, with a role and databases for Temporal.
- * PostgreSQL refuses to run as root: then it belongs to the user of Debian's package.
+ * Starts an empty PostgreSQL in `directory`, configured as in deploy/temporal/, with a role and databases for Temporal.
+ * PostgreSQL refuses to run as root, so root runs it as the user of the Debian package.
  */
 export async function startPostgres(directory: string, tls: string, port: number): Promise<Postgres> {
   const user = process.getuid?.() === 0 ? await userNamed('postgres') : undefined;
@@ -38,7 +38,7 @@ export async function startPostgres(directory: string, tls: string, port: number
     await waitUntil(
       'PostgreSQL',
       async () => {
-        // After a kill it refuses to start until the last of its old processes has ended.
+        // After a kill, PostgreSQL cannot start until all of its old processes have exited.
         if (!server || server.hasEnded()) {
           const log = join(directory, 'server.log');
           server = startChild([join(programs, 'postgres'), '-D', data], { log, user });
@@ -60,7 +60,7 @@ export async function startPostgres(directory: string, tls: string, port: number
   };
 }
 
-/** The files of deploy/temporal/, with the places of this test. */
+/** Installs the configuration from deploy/temporal/ with this test's paths. */
 async function configure(data: string, directory: string, port: number): Promise<void> {
   const deploy = join(import.meta.dirname, '../../../deploy/temporal');
   const settings = (await readFile(join(deploy, 'postgresql.conf'), 'utf8'))

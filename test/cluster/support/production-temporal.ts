@@ -12,7 +12,7 @@ import { type Postgres, startPostgres } from './postgres.ts';
 export interface ProductionTemporal {
   directory: string;
   database: Postgres;
-  /** `kill -9`, or its start again. */
+  /** Sends SIGKILL to the server. */
   kill(): Promise<void>;
   start(): Promise<void>;
   /** For clients and workers: a profile with mutual TLS. */
@@ -21,12 +21,12 @@ export interface ProductionTemporal {
 }
 
 const deploy = join(import.meta.dirname, '../../../deploy/temporal');
-/** In the files of deploy/temporal/; here each gets a free one. */
+/** The ports in deploy/temporal/; each is replaced with a free one. */
 const usualPorts = ['5432', '7233', '7234', '7235', '7239', '6933', '6934', '6935', '6939', '8000'];
 
 export async function startProductionTemporal(): Promise<ProductionTemporal> {
   const directory = await mkdtemp(join(tmpdir(), 'cpr-cluster-'));
-  // PostgreSQL's user must reach its own directory in it.
+  // The PostgreSQL user must be able to reach its subdirectory.
   await mustRun(['chmod', '711', directory]);
   const tls = join(directory, 'tls');
   await mustRun([join(deploy, 'certificates.sh'), tls, 'temporal.example.test', 'worker']);
@@ -93,7 +93,7 @@ export async function startProductionTemporal(): Promise<ProductionTemporal> {
   return { directory, database, kill: async () => server?.kill('SIGKILL'), start, env, close };
 }
 
-/** Temporal's schema for PostgreSQL has no room for ports above 32767, which is where a system looks for free ones. */
+/** Temporal's PostgreSQL schema cannot store ports above 32767, which rules out the ephemeral range. */
 async function lowPorts(count: number): Promise<number[]> {
   const found = new Set<number>();
   while (found.size < count) {

@@ -7,7 +7,7 @@ import { type ProductionTemporal, startProductionTemporal } from './production-t
 
 export const cluster = 'simulated-eu-1';
 
-/** Every change that heals the practice cluster, once each. */
+/** The changes that recover the practice cluster, each made once. */
 export const everyActOnce = [
   'back up master-1',
   'pause masters',
@@ -22,9 +22,9 @@ export const everyActOnce = [
 export interface Site {
   temporal: ProductionTemporal;
   session: Session;
-  /** The product's worker, of this checkout or of another one. */
+  /** Starts the real worker from this checkout or another one. */
   startWorker(checkout?: string): Promise<WorkerProcess>;
-  /** What was done to the practice cluster, in order. */
+  /** The changes made to the practice cluster, in order. */
   effects(): Promise<string[]>;
   close(): Promise<void>;
 }

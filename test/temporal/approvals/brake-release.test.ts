@@ -14,10 +14,10 @@ import { lastTask, reset } from '../support/approvals/resets.ts';
 import { refusalOf } from '../support/recoveries.ts';
 import { type Recoveries, serveClusters } from '../support/served-clusters.ts';
 
-describe('Putting the brake on and releasing it', { concurrency: 4, timeout: 540_000 }, () => {
+describe('Pausing and resuming recoveries', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['signed', 'terminated', 'reset']);
 
-  it('Temporal’s description of the brake says who put it on and why, and only a valid release takes it off', async () => {
+  it('the workflow description shows who paused and why, and only a valid request resumes', async () => {
     recoveries.host(healthyCluster('terminated'));
     const brake = await pause(recoveries, 'terminated');
     const described = await brake.describe();
@@ -37,18 +37,18 @@ describe('Putting the brake on and releasing it', { concurrency: 4, timeout: 540
 
     await brake.terminate('by mistake');
     const left = await readIn(recoveries, 'terminated');
-    assert.equal(left.state, 'on', 'a termination releases nothing');
+    assert.equal(left.state, 'on', 'termination does not resume recoveries');
     const refused = await startBrake(recoveries, 'terminated', { by: '' });
     await assert.rejects(refused.result());
     const behind = await known(recoveries, 'terminated');
-    assert.equal(behind.state, 'on', 'a pause that fails releases nothing either');
+    assert.equal(behind.state, 'on', 'a failed pause request does not resume recoveries');
     const again = await pause(recoveries, 'terminated');
     await again.signal(releaseSignal, { by: 'grace', reason: 'done' });
     await again.result();
     assert.equal((await readIn(recoveries, 'terminated')).state, 'off');
   });
 
-  it('the reset of an old, released brake does not release a newer one', async () => {
+  it('resetting an old, resumed pause does not end a newer pause', async () => {
     recoveries.host(healthyCluster('reset'));
     const old = await pause(recoveries, 'reset');
     await old.signal(releaseSignal, { by: 'grace', reason: 'done' });
@@ -58,14 +58,14 @@ describe('Putting the brake on and releasing it', { concurrency: 4, timeout: 540
 
     const ended = { workflowId, firstExecutionRunId, fetchHistory: () => old.fetchHistory() };
     const played = await reset(recoveries, ended, lastTask);
-    // Whether the server delivers the old release again depends on the point of the reset, so it is sent here.
+    // Whether the server redelivers the old resume request depends on the reset point, so send it explicitly.
     await untilOn(played);
     await played.signal(releaseSignal, { by: 'grace', reason: 'done' });
     await assert.rejects(played.result());
     assert.equal((await known(recoveries, 'reset')).state, 'on');
   });
 
-  it('where approvals are signed, putting it on and releasing it each need a valid signature', async () => {
+  it('with signed approvals, pausing and resuming each require a valid signature', async () => {
     const { calls } = recoveries.host(brokenCluster('signed', { approvals: 'signed' }));
     const unsigned = await startBrake(recoveries, 'signed');
     await assert.rejects(unsigned.result());
@@ -93,13 +93,13 @@ describe('Putting the brake on and releasing it', { concurrency: 4, timeout: 540
     const checks = () => calls.filter((name) => name === 'verifyStatement').length;
     const checked = checks();
     assert.equal((await release(forged)).type, 'BadSignature');
-    assert.equal(checks(), checked, 'what is forged is not checked twice');
+    assert.equal(checks(), checked, 'a forged signature is not verified twice');
     await brake.cancel();
     await untilBrake(brake, ({ refused }) => refused.at(-1)?.by === 'cancel request');
     assert.equal(
       (await release({ ...forged, reason: 'again' })).type,
       'BadSignature',
-      'after a cancel request it still answers',
+      'the workflow still responds after a cancel request',
     );
     await brake.executeUpdate(releaseUpdate, { args: [signedWords('resume', { firstRun, nonce }) as never] });
     await brake.result();
@@ -107,14 +107,14 @@ describe('Putting the brake on and releasing it', { concurrency: 4, timeout: 540
   });
 });
 
-/** The reading of the brake, once Temporal lists the pause that failed. */
+/** Reads the pause state once Temporal lists the failed pause workflow. */
 async function known(recoveries: Recoveries, cluster: string): Promise<PauseReading> {
   for (let tries = 0; tries < 1200; tries++) {
     const reading = await readIn(recoveries, cluster);
     if (reading.state !== 'unknown') return reading;
     await sleep(50);
   }
-  assert.fail('Temporal never listed it');
+  assert.fail('Temporal never listed the pause workflow');
 }
 
 function minutes(from: number): string {

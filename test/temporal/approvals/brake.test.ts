@@ -10,7 +10,7 @@ import { abort, approve } from '../support/approvals/commands.ts';
 import { ended, untilState } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
-/** The acts of KubeletAuthRecovery that obey the brake, as worker/interceptors/pause-guard.ts lists them, and what each one changes. */
+/** The pausable activities of KubeletAuthRecovery and the effect of each. */
 const actsUnderBrake = {
   backUpKubelet: /^back up/,
   installBootstrapCredential: /^install bootstrap/,
@@ -32,10 +32,10 @@ const names = [
   ...acts,
 ];
 
-/** Clusters whose brake cannot be read just now. */
+/** Clusters whose pause state is currently unreadable. */
 const unreadable = new Set<string>();
 
-describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
+describe('Pausing the recoveries of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(names, {
     readBrake: async ({ workflowId }) => await reading(workflowId),
     awaitBrake: async ({ workflowId, unlike }) => {
@@ -47,7 +47,7 @@ describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
     },
   });
 
-  it('a paused run starts no act, says who paused it and why, and goes on at the same place after the release', async () => {
+  it('a paused run starts no action, reports who paused it and why, and resumes at the same step', async () => {
     const { cluster, calls } = recoveries.host(brokenCluster('paused'));
     const brake = await pause(recoveries, 'paused');
     const recovery = await recoveries.start(cluster);
@@ -71,7 +71,7 @@ describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
   });
 
   for (const act of acts) {
-    it(`put on during ${act}, it lets that act finish; after the release every other act is done once`, async () => {
+    it(`a pause during ${act} lets it finish, and each remaining action runs once after resuming`, async () => {
       const simulator = recoveries.host(brokenCluster(act));
       const recovery = await recoveries.start(simulator.cluster);
       let brake: WorkflowHandle | undefined;
@@ -90,14 +90,14 @@ describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
       await resume(brake!);
       assert.equal((await ended(recovery)).outcome.status, 'healed');
       assert.deepEqual(simulator.cluster.effects.slice(0, soFar.length), soFar);
-      assert.equal(simulator.cluster.effects.length, 5, 'each act once');
+      assert.equal(simulator.cluster.effects.length, 5, 'each action runs once');
     });
   }
 
-  it('put on before the second attempt of an act, it keeps that attempt from starting', async () => {
+  it('a pause before the second attempt of an action prevents that attempt from starting', async () => {
     const simulator = recoveries.host(brokenCluster('late-brake'));
     let brake: WorkflowHandle | undefined;
-    // The first attempt is lost before its effect; the brake is on when the second one begins.
+    // The first attempt fails before it has any effect; recoveries are paused when the second one starts.
     simulator.intercept('installBootstrapCredential', async (perform, call) => {
       if (call > 1) return await perform();
       brake = await pause(recoveries, 'late-brake');
@@ -134,7 +134,7 @@ describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
     ]);
   });
 
-  it('the brake of one cluster pauses no other', async () => {
+  it('pausing one cluster does not pause another', async () => {
     recoveries.host(healthyCluster('neighbour'));
     const brake = await pause(recoveries, 'neighbour');
     const { cluster } = recoveries.host(brokenCluster('forms'));
@@ -146,7 +146,7 @@ describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
     await resume(brake);
   });
 
-  it('a paused run that has changed nothing ends at once when it is aborted', async () => {
+  it('a paused run that has changed nothing ends immediately when it is aborted', async () => {
     const { cluster } = recoveries.host(brokenCluster('aborted-paused'));
     const brake = await pause(recoveries, 'aborted-paused');
     const recovery = await recoveries.start(cluster);
@@ -158,7 +158,7 @@ describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
     await resume(brake);
   });
 
-  it('what an abort puts back waits for the release, too', async () => {
+  it('the rollback after an abort also waits until recoveries are resumed', async () => {
     const simulator = recoveries.host(brokenCluster('undone-paused'));
     let brake: WorkflowHandle | undefined;
     simulator.intercept('installBootstrapCredential', async (perform) => {
@@ -180,13 +180,16 @@ describe('The brake of a cluster', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(simulator.cluster.effects.at(-1), 'restore master-1');
   });
 
-  it('a brake that cannot be read counts as on, and the run says so', async () => {
+  it('an unreadable pause state is treated as paused, and the run reports it', async () => {
     const { cluster } = recoveries.host(brokenCluster('unreadable'));
     unreadable.add('unreadable');
     const recovery = await recoveries.start(cluster);
     await approve(recovery);
     const { paused } = await untilState(recovery, (state) => state.paused !== undefined);
-    assert.match(paused?.reason ?? '', /could not be read, so it counts as on: .*permission denied/);
+    assert.match(
+      paused?.reason ?? '',
+      /could not be read, so recoveries are treated as paused: .*permission denied/,
+    );
     assert.equal(paused?.assumed, true);
     assert.deepEqual(cluster.effects, []);
     unreadable.delete('unreadable');

@@ -16,13 +16,13 @@ const names = [
   'aborted',
   'rejected',
   'withdrawn',
-  'after-the-vote',
-  'just-before-the-first-act',
+  'after-approval',
+  'just-before-the-first-action',
   'not-started',
   'in-doubt',
 ];
 
-/** How many more times the runs of a cluster read its brake as off. The worker's own guard reads the real one. */
+/** How many more times a cluster's runs misread the pause state as off. The worker's guard reads the real state. */
 const blind = new Map<string, number>();
 
 describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
@@ -31,7 +31,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     awaitBrake,
   });
 
-  /** A run that is paused just before the restart: all else of that step is done. */
+  /** A run that is paused just before the restart, with the rest of that step done. */
   async function heldBeforeRestart(name: string) {
     const simulator = recoveries.host(brokenCluster(name));
     let brake: WorkflowHandle | undefined;
@@ -45,7 +45,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     return { simulator, recovery, brake: brake! };
   }
 
-  it('after a reset just before the restart, nothing is restarted without new votes', async () => {
+  it('after a reset just before the restart, nothing is restarted without new approvals', async () => {
     const { simulator, recovery, brake } = await heldBeforeRestart('reset');
     const again = await reset(recoveries, recovery, lastTask);
     await untilState(again, ({ timeline }) => timeline.some(({ text }) => text.includes('was reset')));
@@ -57,7 +57,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(restarts(simulator), 1);
   });
 
-  it('an abort just before the restart is obeyed, and the restart is shown as never started', async () => {
+  it('an abort just before the restart is honored, and the restart is shown as never started', async () => {
     const { simulator, recovery, brake } = await heldBeforeRestart('aborted');
     await abort(recovery);
     await resume(brake);
@@ -69,7 +69,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     assert.deepEqual([restart?.state, restart?.startedAt], ['pending', undefined]);
   });
 
-  it('a rejection ends the run before its first act', async () => {
+  it('a rejection ends the run before its first action', async () => {
     const { cluster } = recoveries.host(brokenCluster('rejected'));
     const { recovery, brake } = await approvedWhilePaused(recoveries, cluster);
     assert.deepEqual((await recovery.describe()).searchAttributes['IncidentState'], ['paused']);
@@ -79,7 +79,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     await resume(brake);
   });
 
-  it('a withdrawn approval takes the run back to the same gate', async () => {
+  it('a withdrawn approval returns the run to the same approval request', async () => {
     const { cluster } = recoveries.host(brokenCluster('withdrawn'));
     const { recovery, brake } = await approvedWhilePaused(recoveries, cluster);
     await vote(recovery, 'withdraw', 'grace');
@@ -89,12 +89,12 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  // The run reads the brake when the votes are in, and again before its first act.
+  // The run reads the pause state once it is approved, and again before its first action.
   for (const [place, misread] of [
-    ['after the vote', 0],
-    ['just before the first act', 1],
+    ['after approval', 0],
+    ['just before the first action', 1],
   ] as const) {
-    it(`a plan that changes during a pause ${place} needs new votes`, async () => {
+    it(`a plan that changes during a pause ${place} needs new approvals`, async () => {
       const { cluster } = recoveries.host(brokenCluster(place.replaceAll(' ', '-')));
       blind.set(cluster.name, misread);
       const { recovery, brake } = await approvedWhilePaused(recoveries, cluster);
@@ -125,7 +125,7 @@ describe('A paused run', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  /** The brake goes on after the run has read it for the last time, and before the attempt that follows the `lost` ones. */
+  /** Pauses after the run's last read of the pause state, and before the attempt that follows the `lost` attempts. */
   async function pausedAtRestart(name: string, lost: number) {
     const simulator = recoveries.host(brokenCluster(name));
     let brake: WorkflowHandle | undefined;

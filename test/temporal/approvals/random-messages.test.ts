@@ -31,8 +31,8 @@ describe('Random messages', { concurrency: 4, timeout: 600_000 }, () => {
   const recoveries = serveClusters(runs.map(({ name }) => name));
 
   for (const [seed, { name, approvals }] of runs.entries()) {
-    it(`do not harm a run with ${approvals} approvals (${name}), and the next valid vote counts`, async () => {
-      // On a busy machine so many messages take longer than the gates of the other tests stay open.
+    it(`do not harm a run with ${approvals} approvals (${name}), and the next valid approval counts`, async () => {
+      // On a busy machine, this many messages take longer than the approval window that other tests use.
       const policy = { approvals, gateDeadlineMs: 3_600_000 };
       const { cluster } = recoveries.host(brokenCluster(name, policy));
       const recovery = await recoveries.start(cluster);

@@ -30,7 +30,7 @@ describe('Commands to a run where approvals are signed', { concurrency: 3, timeo
       ({ ...signed(state, resolve, anna()), ...change }) as Statement & ResolveStep;
     const bad: [string, ResolveStep][] = [
       ['NoSignature', { stepId, since, action: 'abort', ...stop }],
-      ['BadSignature', decision({ reason: 'changed on the way' })],
+      ['BadSignature', decision({ reason: 'changed in transit' })],
       ['UnknownKey', signed(state, resolve, { ...anna(), key: 'mallory' }) as Statement & ResolveStep],
       ['WrongNonce', decision({ nonce: state.nonce })],
       ['WrongKind', decision({ kind: 'abort' })],
@@ -43,12 +43,12 @@ describe('Commands to a run where approvals are signed', { concurrency: 3, timeo
     }
     await untilState(recovery, ({ refusedCount }) => refusedCount >= bad.length);
     await recovery.signal(abortSignal, stop);
-    assert.ok((await untilBlocked(recovery)).blocked, 'it waits as before');
+    assert.ok((await untilBlocked(recovery)).blocked, 'the step is still blocked');
     await resolveStep(recovery, decision({}));
     assert.equal((await ended(recovery)).outcome.status, 'aborted');
   });
 
-  it('a cancel request cannot be signed, so it is refused; votes still count', async () => {
+  it('a cancel request cannot be signed, so it is refused; approvals still count', async () => {
     const { cluster } = hostSigned(recoveries, 'cancelled', approvers, { votes: votesNeeded(1) });
     const recovery = await recoveries.start(cluster);
     const state = await untilGate(recovery);

@@ -19,7 +19,7 @@ import { serveClusters } from '../support/served-clusters.ts';
 
 const names = ['two-people', 'bad-votes', 'at-once', 'taken-back', 'last-moment', 'signers', 'flood'];
 
-describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
+describe('Signed approvals', { concurrency: 4, timeout: 540_000 }, () => {
   const approvers = makeApprovers();
   const recoveries = serveClusters(names);
   const as = (by: string, more: Partial<Signing> = {}): Signing => ({ keys: approvers.keys, by, ...more });
@@ -39,7 +39,7 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
     );
   });
 
-  it('each bad vote is refused for its own reason, by update and by signal, and later good votes count', async () => {
+  it('each invalid response is refused for its own reason, by update and by signal, and later valid approvals count', async () => {
     const simulator = hostSigned(recoveries, 'bad-votes', approvers);
     const { cluster } = simulator;
     const handle = recoveries.temporal.client.workflow.getHandle('recovery/bad-votes');
@@ -77,7 +77,7 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
       await refusedAs(recovery, vote, type);
       await recovery.signal(voteSignal, vote);
     }
-    // Votes whose signature was checked are also recorded when they were sent as updates.
+    // Responses that reached signature verification are recorded even when they were sent as updates.
     const recorded = await untilState(recovery, ({ refusedCount }) => refusedCount === bad.length + 5);
     const whys = recorded.refused.map(({ why }) => why.split(':')[0]);
     assert.deepEqual(new Set(whys), new Set(bad.map(([type]) => type)));
@@ -86,10 +86,13 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
     await castVote(recovery, signedVote(state, as('ben')));
     const { outcome } = await ended(recovery);
     assert.equal(outcome.status, 'healed');
-    await assert.rejects(castVote(recovery, signedVote(state, as('ben'))), 'after the end nobody listens');
+    await assert.rejects(
+      castVote(recovery, signedVote(state, as('ben'))),
+      'a closed run accepts no responses',
+    );
   });
 
-  it('one person or one key counts once, even when two votes arrive at the same instant', async () => {
+  it('one person or one key counts once, even when two approvals arrive simultaneously', async () => {
     const { cluster } = hostSigned(recoveries, 'at-once', approvers, {
       votes: votesNeeded(3),
     });
@@ -108,7 +111,7 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
       'rejected',
       'rejected',
     ]);
-    // Either the validator refuses the second copy or, once its signature is checked, the handler does.
+    // The duplicate is refused by the validator, or by the handler after signature verification.
     for (const result of results)
       if (result.status === 'rejected')
         assert.equal((await refusalOf(Promise.reject(result.reason as Error))).type, 'DuplicateVote');
@@ -117,7 +120,7 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
     await recovery.terminate();
   });
 
-  it('a withdrawn vote does not count and cannot be sent again; a new one counts', async () => {
+  it('a withdrawn approval does not count and cannot be replayed; a new one counts', async () => {
     const { cluster } = hostSigned(recoveries, 'taken-back', approvers);
     const recovery = await recoveries.start(cluster);
     const state = await untilGate(recovery);
@@ -128,14 +131,14 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
     await refusedAs(recovery, first, 'ReplayedVote');
     await castVote(recovery, signedVote(state, as('anna', { ahead: 1_000 })));
     await refusedAs(recovery, takenBack, 'ReplayedVote');
-    assert.deepEqual(cluster.effects, [], 'one vote stands');
+    assert.deepEqual(cluster.effects, [], 'only one approval counts');
     await castVote(recovery, signedVote(state, as('ben')));
     const { outcome } = await ended(recovery);
     assert.equal(outcome.status, 'healed');
     assert.equal(outcome.votes.filter(({ withdrawnAt }) => withdrawnAt !== undefined).length, 1);
   });
 
-  it('a vote can be withdrawn during the last look before the first act, and the gate waits again', async () => {
+  it('an approval can be withdrawn during the recheck before the first action, which reopens the request', async () => {
     const simulator = hostSigned(recoveries, 'last-moment', approvers);
     const { cluster } = simulator;
     const recovery = await recoveries.start(cluster);
@@ -149,15 +152,15 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
     const open = await untilState(
       recovery,
       ({ phase, timeline }) =>
-        phase === 'waiting-for-approval' && timeline.some(({ text }) => text.includes('is open again')),
+        phase === 'waiting-for-approval' && timeline.some(({ text }) => text.includes('plan-1 reopened')),
     );
     assert.deepEqual(cluster.effects, []);
-    assert.equal(open.gate?.id, 'plan-1', 'it is the same gate, and the other vote stands');
+    assert.equal(open.gate?.id, 'plan-1', 'the request is the same, and the other approval still counts');
     await castVote(recovery, signedVote(open, as('anna', { ahead: 1_000 })));
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  it('no vote counts while the file of allowed signers is empty or missing; once it is repaired, votes count again', async () => {
+  it('approvals are refused while the allowed-signers file is empty or missing, and accepted once it is fixed', async () => {
     const { keys } = approvers;
     const file = keys.write('signers-of-a-test', '');
     const written = { allowedSigners: file, revoked: approvers.revoked };
@@ -168,11 +171,11 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
     await refusedAs(recovery, vote, 'SignersUnusable');
     rmSync(file);
     const said = await refusedAs(recovery, vote, 'SignersUnusable');
-    assert.match(said, /does not exist.*No signature counts/s);
+    assert.match(said, /no such file.*No signature is accepted/s);
     keys.write('signers-of-a-test', `ben ${keys.publicKey('ben')}\n`);
     await refusedAs(recovery, vote, 'UnknownKey');
     const shown = await untilState(recovery, ({ refusedCount }) => refusedCount === 3);
-    assert.match(shown.refused[0]?.why ?? '', /names nobody/);
+    assert.match(shown.refused[0]?.why ?? '', /lists no approvers/);
 
     keys.write('signers-of-a-test', `anna ${keys.publicKey('anna')}\nben ${keys.publicKey('ben')}\n`);
     await castVote(recovery, vote);
@@ -180,7 +183,7 @@ describe('Signed votes', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  it('a run checks 20 forged votes and refuses the rest unchecked, and it can still be aborted', async () => {
+  it('a run verifies 20 forged approvals, refuses the rest unverified, and can still be aborted', async () => {
     const { cluster } = hostSigned(recoveries, 'flood', approvers, { approvals: 'signed' });
     const recovery = await recoveries.start(cluster);
     const state = await untilGate(recovery);

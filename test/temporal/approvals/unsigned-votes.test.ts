@@ -8,10 +8,10 @@ import { abort, approve, castVote, votesNeeded } from '../support/approvals/comm
 import { ended, refusalOf, untilGate, untilState } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
-describe('Unsigned votes', { concurrency: 2, timeout: 540_000 }, () => {
+describe('Unsigned approvals', { concurrency: 2, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['wrong-votes', 'shown', 'two-votes']);
 
-  it('a wrong vote is refused with the fields that were expected; sent as a signal, it is counted as refused', async () => {
+  it('an invalid response is refused with the expected fields; sent as a signal, it is counted as refused', async () => {
     const { cluster } = recoveries.host(brokenCluster('wrong-votes'));
     const recovery = await recoveries.start(cluster);
     const { gate } = await untilGate(recovery);
@@ -52,7 +52,7 @@ describe('Unsigned votes', { concurrency: 2, timeout: 540_000 }, () => {
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  it('nothing is done until as many different people have approved as the policy asks for', async () => {
+  it('nothing is changed until the required number of different people have approved', async () => {
     const { cluster } = recoveries.host(brokenCluster('two-votes', { votes: votesNeeded(2) }));
     const recovery = await recoveries.start(cluster);
     await approve(recovery);
@@ -67,7 +67,7 @@ describe('Unsigned votes', { concurrency: 2, timeout: 540_000 }, () => {
     const recovery = await recoveries.start(cluster);
     const { gate } = await untilGate(recovery);
     const { currentDetails, definition } = await recovery.query<Metadata>('__temporal_workflow_metadata');
-    assert.ok(currentDetails.includes(gate?.nonce ?? 'a gate'), currentDetails);
+    assert.ok(currentDetails.includes(gate?.nonce ?? 'an approval request'), currentDetails);
     const ofPeople = ['abort', 'resolveStep', 'supersede', 'vote'];
     const expected = {
       signalDefinitions: ['abort', 'alertsResolved', 'resolveStep', 'supersede', 'vote'],
@@ -86,7 +86,7 @@ describe('Unsigned votes', { concurrency: 2, timeout: 540_000 }, () => {
   });
 });
 
-/** The SDK's answer to the query that the Web UI sends. */
+/** The SDK's response to the query that the Web UI sends. */
 interface Metadata {
   currentDetails: string;
   definition: Record<'signalDefinitions' | 'updateDefinitions', { name: string; description: string }[]>;

@@ -23,10 +23,10 @@ describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }
     assert.match(looked.out, /cli-healthy: healthy/);
     const refused = await cpr('recover cli-healthy --node master-1');
     assert.equal(refused.code, 5, refused.err);
-    assert.match(refused.out, /^Not started: the kubelet on master-1 is healthy\.$/m);
+    assert.match(refused.out, /^Refused: the kubelet on master-1 is healthy\.$/m);
   });
 
-  it('finds a fault, stops at the gate, approves exactly that plan, and follows the run to its report', async () => {
+  it('finds a fault, waits for approval, approves exactly that plan, and follows the run to its report', async () => {
     const { cluster } = recoveries.host(brokenCluster('cli-broken'));
     const looked = await cpr('diagnose cli-broken');
     assert.equal(looked.code, 3, looked.err);
@@ -38,7 +38,7 @@ describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }
 
     const joined = await cpr('recover cli-broken');
     assert.equal(joined.code, 6);
-    assert.match(joined.err, /joined it/);
+    assert.match(joined.err, /Joined the open recovery of cli-broken\./);
     assert.equal((await cpr('recover cli-broken --node master-2')).code, 5);
     assert.equal((await cpr('status cli-broken')).code, 6);
     // Temporal's list of runs may lag by a second.
@@ -48,16 +48,16 @@ describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }
 
     const approved = await cpr(`approve cli-broken --digest ${digest.slice(0, 12)} --wait`);
     assert.equal(approved.code, 0, approved.err);
-    assert.match(approved.out, /cli-broken: healed/);
+    assert.match(approved.out, /cli-broken: recovered/);
     const report = await cpr('report cli-broken');
     assert.match(
       report.out,
-      /^# cli-broken: master-1's kubelet had no valid certificate of its own\n\nHealed on /,
+      /^# cli-broken: master-1's kubelet had no valid certificate of its own\n\nRecovered on /,
     );
     assert.match(report.out, /anna@bastion/);
   });
 
-  it('rejects a plan, and says afterwards how the run ended', async () => {
+  it('rejects a plan, and later reports how the run ended', async () => {
     recoveries.host(brokenCluster('cli-rejected'));
     await cpr('recover cli-rejected');
     const rejected = await cpr("reject cli-rejected --reason 'replaced today'");
@@ -65,10 +65,10 @@ describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }
     assert.equal((await cpr('watch cli-rejected')).code, 2);
     const late = await cpr("reject cli-rejected --reason 'again'");
     assert.equal(late.code, 1);
-    assert.match(late.err, /No recovery of cli-rejected is open; the last one ended/);
+    assert.match(late.err, /No recovery of cli-rejected is open; the last one finished/);
 
     await cpr('recover cli-rejected --dry-run');
-    const before = /^Before: rejected, .*--run ([\w-]+)`$/m;
+    const before = /^Earlier run: rejected, .*--run ([\w-]+)`$/m;
     await until(async () => before.test((await cpr('report cli-rejected')).err));
     const [, id] = before.exec((await cpr('report cli-rejected')).err) ?? [];
     const earlier = await cpr(`report cli-rejected --run ${id}`);
@@ -92,7 +92,7 @@ describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }
     assert.equal(watched.code, 0, `${watched.out}\n${watched.err}`);
   });
 
-  it('makes only a plan on a dry run', async () => {
+  it('only shows the plan on a dry run', async () => {
     const { cluster } = recoveries.host(brokenCluster('cli-dry'));
     const { code, out, err } = await cpr('recover cli-dry --dry-run');
     assert.equal(code, 0, err);
@@ -112,16 +112,16 @@ describe('cpr with a real Temporal server', { concurrency: 4, timeout: 540_000 }
     assert.equal((await cpr('schedule show cli-late')).code, 1);
   });
 
-  it('says that no worker serves a cluster', async () => {
+  it('reports that no worker serves a cluster', async () => {
     const { code, err } = await cpr('diagnose nowhere');
     assert.equal(code, 1);
-    assert.match(err, /No worker answers on queue cluster\/nowhere\./);
+    assert.match(err, /No worker is polling task queue cluster\/nowhere\./);
   });
 
-  it('says that no server answers', async () => {
+  it('reports that the server is not responding', async () => {
     const { code, err } = await cpr('status', { TEMPORAL_ADDRESS: '127.0.0.1:1' });
     assert.equal(code, 1);
-    assert.match(err, /Temporal does not answer at 127\.0\.0\.1:1/);
+    assert.match(err, /Temporal is not responding at 127\.0\.0\.1:1/);
   });
 
   it('names a namespace that does not exist', async () => {
