@@ -28,7 +28,7 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
   let temporal: TestTemporal;
   let mutual: Front;
   let ended: Front;
-  /** The tables of the profile that works. */
+  /** The TLS settings of a working profile. */
   let good: Record<string, string>;
 
   before(async () => {
@@ -72,7 +72,7 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
 
   const file = (name: string) => join(directory, name);
   let profiles = 0;
-  /** The environment of somebody who has chosen this profile for the shell. */
+  /** The environment of a shell in which this profile is selected. */
   function profile(address: string, tls: Record<string, string> = {}): NodeJS.ProcessEnv {
     const lines = Object.entries(tls).map(([key, value]) => `${key} = "${value}"`);
     const table = lines.length === 0 ? [] : ['[profile.night.tls]', ...lines];
@@ -84,55 +84,55 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
   const without = (...keys: string[]) =>
     Object.fromEntries(Object.entries(good).filter(([key]) => !keys.includes(key)));
 
-  it('works with the right certificates, and says until when', async () => {
+  it('works with the right certificates, and reports when they expire', async () => {
     const env = profile(mutual.address, good);
     const { out, err, code } = await typeCommand('doctor', env);
-    assert.match(out, /✗ Workers: none runs/, err);
+    assert.match(out, /✗ Workers: none running/, err);
     assert.equal(code, 3);
     assert.match(out, /✓ TLS: temporal\.site, signed by site-ca, valid until \d{4}-/);
-    assert.match(out, /namespace default, profile night\s+of TEMPORAL_PROFILE/);
+    assert.match(out, /namespace default, profile\s+night\s+from\s+TEMPORAL_PROFILE/);
     assert.equal(await byWorker(env), undefined);
   });
 
-  const faults: [what: string, env: () => NodeJS.ProcessEnv, says: RegExp, code: number][] = [
+  const faults: [what: string, env: () => NodeJS.ProcessEnv, pattern: RegExp, code: number][] = [
     [
       'a missing client certificate',
       () => profile(mutual.address, without('client_cert_path', 'client_key_path')),
-      /asks for a client certificate, and the profile has none/,
+      /requires a client certificate, but the profile has none/,
       4,
     ],
     [
-      'a client certificate that has ended',
+      'an expired client certificate',
       () =>
         profile(mutual.address, {
           ...good,
           client_cert_path: file('late.pem'),
           client_key_path: file('late.key'),
         }),
-      /the profile's client certificate ended on \d{4}-/,
+      /the profile's client certificate expired on \d{4}-/,
       4,
     ],
     [
-      'a client certificate that the server does not know',
+      'a client certificate that the server does not trust',
       () =>
         profile(mutual.address, {
           ...good,
           client_cert_path: file('stranger.pem'),
           client_key_path: file('stranger.key'),
         }),
-      /does not take the profile's client certificate \(CN=stranger/,
+      /rejects the profile's client certificate \(CN=stranger/,
       4,
     ],
     [
-      'a missing authority',
+      'a missing CA',
       () => profile(mutual.address, without('server_ca_cert_path')),
-      /signed by CN=site-ca, which this host does not know/,
+      /signed by CN=site-ca, which this host does not trust/,
       1,
     ],
     [
-      'another authority',
+      'a wrong CA',
       () => profile(mutual.address, { ...good, server_ca_cert_path: file('strange.pem') }),
-      /signed by CN=site-ca, which is not the authority in the profile/,
+      /signed by CN=site-ca, which is not the CA in the profile/,
       1,
     ],
     [
@@ -142,34 +142,34 @@ describe('a connection to Temporal with TLS', { timeout: 300_000, concurrency: t
       1,
     ],
     [
-      "a server's certificate that has ended",
+      'an expired server certificate',
       () => profile(ended.address, { server_ca_cert_path: file('site.pem'), server_name: 'temporal.site' }),
-      /the server's certificate ended on \d{4}-/,
+      /the server's certificate expired on \d{4}-/,
       1,
     ],
     [
       'a profile without TLS for a server with it',
       () => profile(mutual.address),
-      /the server speaks TLS, and the profile has none/,
+      /the server uses TLS, but the profile has no TLS settings/,
       1,
     ],
     [
       'a profile with TLS for a server without it',
       () => profile(temporal.server.address, good),
-      /the server speaks no TLS, and the profile asks for it/,
+      /the server does not use TLS, but the profile requires it/,
       1,
     ],
   ];
   for (const [what, env, says, code] of faults) {
-    it(`names ${what}, and the profile that was used`, async () => {
+    it(`reports ${what} and the profile that was used`, async () => {
       const used = env();
       const asked: Ran = await typeCommand('status', used);
       assert.equal(asked.code, code, asked.err);
       assert.match(asked.err, says);
-      assert.match(asked.err, /profile night of TEMPORAL_PROFILE/);
+      assert.match(asked.err, /profile night from TEMPORAL_PROFILE/);
       const worker = await byWorker(used);
       assert.match(worker?.message ?? 'connected', says);
-      assert.match(worker?.message ?? '', /profile night of TEMPORAL_PROFILE/);
+      assert.match(worker?.message ?? '', /profile night from TEMPORAL_PROFILE/);
       assert.equal(worker?.code, code === 4 ? 'NotAuthenticated' : 'TemporalUnreachable');
     });
   }

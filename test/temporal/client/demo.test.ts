@@ -16,17 +16,17 @@ before(async () => {
 });
 after(() => rm(home, { recursive: true, force: true }));
 
-it('cpr demo --simulated heals a control plane with only Node and the temporal command, and leaves only its report and log', async () => {
+it('cpr demo --simulated recovers a control plane with only Node and the temporal command, and leaves only its report and log', async () => {
   const env = {
     HOME: home,
     PATH: '/usr/bin:/bin',
     TEMPORAL_CLI_PATH: await resolveTemporalBinary({ progress: terminalProgress() }),
-    // The person's own settings, which a demo must not use.
+    // The user's own settings, which the demo must ignore.
     TEMPORAL_ADDRESS: '127.0.0.1:1',
     CPR_CONFIG: '/nonexistent/clusters.yaml',
   };
   const args = [cpr, 'demo', '--simulated', '--yes', '-o', 'json'];
-  // Rejects unless it ends with 0.
+  // Rejects on a nonzero exit code.
   const { stdout } = await promisify(execFile)(process.execPath, args, { env, cwd: home, timeout: 180_000 });
   const { outcome, report } = JSON.parse(stdout) as { outcome: { status: string }; report: string };
   assert.equal(outcome.status, 'healed');

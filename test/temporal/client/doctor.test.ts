@@ -56,7 +56,7 @@ describe('cpr doctor with a real worker', { timeout: 300_000 }, () => {
     return { code, out: terminal.out(), err: terminal.err() };
   }
 
-  it('tells from any machine what the worker of each cluster lacks', async () => {
+  it('reports from any machine what the worker of each cluster is missing', async () => {
     const { code, out, err } = await cpr('doctor', '-o', 'json');
     assert.equal(code, 3, err);
     const { ready, checks } = JSON.parse(out) as { ready: boolean; checks: (Check & { cluster?: string })[] };
@@ -98,7 +98,7 @@ describe('cpr doctor with a real worker', { timeout: 300_000 }, () => {
     );
   });
 
-  it('is ready once all that was wrong is mended', async () => {
+  it('reports ready once every problem is fixed', async () => {
     writeFileSync(join(directory, 'webhook'), 'https://hooks.test/secret-of-oncall\n');
     rmSync(join(directory, 'blocked'));
     assert.equal((await cpr('schedule', 'set', 'simulated-a', '--every', '1h')).code, 0);
@@ -106,7 +106,7 @@ describe('cpr doctor with a real worker', { timeout: 300_000 }, () => {
     assert.equal(code, 0, out + err);
     assert.match(
       out,
-      /✓ Told about recoveries: oncall\n {2}✓ Reports: kept in .*\n(?: {4}.*\n)? {2}✓ Health check every 1 h/,
+      /✓ Notifiers: oncall\n {2}✓ Reports: stored in .*\n(?: {4}.*\n)? {2}✓ Health check every 1 h/,
     );
     assert.match(out, /^Ready, with 1 warning\./m);
     assert.doesNotMatch(out, /secret-of-oncall/);

@@ -35,7 +35,7 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
     await until(async () => (await scheduleOf(cluster).describe()).info.recentActions.length > before);
   }
 
-  it('shows the newest result of the schedule, since when it is so, and the recovery that waits', async () => {
+  it('shows the latest scheduled result, when that state began, and the waiting recovery', async () => {
     recoveries.host(brokenCluster('fleet-broken'));
     await cpr('schedule set fleet-broken --every 1h');
     assert.equal((await statusOf('fleet-broken'))?.health, 'unknown');
@@ -52,7 +52,7 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
     assert.match((await cpr('status')).out, /^critical .* fleet-broken: .*\n.*\n? +Needs approval/m);
   });
 
-  it('counts a newer look of cpr diagnose, and one of the schedule that is newer still', async () => {
+  it('uses the most recent result, whether from cpr diagnose or from the schedule', async () => {
     const { cluster } = recoveries.host(healthyCluster('fleet-well'));
     await cpr('schedule set fleet-well --every 1h');
     await look('fleet-well');
@@ -67,7 +67,7 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
 
   it('shares the checks of one cluster among workers', async () => {
     const simulator = recoveries.host(healthyCluster('fleet-shared'));
-    // One worker looks ten times at once at most, and each look waits for the twelfth.
+    // A worker runs at most ten observations concurrently, and each one here waits for the twelfth.
     const all = Promise.withResolvers<void>();
     let begun = 0;
     simulator.intercept('observeControlPlane', async (perform) => {
@@ -90,11 +90,11 @@ describe('a fleet on a real Temporal server', { timeout: 540_000 }, () => {
     }
   });
 
-  it('looks at the clusters of a fleet at different times', async () => {
+  it('staggers the checks of a fleet', async () => {
     const offsets = new Set<number | undefined>();
     for (const cluster of ['fleet-a', 'fleet-b', 'fleet-c', 'fleet-d']) {
       assert.match((await cpr(`schedule set ${cluster} --every 5m`)).out, /created/);
-      assert.match((await cpr(`schedule set ${cluster} --every 5m`)).out, /already so/);
+      assert.match((await cpr(`schedule set ${cluster} --every 5m`)).out, /unchanged/);
       offsets.add((await scheduleOf(cluster).describe()).spec.intervals?.[0]?.offset);
     }
     assert.equal(offsets.size, 4);

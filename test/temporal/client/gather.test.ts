@@ -29,7 +29,7 @@ describe('cpr gather', { concurrency: 2, timeout: 240_000 }, () => {
     return (JSON.parse(out) as HealthCheckResult).findings;
   }
 
-  it('writes what gives the same findings as the cluster itself', async (t) => {
+  it('writes an archive that yields the same findings as the live cluster', async (t) => {
     recoveries.host(brokenCluster('gathered'));
     const path = newFile(t);
     const written = await cpr(`gather gathered --out ${path}`);
@@ -42,10 +42,10 @@ describe('cpr gather', { concurrency: 2, timeout: 240_000 }, () => {
     );
     assert.equal(live[0]?.code, 'KubeletClientCredentialLost');
     const again = await cpr(`gather gathered --out ${path}`);
-    assert.match(again.err, /exists already, and nothing is overwritten/);
+    assert.match(again.err, /already exists and was not overwritten/);
   });
 
-  it('writes an incident as an earlier check saw it, though the cluster is healthy again', async (t) => {
+  it('saves the observation of an earlier check, although the cluster is healthy again', async (t) => {
     recoveries.host(brokenCluster('earlier'));
     const { client } = recoveries.temporal;
     const workflowId = `health-check/earlier/${randomUUID()}`;
@@ -59,7 +59,7 @@ describe('cpr gather', { concurrency: 2, timeout: 240_000 }, () => {
     assert.equal(written.code, 0, written.err);
     assert.equal((await findingsOf(path))[0]?.code, 'KubeletClientCredentialLost');
     const another = await cpr(`gather gathered --check ${workflowId} --out ${newFile(t)}`);
-    assert.match(another.err, /has seen nothing of gathered/);
-    assert.match((await cpr('gather gathered --check none')).err, /none has seen nothing of gathered/);
+    assert.match(another.err, /has no observation of gathered/);
+    assert.match((await cpr('gather gathered --check none')).err, /none has no observation of gathered/);
   });
 });

@@ -8,10 +8,10 @@ import { type Recoveries, serveClusters } from '../support/served-clusters.ts';
 
 const asked = { by: 'ada', reason: 'enough' };
 
-describe('When Temporal takes no more updates of a run', { timeout: 540_000 }, () => {
+describe('When Temporal accepts no more updates for a run', { timeout: 540_000 }, () => {
   const recoveries = serveClusters(['flooded'], {}, ['history.maxTotalUpdates=2']);
 
-  it('`cpr abort` still ends the run, and so does not depend on how many votes there were', async () => {
+  it('`cpr abort` still ends the run, however many approvals were sent', async () => {
     const { cluster } = recoveries.host(brokenCluster('flooded', { votes: votesNeeded(9) }));
     const recovery = await recoveries.start(cluster);
     const { gate } = await untilGate(recovery);
@@ -19,21 +19,21 @@ describe('When Temporal takes no more updates of a run', { timeout: 540_000 }, (
     await assert.rejects(castVote(recovery, voteAt(gate!, 'barbara')), 'the limit is reached');
 
     const answer = await gatewayTo(recoveries).abort(refOf('flooded', recovery), asked);
-    assert.match(answer, /^Sent, but without an answer, because this run has had too many messages/);
+    assert.match(answer, /^Sent without confirmation, because this run has reached its update limit/);
     assert.equal((await ended(recovery)).outcome.status, 'aborted');
   });
 });
 
-describe('Where updates are switched off, as by default before server 1.25', { timeout: 540_000 }, () => {
+describe('When updates are disabled, as by default before server 1.25', { timeout: 540_000 }, () => {
   const recoveries = serveClusters(['no-updates'], {}, ['frontend.enableUpdateWorkflowExecution=false']);
 
-  it('a vote of `cpr approve` counts all the same', async () => {
+  it('an approval from `cpr approve` still counts', async () => {
     const { cluster } = recoveries.host(brokenCluster('no-updates'));
     const recovery = await recoveries.start(cluster);
     const { gate } = await untilGate(recovery);
     const vote = voteAt(gate!, 'grace');
     const answer = await gatewayTo(recoveries).vote(refOf('no-updates', recovery), vote);
-    assert.match(answer as string, /because Temporal has updates switched off/);
+    assert.match(answer as string, /because Updates are disabled in Temporal/);
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 });

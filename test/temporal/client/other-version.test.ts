@@ -13,7 +13,7 @@ import { temporalActivities } from '../support/temporal-activities.ts';
 import { startTestTemporal } from '../support/temporal.ts';
 import { testInventory } from '../support/workers.ts';
 
-it('a run that a worker of another version cannot continue is not called lost: cpr says that the versions differ', async () => {
+it('cpr reports a version mismatch, not a lost run, when the worker cannot continue a run', async () => {
   const temporal = await startTestTemporal();
   const directory = await mkdtemp(join(tmpdir(), 'cpr-version-'));
   const { codePath } = await workflowBundle();
@@ -41,7 +41,7 @@ it('a run that a worker of another version cannot continue is not called lost: c
     const { client, server } = temporal;
     const gateway = gatewayOf({ client, place: { address: server.address, namespace: 'default' } });
     const run = { cluster: 'versions', workflowId: recovery.workflowId, runId: recovery.firstExecutionRunId };
-    await assert.rejects(gateway.state(run), /another version/);
+    await assert.rejects(gateway.state(run), /started by a different worker version/);
   } finally {
     await workers.stop();
     await temporal.close();

@@ -10,7 +10,7 @@ import { serveClusters } from '../support/served-clusters.ts';
 describe('an outage of Temporal while a recovery is followed', { timeout: 300_000 }, () => {
   const recoveries = serveClusters(['outage']);
 
-  it('is said once, and `cpr approve --wait` goes on by itself to the end', async () => {
+  it('is reported once, and `cpr approve --wait` continues automatically until the run finishes', async () => {
     const { server } = recoveries.temporal;
     const env = { TEMPORAL_ADDRESS: server.address, TEMPORAL_CONFIG_FILE: '/nonexistent/temporal.toml' };
     const terminal = fakeConsole({ env, io: { now: Date.now } });
@@ -18,7 +18,7 @@ describe('an outage of Temporal while a recovery is followed', { timeout: 300_00
     simulator.intercept('restartKubelet', async (perform, call) => {
       if (call === 1) {
         await recoveries.temporal.killServer();
-        await until(() => terminal.err().includes('asked again'));
+        await until(() => terminal.err().includes('Retrying.'));
         await recoveries.temporal.startServerAgain();
       }
       return perform();
@@ -27,9 +27,9 @@ describe('an outage of Temporal while a recovery is followed', { timeout: 300_00
     const words = ['approve', 'outage', '--digest', digest, '--wait'];
     const code = await runCommandLine(words, terminal.io, { inventory: async () => undefined, pollMs: 50 });
     assert.equal(code, 0, terminal.err());
-    assert.match(terminal.out(), /outage: healed/);
+    assert.match(terminal.out(), /outage: recovered/);
     const said = terminal.err().replace(/\s+/g, ' ');
-    assert.match(said, /Temporal stopped answering at .*Nothing is lost, and it is asked again\./);
+    assert.match(said, /Temporal stopped responding at .*No progress is lost\. Retrying\./);
     assert.doesNotMatch(said, /Try again/);
   });
 });

@@ -9,11 +9,11 @@ import { hostSigned, makeApprovers } from '../support/approvals/signed-votes.ts'
 import { ended, untilGate } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
-describe('cpr where approvals are signed', { timeout: 540_000 }, () => {
+describe('cpr with signed approvals', { timeout: 540_000 }, () => {
   const approvers = makeApprovers();
   const recoveries = serveClusters(['cli-two', 'cli-wrong']);
 
-  /** What this person types at a terminal, with their own key. */
+  /** Runs a command as this user, with their own key by default. */
   async function types(by: string, line: string, key = by): Promise<Ran> {
     const env = {
       TEMPORAL_ADDRESS: recoveries.temporal.server.address,
@@ -23,7 +23,7 @@ describe('cpr where approvals are signed', { timeout: 540_000 }, () => {
     return await typeCommand(line, env);
   }
 
-  it('takes one approval from the command line and one that was signed elsewhere and pasted; a withdrawn vote can be cast again', async () => {
+  it('accepts one approval from the command line and one that was signed elsewhere and pasted, and allows approving again after a withdrawal', async () => {
     const { cluster } = hostSigned(recoveries, 'cli-two', approvers);
     const recovery = await recoveries.start(cluster, { requester: 'anna' });
     const { gate, digest = '' } = await untilGate(recovery);
@@ -48,7 +48,7 @@ describe('cpr where approvals are signed', { timeout: 540_000 }, () => {
     assert.deepEqual(new Set(proved), new Set(['anna', 'ben']));
   });
 
-  it('says why a vote does not count, and accepts a valid one', async () => {
+  it('explains why an approval is refused, and accepts a valid one', async () => {
     const { cluster } = hostSigned(recoveries, 'cli-wrong', approvers, {
       votes: { reversible: 1, irreversible: 1, breakGlass: 2 },
     });

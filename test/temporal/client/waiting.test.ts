@@ -11,7 +11,7 @@ import { serveClusters } from '../support/served-clusters.ts';
 
 describe('a step that waits', () => {
   const look = {
-    missing: ['etcd has committed no write'],
+    missing: ['etcd has not committed a write'],
     changed: false,
     sentence: 'done',
     proofs: [],

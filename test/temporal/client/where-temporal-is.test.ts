@@ -11,7 +11,7 @@ import { fakeConsole, type Ran } from '../../client/support/console.ts';
 import { typeCommand } from '../support/approvals/command-line.ts';
 import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 
-describe('where Temporal is', { timeout: 300_000 }, () => {
+describe('the Temporal server in use', { timeout: 300_000 }, () => {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-where-'));
   const file = (name: string) => join(directory, name);
   let temporal: TestTemporal;
@@ -44,10 +44,10 @@ describe('where Temporal is', { timeout: 300_000 }, () => {
     return { code, out: terminal.out(), err: terminal.err() };
   }
 
-  it('is what the inventory says, for commands and for the worker', async () => {
+  it('comes from the inventory, for both commands and the worker', async () => {
     const { code, err } = await cpr('status simulated-a');
     assert.equal(code, 1);
-    assert.match(err, /Temporal knows of no recovery of simulated-a/);
+    assert.match(err, /No recovery of simulated-a found in Temporal/);
     assert.ok(err.includes(`namespace default at ${temporal.server.address}`), err);
     const { connection, address } = await connectToTemporal({
       env,
@@ -57,30 +57,30 @@ describe('where Temporal is', { timeout: 300_000 }, () => {
     assert.equal(address, temporal.server.address);
   });
 
-  it('is what a person says instead, for one command or for a shell', async () => {
+  it('can be overridden for one command or for a shell', async () => {
     assert.match((await cpr('--profile other status')).err, /at 127\.0\.0\.1:1\.[^]*profile other$/m);
     const { err } = await cpr('status', { TEMPORAL_PROFILE: 'other' });
-    assert.match(err, /127\.0\.0\.1:1, profile other of TEMPORAL_PROFILE/);
+    assert.match(err, /127\.0\.0\.1:1, profile other from TEMPORAL_PROFILE/);
     assert.equal((await cpr('--profile site status', { TEMPORAL_PROFILE: 'other' })).code, 0);
   });
 
-  it('is said where nothing was found', async () => {
+  it('is shown when nothing is found', async () => {
     const { out, err } = await cpr('status');
-    assert.match(out, /nobody has looked at it/);
-    assert.ok(err.includes(`Nothing was found in namespace default at ${temporal.server.address}`), err);
+    assert.match(out, /no health check found/);
+    assert.ok(err.includes(`Nothing found in namespace default at ${temporal.server.address}`), err);
     for (const command of ['approve', 'report', 'watch'])
       assert.ok((await cpr(`${command} simulated-a`)).err.includes(temporal.server.address), command);
   });
 
-  it('is never guessed where the inventory names a profile that is missing', async () => {
+  it('is never guessed when the inventory names a missing profile', async () => {
     writeInventory({ profile: 'stie' });
     const { code, err } = await cpr('status');
     writeInventory({ profile: 'site' });
     assert.equal(code, 2);
-    assert.match(err, /The Temporal profile stie cannot be used: it is not in .*which has site,\s+other/);
+    assert.match(err, /Cannot use the Temporal profile stie: .*has no such profile, only site,\s+other/);
   });
 
-  it('ends a worker whose profile is missing', async () => {
+  it('is required: a worker exits if its profile is missing', async () => {
     const cli = join(import.meta.dirname, '../../../client/main.ts');
     const args = [cli, '--profile', 'typo', 'worker'];
     const worker = spawn(process.execPath, args, { env: { ...process.env, ...env }, stdio: 'ignore' });
@@ -111,7 +111,7 @@ describe('where Temporal is', { timeout: 300_000 }, () => {
     'schedule delete lab',
   ];
   for (const command of commands) {
-    it(`says how a missing namespace is made: cpr ${command}`, async () => {
+    it(`lacks the namespace, and cpr explains how to create it: cpr ${command}`, async () => {
       const { code, out, err } = await typeCommand(command, {
         TEMPORAL_ADDRESS: temporal.server.address,
         TEMPORAL_NAMESPACE: 'nowhere',

@@ -7,12 +7,12 @@ import { abort, approve, resolveStep } from '../support/approvals/commands.ts';
 import { ended, refusalOf, untilBlocked, untilState } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
-const because = { by: 'grace', reason: 'there is a backup of the night' };
+const because = { by: 'grace', reason: 'there is a nightly backup' };
 
 describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['skippable', 'unskippable', 'at-once', 'gone']);
 
-  it('can be skipped where the plan says what that means, and the report names who skipped it', async () => {
+  it('can be skipped if the plan describes the consequence, and the report names who skipped it', async () => {
     const simulator = recoveries.host(brokenCluster('skippable', { remindEveryMs: 300 }));
     mayBeSkipped(simulator, 'backup');
     simulator.fail('backUpKubelet', 'NodeScriptFailed', 99);
@@ -20,9 +20,9 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
     await approve(recovery);
     const { blocked } = await untilBlocked(recovery);
     assert.deepEqual(blocked.choices, ['retry', 'skip', 'abort']);
-    assert.equal(blocked.skipMeans, 'nothing can be put back.');
+    assert.equal(blocked.skipMeans, 'nothing can be rolled back.');
     await untilState(recovery, ({ timeline }) =>
-      timeline.some(({ text }) => text.startsWith('Step backup failed and waits for a decision since')),
+      timeline.some(({ text }) => text.startsWith('Step backup failed and is waiting for a decision since')),
     );
 
     await resolveStep(recovery, { ...because, stepId: 'backup', action: 'skip' });
@@ -32,13 +32,13 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(skipped?.state, 'skipped');
     assert.match(
       skipped?.note ?? '',
-      /Skipped by grace: there is a backup of the night.*nothing can be put back/,
+      /Skipped by grace: there is a nightly backup.*nothing can be rolled back/,
     );
     assert.match(report, /\| `backup` \| skipped \|/);
     assert.ok(!simulator.cluster.effects.includes('back up master-1'));
   });
 
-  it('can only be retried or aborted where the plan says nothing about skipping it', async () => {
+  it('can only be retried or aborted if the plan does not allow skipping it', async () => {
     const simulator = recoveries.host(brokenCluster('unskippable'));
     simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
     const recovery = await recoveries.start(simulator.cluster);
@@ -52,7 +52,7 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  it('obeys the first of several decisions and refuses the others', async () => {
+  it('accepts the first of several decisions and refuses the others', async () => {
     const simulator = recoveries.host(brokenCluster('at-once'));
     simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
     const recovery = await recoveries.start(simulator.cluster);
@@ -65,10 +65,10 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(answers.filter(({ status }) => status === 'fulfilled').length, 1);
     const { outcome, state } = await ended(recovery);
     assert.equal(outcome.status, 'healed');
-    assert.equal(state.timeline.filter(({ text }) => text.includes('decided: retry')).length, 1);
+    assert.equal(state.timeline.filter(({ text }) => text.includes('chose to retry')).length, 1);
   });
 
-  it('that cannot be put back by an abort can be left as it is; the run ends and names it', async () => {
+  it('that an abort cannot roll back can be left in place, and the outcome names it', async () => {
     const simulator = recoveries.host(brokenCluster('gone'));
     simulator.fail('restoreKubeletBackup', 'NodeScriptFailed', 99);
     const recovery = await recoveries.start(simulator.cluster);
@@ -80,16 +80,16 @@ describe('A blocked step', { concurrency: 4, timeout: 540_000 }, () => {
     for (const stepId of ['bootstrap', 'backup']) {
       const { blocked } = await untilState(recovery, (state) => state.blocked?.stepId === stepId);
       assert.deepEqual(blocked?.choices, ['retry', 'skip']);
-      assert.match(blocked?.skipMeans ?? '', /stays as it is now/);
+      assert.match(blocked?.skipMeans ?? '', /changes stay in place/);
       await resolveStep(recovery, { ...because, stepId, action: 'skip' });
     }
     const { outcome, state, report } = await ended(recovery);
     assert.equal(outcome.status, 'aborted');
     assert.match(outcome.sentence, /bootstrap/);
-    assert.doesNotMatch(outcome.sentence, /put back/i);
+    assert.doesNotMatch(outcome.sentence, /(?<!Possibly incomplete and not )rolled back/i);
     const left = state.steps.find(({ id }) => id === 'bootstrap');
-    assert.match(left?.note ?? '', /Not put back, as grace decided .*injected: NodeScriptFailed/);
-    assert.match(report, /Not put back, as grace decided/);
+    assert.match(left?.note ?? '', /Rollback skipped by grace .*injected: NodeScriptFailed/);
+    assert.match(report, /Rollback skipped by grace/);
   });
 });
 
@@ -99,7 +99,7 @@ function mayBeSkipped(simulator: Simulator, stepId: string): void {
     const verdict = structuredClone((await perform()) as Verdict);
     const plan = verdict.kind === 'proceed' ? verdict.plan : undefined;
     const step = plan?.steps.find(({ id }) => id === stepId);
-    if (step) step.skipMeans = 'nothing can be put back.';
+    if (step) step.skipMeans = 'nothing can be rolled back.';
     return verdict;
   });
 }

@@ -7,10 +7,10 @@ import { refusedAs } from '../support/approvals/signed-votes.ts';
 import { ended, untilGate } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
-describe('A new gate opens', { concurrency: 4, timeout: 540_000 }, () => {
+describe('A new approval request opens', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['drifting', 'drifted-late', 'mode-changes']);
 
-  it('when the plan changes while the run waits: it shows line by line what changed, and votes for the old plan are refused', async () => {
+  it('when the plan changes while the run waits: the run shows a diff, and approvals of the old plan are refused', async () => {
     const { cluster } = recoveries.host(brokenCluster('drifting', { reobserveEveryMs: 200 }));
     const recovery = await recoveries.start(cluster);
     const { gate: first } = await untilGate(recovery);
@@ -20,13 +20,13 @@ describe('A new gate opens', { concurrency: 4, timeout: 540_000 }, () => {
     assert.notEqual(second.nonce, first.nonce);
     assert.notEqual(second.digest, first.digest);
     assert.ok(
-      timeline.some(({ text }) => text.includes('plan-1 is void') && text.includes('bootstrap')),
+      timeline.some(({ text }) => text.includes('plan-1 is outdated') && text.includes('bootstrap')),
       JSON.stringify(timeline),
     );
     assert.deepEqual([drift.gate, drift.before, drift.after], ['plan-1', first.digest, second.digest]);
     assert.ok(drift.lines.some((line) => line.startsWith('- ') && line.includes('dededededede')));
     assert.ok(drift.lines.some((line) => line.startsWith('+ ') && line.includes('efefefefefef')));
-    assert.match(await recovery.query(reportQuery), /## Plans that were overtaken/);
+    assert.match(await recovery.query(reportQuery), /## Replaced plans/);
 
     await assert.rejects(castVote(recovery, voteAt(first, 'grace')), (error: Error) =>
       (error.cause as Error).message.includes(second.nonce),
@@ -36,7 +36,7 @@ describe('A new gate opens', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  it('when the plan has changed between the last look and the vote: the new plan needs votes of its own', async () => {
+  it('when the plan has changed between the last observation and the approval: the new plan needs its own approvals', async () => {
     const simulator = recoveries.host(brokenCluster('drifted-late'));
     const { cluster } = simulator;
     simulator.before('observeControlPlane', 2, () => {
@@ -56,7 +56,7 @@ describe('A new gate opens', { concurrency: 4, timeout: 540_000 }, () => {
     );
   });
 
-  it('when the inventory begins to demand signatures: unsigned votes are void, and the run says why', async () => {
+  it('when the inventory starts requiring signatures: unsigned approvals no longer count, and the run logs why', async () => {
     const policy = { reobserveEveryMs: 300, votes: votesNeeded(2) };
     const { cluster } = recoveries.host(brokenCluster('mode-changes', policy));
     const recovery = await recoveries.start(cluster);
@@ -65,7 +65,7 @@ describe('A new gate opens', { concurrency: 4, timeout: 540_000 }, () => {
     cluster.policy.approvals = 'signed';
     const state = await untilGate(recovery, 'plan-2');
     assert.equal(state.gate?.mode, 'signed');
-    assert.ok(state.timeline.some(({ text }) => text.includes('approvals of this cluster are now signed')));
+    assert.ok(state.timeline.some(({ text }) => text.includes('approval mode changed from open to signed')));
     await refusedAs(recovery, voteAt(gate!, 'ben'), 'NoSignature');
     assert.deepEqual(cluster.effects, []);
     await recovery.terminate();

@@ -7,7 +7,7 @@ import { kubeletRecoveryEffects } from '../support/effects.ts';
 import { ended, untilGate } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 
-/** One after the other, since they share the server that is killed. */
+/** These tests run sequentially because they share the server that is killed. */
 describe('A Temporal server killed with SIGKILL', { timeout: 540_000 }, () => {
   const approvers = makeApprovers();
   const recoveries = serveClusters(['after-the-vote', 'before-the-act', 'between-votes']);
@@ -17,7 +17,7 @@ describe('A Temporal server killed with SIGKILL', { timeout: 540_000 }, () => {
     await recoveries.temporal.startServerAgain();
   }
 
-  it('just after a vote was accepted: the vote is kept, and each act is done once', async () => {
+  it('just after an approval was accepted: the approval is kept, and each action runs once', async () => {
     const { cluster } = recoveries.host(brokenCluster('after-the-vote'));
     const recovery = await recoveries.start(cluster);
     await approve(recovery);
@@ -26,7 +26,7 @@ describe('A Temporal server killed with SIGKILL', { timeout: 540_000 }, () => {
     assert.deepEqual(cluster.effects, kubeletRecoveryEffects);
   });
 
-  it('just before the first act: the run goes on, and each act is done once', async () => {
+  it('just before the first action: the run continues, and each action runs once', async () => {
     const simulator = recoveries.host(brokenCluster('before-the-act'));
     simulator.intercept('backUpKubelet', async (perform, call) => {
       if (call === 1) await killedAndBack();
@@ -38,14 +38,14 @@ describe('A Temporal server killed with SIGKILL', { timeout: 540_000 }, () => {
     assert.deepEqual(simulator.cluster.effects, kubeletRecoveryEffects);
   });
 
-  it('between two signed votes: the first is kept, and the second approves the plan', async () => {
+  it('between two signed approvals: the first is kept, and the second approves the plan', async () => {
     const { cluster } = hostSigned(recoveries, 'between-votes', approvers);
     const recovery = await recoveries.start(cluster);
     const state = await untilGate(recovery);
     await castVote(recovery, signedVote(state, { keys: approvers.keys, by: 'anna' }));
     await killedAndBack();
     const same = await untilGate(recovery);
-    assert.equal(same.gate?.nonce, state.gate?.nonce, 'a server that comes back is no reset');
+    assert.equal(same.gate?.nonce, state.gate?.nonce, 'a server restart is not a reset');
     assert.equal(same.gate?.votes.length, 1);
     await castVote(recovery, signedVote(same, { keys: approvers.keys, by: 'ben' }));
     assert.equal((await ended(recovery)).outcome.status, 'healed');

@@ -12,7 +12,7 @@ import { serveClusters } from '../support/served-clusters.ts';
 describe('One open run per cluster', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['twice', 'etcd-open', 'superseded', 'acted']);
 
-  it('a second start is refused or joins the open run, and no other workflow id is accepted', async () => {
+  it('a second start is refused or joins the open run, and no other workflow ID is accepted', async () => {
     const { cluster } = recoveries.host(brokenCluster('twice'));
     const recovery = await recoveries.start(cluster);
     await assert.rejects(recoveries.start(cluster), WorkflowExecutionAlreadyStartedError);
@@ -63,7 +63,7 @@ describe('One open run per cluster', { concurrency: 4, timeout: 540_000 }, () =>
     assert.equal((await ended(next)).outcome.status, 'healed');
   });
 
-  it('a run that has acted cannot be superseded', async () => {
+  it('a run that has made changes cannot be superseded', async () => {
     const simulator = recoveries.host(brokenCluster('acted'));
     simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
     const recovery = await recoveries.start(simulator.cluster);

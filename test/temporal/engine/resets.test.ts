@@ -10,7 +10,7 @@ import { serveClusters } from '../support/served-clusters.ts';
 describe('A reset', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['to-the-gate', 'to-the-start', 'to-the-acts', 'rejected']);
 
-  it('to the gate voids every earlier vote, even one that the server delivers again', async () => {
+  it('to the approval request invalidates every earlier approval, even one that the server redelivers', async () => {
     const { cluster } = recoveries.host(brokenCluster('to-the-gate', { votes: votesNeeded(2) }));
     const first = await recoveries.start(cluster);
     const { gate } = await untilGate(first);
@@ -20,7 +20,7 @@ describe('A reset', { concurrency: 4, timeout: 540_000 }, () => {
     const state = await untilState(again, ({ timeline }) =>
       timeline.some(({ text }) => text.includes('reset')),
     );
-    assert.equal(state.gate?.id, 'plan-1', 'the gate is the same');
+    assert.equal(state.gate?.id, 'plan-1', 'the approval request is the same');
     assert.notEqual(state.gate?.nonce, gate!.nonce);
     assert.deepEqual(state.gate?.votes, []);
     await refusedAs(again, voteAt(gate!, 'ben'), 'WrongNonce');
@@ -30,7 +30,7 @@ describe('A reset', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal((await ended(again)).outcome.status, 'healed');
   });
 
-  it('to the start makes the run ask for approval again', async () => {
+  it('to the start makes the run request approval again', async () => {
     const { cluster } = recoveries.host(brokenCluster('to-the-start', { votes: votesNeeded(2) }));
     const first = await recoveries.start(cluster);
     const { gate } = await untilGate(first);
@@ -42,7 +42,7 @@ describe('A reset', { concurrency: 4, timeout: 540_000 }, () => {
     await again.terminate();
   });
 
-  it('after the first acts does not hide them: the run cannot be superseded, and a rejection says that they may stand', async () => {
+  it('after the first changes does not hide them: the run cannot be superseded, and a rejection reports that they remain', async () => {
     const simulator = recoveries.host(brokenCluster('rejected'));
     simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
     const first = await recoveries.start(simulator.cluster);
@@ -56,14 +56,17 @@ describe('A reset', { concurrency: 4, timeout: 540_000 }, () => {
 
     const refused = await refusalOf(supersede(again));
     assert.equal(refused.type, 'NothingToSupersede');
-    await castVote(again, voteAt(gate!, 'grace', 'reject', 'wrong night'));
+    await castVote(again, voteAt(gate!, 'grace', 'reject', 'wrong maintenance window'));
     const { outcome } = await ended(again);
     assert.equal(outcome.status, 'rejected');
-    assert.doesNotMatch(`${outcome.sentence} ${outcome.handOver}`, /Nothing was done\.|changed nothing/);
-    assert.match(outcome.sentence, /What it may have done before that stands/);
+    assert.doesNotMatch(
+      `${outcome.sentence} ${outcome.handOver}`,
+      /No changes were made\.|This run made no changes/,
+    );
+    assert.match(outcome.sentence, /Any changes it made before then remain in place/);
   });
 
-  it('after the first acts makes the run look at the cluster and ask for a new approval', async () => {
+  it('after the first changes makes the run recheck the cluster and request a new approval', async () => {
     const simulator = recoveries.host(brokenCluster('to-the-acts'));
     const { cluster } = simulator;
     simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
@@ -72,12 +75,12 @@ describe('A reset', { concurrency: 4, timeout: 540_000 }, () => {
     await untilBlocked(first);
 
     const again = await reset(recoveries, first, lastTask);
-    // Before anybody decides anything: a decision that was signed for the old nonce would be refused.
+    // Wait for the reset to be noticed: a decision signed for the old nonce would be refused.
     await untilState(again, ({ timeline }) => timeline.some(({ text }) => text.includes('reset')));
     const { blocked } = await untilBlocked(again);
     await retry(again, blocked.stepId);
     await untilGate(again, 'plan-2');
-    assert.deepEqual(cluster.effects, ['back up master-1'], 'what was done before is all');
+    assert.deepEqual(cluster.effects, ['back up master-1'], 'no changes were made after the reset');
     await approve(again, 'plan-2');
     assert.equal((await ended(again)).outcome.status, 'healed');
     assert.equal(cluster.effects.filter((effect) => effect.startsWith('restart')).length, 1);

@@ -34,7 +34,7 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
     assert.ok(!simulator.calls.includes('observeEtcd'));
   });
 
-  it('does not wait a second time for a cluster of which nothing answers', async () => {
+  it('does not wait a second time for a cluster that is completely unreachable', async () => {
     const cluster = healthyEtcd('etcd-silent');
     cluster.apiReachable = false;
     for (const node of Object.values(cluster.nodes)) node.sshReachable = false;
@@ -44,7 +44,7 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
     assert.ok(!simulator.calls.includes('observeEtcd'));
   });
 
-  it('reads them when a healthy member has raised an alarm, and names what mends it', async () => {
+  it('reads the details when a healthy member has raised an alarm, and names the remedy', async () => {
     const cluster = healthyEtcd('etcd-full');
     cluster.model.alarms = 'NOSPACE';
     const simulator = recoveries.host(cluster);
@@ -69,7 +69,7 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  it('proposes nothing for a fault that it has seen only once, and says so', async () => {
+  it('proposes nothing for a fault that was observed only once, and reports why', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-seen-once', { etcd: { seenForMs: 120_000 } }));
     unwell(cluster);
     const found = await checkHealth(recoveries, 'etcd-seen-once');
@@ -77,12 +77,12 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
     assert.equal(found.recovery, undefined);
     assert.match(
       found.notProposed ?? '',
-      /seen only once so far, .* later\. A recovery that is started now waits for that by itself\.$/,
+      /observed only once so far, .* later\. A recovery started now would wait for this automatically\.$/,
     );
     assert.deepEqual(cluster.effects, []);
   });
 
-  it('starts EtcdRecovery once a later scheduled check has seen the same fault for long enough', async () => {
+  it('starts EtcdRecovery once a later scheduled check has observed the same fault for long enough', async () => {
     const cluster = dataGoes(healthyEtcd('etcd-again', { etcd: { seenForMs: 3_000 } }));
     unwell(cluster);
     const { client } = recoveries.temporal;
@@ -111,7 +111,7 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
     const first = client.workflow.getHandle<() => Promise<HealthCheckResult>>(
       (await firstCheck('etcd-again')) ?? '',
     );
-    assert.match((await first.result()).notProposed ?? '', /seen only once so far/);
+    assert.match((await first.result()).notProposed ?? '', /observed only once so far/);
   });
 
   it('recovers the kubelet first when kubelet and etcd fail on the same master', async () => {
@@ -133,7 +133,7 @@ describe('HealthCheck of etcd', { concurrency: 4, timeout: 600_000 }, () => {
     );
   });
 
-  /** The id of the schedule's first check: the server adds the time to it. */
+  /** The ID of the schedule's first check, to which the server appends a timestamp. */
   async function firstCheck(cluster: string): Promise<string | undefined> {
     const { client } = recoveries.temporal;
     const ids: [number, string][] = [];

@@ -78,7 +78,7 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
     simulator.fail('observeControlPlane', 'UnknownCluster', 100);
     const result = await check('unobservable');
     assert.equal(result.healthy, false);
-    assert.match(result.findings[0]?.sentence ?? '', /unobservable could not be looked at/);
+    assert.match(result.findings[0]?.sentence ?? '', /unobservable could not be checked/);
   });
 
   it('does not propose again what a person rejected, until the evidence changes', async () => {
@@ -92,7 +92,7 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
 
     const dryRun = await recoveries.start(cluster, { dryRun: true });
     assert.equal((await ended(dryRun)).outcome.status, 'dry-run');
-    // A dry run in between changes nothing. Temporal's list of older runs may lag by a second.
+    // An intervening dry run has no effect. Temporal's list of older runs may lag by a second.
     await until(async () => /was rejected at/.test((await check('damped', false)).notProposed ?? ''));
 
     nodeIn(cluster, 'master-1').bootstrap.sha256 = 'ef'.repeat(32);
@@ -101,7 +101,7 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
     await turnDown(recoveryOf('damped'));
   });
 
-  it('keeps its findings when it cannot find out whether it may propose a recovery', async () => {
+  it('keeps its findings when it cannot determine whether it may propose a recovery', async () => {
     const simulator = recoveries.host(brokenCluster('no-policy'));
     simulator.fail('readPolicy', 'UnknownCluster', 100);
     const result = await check('no-policy');
@@ -110,7 +110,7 @@ describe('HealthCheck', { concurrency: 4, timeout: 540_000 }, () => {
     assert.match(result.notProposed ?? '', /injected: UnknownCluster/);
   });
 
-  it('starts nothing that would be refused, and says why', async () => {
+  it('starts nothing that would be refused, and reports why', async () => {
     const { cluster } = recoveries.host(brokenCluster('unsafe'));
     nodeIn(cluster, 'master-2').etcdHealthy = false;
     const result = await check('unsafe');

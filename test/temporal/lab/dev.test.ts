@@ -21,19 +21,19 @@ describe('The dev server and its worker', () => {
   });
   after(() => rm(directory, { recursive: true, force: true }));
 
-  it('say where they listen, refuse a second pair on the same database, and end together', async () => {
+  it('print their addresses, refuse a second instance on the same database, and exit together', async () => {
     const dev = await start();
     await dev.untilLogged(({ msg }) => msg?.startsWith('Inventory') ?? false);
     const said = dev.lines.map(({ msg }) => msg).join('\n');
     assert.match(said, /^Temporal {3}127\.0\.0\.1:\d+\nWeb UI {5}http:\/\/127\.0\.0\.1:\d+$/m);
     assert.match(said, /clusters\.yaml \(lab\)/);
-    const refused = new RegExp(`${dbFile} runs already, as process ${dev.pid}`);
+    const refused = new RegExp(`already running with ${dbFile} \\(process ${dev.pid}\\)`);
     await assert.rejects(start(), refused);
     assert.equal(await dev.stop(), 0);
     assert.deepEqual(serversNaming(dbFile), []);
   });
 
-  it('can be told from another server at the same address, and keep reports for months', async () => {
+  it('can be distinguished from another server at the same address, and keep reports for months', async () => {
     const dev = await start();
     await dev.untilLogged(({ msg }) => msg?.startsWith('Inventory') ?? false);
     const [, address = ''] = /^Temporal +(\S+)$/m.exec(dev.lines.map(({ msg }) => msg).join('\n')) ?? [];
@@ -46,13 +46,13 @@ describe('The dev server and its worker', () => {
     assert.ok(!(await isHeld(devServerLockName(address))));
   });
 
-  it('end together when the server dies, and the error says so', async () => {
+  it('exit together with an error when the server dies', async () => {
     const dev = launch({ entry, args: [dbFile] });
     await dev.untilLogged(({ msg }) => msg?.startsWith('Inventory') ?? false);
     for (const pid of serversNaming(dbFile)) process.kill(pid, 'SIGKILL');
     await assert.rejects(
       dev.untilLogged(() => false),
-      /The Temporal server was ended by SIGKILL; its log is/,
+      /The Temporal server was killed by SIGKILL; its log is/,
     );
   });
 

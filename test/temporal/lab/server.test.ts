@@ -26,7 +26,7 @@ describe('The Temporal dev server', () => {
   });
   after(() => rm(directory, { recursive: true, force: true }));
 
-  it('has our search attributes and the Web UI, keeps its runs over a restart, and ends when it is stopped', async () => {
+  it('has our search attributes and the Web UI, keeps its runs across a restart, and exits when stopped', async () => {
     for (let start = 1; start <= 2; start++) {
       const server = await startTemporalServer({ binary, dbFile: dbFile('kept'), durable: true });
       const connection = await Connection.connect({ address: server.address });
@@ -41,7 +41,7 @@ describe('The Temporal dev server', () => {
       await connection.close();
       await server.stop();
       await server.stop();
-      assert.equal(await server.ended, 'ended with exit code 0');
+      assert.equal(await server.ended, 'exited with code 0');
       assert.ok(!isAlive(server.pid));
     }
     assert.ok(existsSync(dbFile('kept')));
@@ -64,7 +64,7 @@ describe('The Temporal dev server', () => {
     await server.stop();
   });
 
-  it('leaves no process behind when its starter is killed with SIGKILL', async () => {
+  it('leaves no process behind when its parent process is killed with SIGKILL', async () => {
     const module = new URL('../../../lab/temporal/server.ts', import.meta.url).href;
     const script = `const { startTemporalServer } = await import(${JSON.stringify(module)});
       const server = await startTemporalServer(${JSON.stringify({ binary, dbFile: dbFile('orphan'), durable: true })});
@@ -75,13 +75,13 @@ describe('The Temporal dev server', () => {
     });
     const [line] = (await once(starter.stdout, 'data')) as [Buffer];
     const pid = Number(line.toString());
-    assert.ok(isAlive(pid), 'the server runs while its starter does');
+    assert.ok(isAlive(pid), 'the server runs while its parent process does');
     starter.kill('SIGKILL');
     await once(starter, 'exit');
     await until(() => !isAlive(pid) && serversNaming(dbFile('orphan')).length === 0);
   });
 
-  it('stops in the middle of its start when the start is aborted', async () => {
+  it('stops when aborted during startup', async () => {
     const stopping = new AbortController();
     const starting = startTemporalServer({
       binary,
@@ -94,18 +94,18 @@ describe('The Temporal dev server', () => {
     await until(() => serversNaming(dbFile('cut')).length === 0);
   });
 
-  it('names the port that is taken', async () => {
+  it('names the port that is in use', async () => {
     await using squatter = createServer().listen(0, '127.0.0.1');
     await once(squatter, 'listening');
     const { port } = squatter.address() as AddressInfo;
     const ports = { grpc: port, ui: port };
     await assert.rejects(
       startTemporalServer({ binary, dbFile: dbFile('taken'), durable: true, ports }),
-      new RegExp(`Port ${port} on 127\\.0\\.0\\.1, wanted for Temporal's server, is taken`),
+      new RegExp(`Port ${port} on 127\\.0\\.0\\.1, needed for the Temporal server, is in use`),
     );
   });
 
-  it('is started again on other ports when a port was taken meanwhile, even if a long stack trace hides that', async () => {
+  it('is restarted on other ports after a port conflict, even if a long stack trace hides the error', async () => {
     const starts = join(directory, 'starts');
     const command = await commandThat(
       directory,
@@ -120,7 +120,7 @@ describe('The Temporal dev server', () => {
     assert.equal((await readFile(starts, 'utf8')).trim(), 'start\nstart');
   });
 
-  it('is not started again after any other failure, and the first line of its log is shown', async () => {
+  it('is not restarted after any other failure, and the first line of its log is shown', async () => {
     const starts = join(directory, 'deaths');
     const command = await commandThat(
       directory,
@@ -129,7 +129,7 @@ describe('The Temporal dev server', () => {
     );
     await assert.rejects(
       startTemporalServer({ binary: command, dbFile: dbFile('dead'), durable: false }),
-      /ended with exit code 2 .*\n +panic: out of memory\n +…\n +196\n/s,
+      /exited with code 2 .*\n +panic: out of memory\n +…\n +196\n/s,
     );
     assert.equal((await readFile(starts, 'utf8')).trim(), 'start');
   });
@@ -137,12 +137,12 @@ describe('The Temporal dev server', () => {
   it('shows the end of the log when the server cannot start', async () => {
     await assert.rejects(
       startTemporalServer({ binary, dbFile: directory, durable: true }),
-      /ended with exit code 1 before it served; its log .* ends with:\n.*unable to open database/s,
+      /exited with code 1 before it was ready; its log .* ends with:\n.*unable to open database/s,
     );
   });
 });
 
-/** A `temporal` command of our own: a shell script of these lines. */
+/** Creates a fake `temporal` command: a shell script with these lines. */
 async function commandThat(directory: string, ...lines: string[]): Promise<string> {
   const path = join(await mkdtemp(join(directory, 'command-')), 'temporal');
   await writeFile(path, ['#!/bin/sh', ...lines, ''].join('\n'), { mode: 0o755 });

@@ -12,12 +12,12 @@ import { spawnWorker } from '../support/worker-process.ts';
 
 const cluster = 'simulated-eu-1';
 
-it('no message is lost when the worker is killed while it sends one', { timeout: 300_000 }, async (t) => {
+it('no notification is lost when the worker is killed while sending it', { timeout: 300_000 }, async (t) => {
   const temporal = await startTestTemporal();
   t.after(() => temporal.close());
   const directory = await mkdtemp(join(tmpdir(), 'cpr-killed-'));
   t.after(() => rm(directory, { recursive: true }));
-  // The first request never gets an answer.
+  // The first request never gets a response.
   const ops = await startReceiver((response, request) => request > 1 && response.end());
   t.after(() => ops.close());
   await writeFile(join(directory, 'ops-webhook'), ops.address);
@@ -43,6 +43,6 @@ it('no message is lost when the worker is killed while it sends one', { timeout:
   await abort(recovery);
   await until(() => ops.got.length === 3);
   const [cut, again, end] = ops.got.map(({ body }) => body);
-  assert.equal(again?.['id'], cut?.['id'], 'a receiver knows the repeated one');
+  assert.equal(again?.['id'], cut?.['id'], 'a receiver can recognize the duplicate');
   assert.deepEqual([again?.['event'], end?.['event']], ['approval-needed', 'ended']);
 });
