@@ -20,7 +20,7 @@ import { serveClusters } from '../support/served-clusters.ts';
 const notifiers: Record<string, Notifier> = {};
 const webUi = 'https://temporal.example.net/';
 
-describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 }, () => {
+describe('The notification targets in the inventory', { concurrency: 4, timeout: 540_000 }, () => {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-told-'));
   const receivers: Record<string, Receiver> = {};
   const recoveries = serveClusters(
@@ -46,13 +46,13 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     for (const receiver of Object.values(receivers)) receiver.close();
     rmSync(directory, { recursive: true });
   });
-  /** What has arrived about a cluster. */
+  /** The notifications received for a cluster. */
   const toldOf = (cluster: string, name = 'ops') =>
     (receivers[name]?.got ?? []).map(({ body }) => body).filter((body) => body['cluster'] === cluster);
   const events = (cluster: string) =>
     toldOf(cluster).map(({ event, reminder }) => `${String(event)}${reminder ? ' again' : ''}`);
 
-  it('hear once of a gate, a failed step and the end, and of reminders, though another service is down', async () => {
+  it('are notified once of an approval request, a failed step and the outcome, and get reminders, even if another service is down', async () => {
     const policy = { notify: ['down', 'gone', 'ops'], remindEveryMs: 3_000 };
     const simulator = recoveries.host(brokenCluster('told', policy));
     simulator.fail('installBootstrapCredential', 'NodeScriptFailed');
@@ -69,7 +69,7 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     const once = events('told').filter((event) => !event.endsWith('again'));
     assert.deepEqual(once, ['approval-needed', 'decision-needed', 'ended']);
     const ids = toldOf('told').map(({ id }) => id);
-    assert.equal(new Set(ids).size, ids.length, 'each message has its own id');
+    assert.equal(new Set(ids).size, ids.length, 'each notification has its own ID');
     const { page, command } = toldOf('told')[0] ?? {};
     assert.equal(command, 'cpr approve told');
     assert.match(
@@ -80,7 +80,7 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     assert.ok(!histories.includes(secretPart));
   });
 
-  it('do not hear of the end of a run that somebody watched, and that needed nobody', async () => {
+  it('are not notified of the outcome of an attended run that never needed a response', async () => {
     const simulator = recoveries.host(brokenCluster('watched', { notify: ['ops'], approvals: 'none' }));
     const watched = await recoveries.start(simulator.cluster);
     assert.equal((await ended(watched)).outcome.reason, 'ApprovalsNotConfigured');
@@ -92,16 +92,19 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     assert.deepEqual([only?.['event'], others], ['ended', []]);
   });
 
-  it('get one alert in PagerDuty, which is resolved at the end; the run says whom it could not tell', async () => {
+  it('get one alert in PagerDuty, which is resolved at the end; the run logs which targets it could not notify', async () => {
     const simulator = recoveries.host(brokenCluster('alerted', { notify: ['oncall', 'gone'] }));
     const recovery = await recoveries.start(simulator.cluster);
     await untilGate(recovery);
     const got = receivers['oncall']?.got ?? [];
     await until(() => got.length === 1);
     const { timeline } = await untilState(recovery, (state) =>
-      state.timeline.some(({ text }) => text.startsWith('gone was not told')),
+      state.timeline.some(({ text }) => text.startsWith('Could not notify gone')),
     );
-    assert.match(timeline.at(-1)?.text ?? '', /^gone was not told: it answers 404: no_service; check what/);
+    assert.match(
+      timeline.at(-1)?.text ?? '',
+      /^Could not notify gone: the service returned HTTP 404: no_service; check the contents of/,
+    );
     await abort(recovery);
     await until(() => got.length === 2);
     const actions = got.map(({ body }) => [body['event_action'], body['dedup_key']]);
@@ -112,7 +115,7 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     ]);
   });
 
-  it('are not told late what a run waited for, once it has ended', async () => {
+  it('get no delayed approval request after the run has ended', async () => {
     let isDown = true;
     await add('late', (response) => response.writeHead(isDown ? 503 : 200).end());
     const simulator = recoveries.host(brokenCluster('unwatched', { notify: ['late'] }));
@@ -131,7 +134,7 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     assert.ok(got.slice(tried).every(({ body }) => body['event'] === 'ended'));
   });
 
-  it('hear that the brake holds a recovery, but only after a while', async () => {
+  it('are notified that a recovery is paused, but only after a delay', async () => {
     const { cluster } = recoveries.host(brokenCluster('held', { notify: ['ops'], remindEveryMs: 2_000 }));
     const recovery = await recoveries.start(cluster);
     await untilGate(recovery);
@@ -139,12 +142,15 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     await approve(recovery);
     await until(() => events('held').filter((event) => event === 'paused again').length >= 2);
     assert.ok(!events('held').includes('paused'));
-    assert.match(String(toldOf('held').at(-1)?.['sentence']), /brake: the switch is being replaced \(olga\)/);
+    assert.match(
+      String(toldOf('held').at(-1)?.['sentence']),
+      /is still paused: the switch is being replaced \(olga\)/,
+    );
     await resume(brake);
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  it('hear of a gate once, also when the run is reset there, and of the end after that', async () => {
+  it('are notified of an approval request once, even across a reset, and then of the outcome', async () => {
     const { cluster } = recoveries.host(brokenCluster('reset', { notify: ['ops'] }));
     const first = await recoveries.start(cluster);
     await until(() => events('reset').length === 1);
@@ -156,7 +162,7 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     assert.deepEqual(events('reset'), ['approval-needed', 'ended']);
   });
 
-  it('are not told late of a gate that was passed meanwhile', async () => {
+  it('get no delayed approval request after the plan was approved', async () => {
     let isDown = true;
     await add('back', (response) => response.writeHead(isDown ? 503 : 200).end());
     const simulator = recoveries.host(brokenCluster('passed', { notify: ['back'] }));
@@ -175,7 +181,7 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     assert.deepEqual(new Set(late), new Set(['decision-needed']));
   });
 
-  it('have no alert left open by a message that was still on its way when the run ended', async () => {
+  it('have no alert left open by a notification that was still in flight when the run ended', async () => {
     const held: ServerResponse[] = [];
     await add(
       'slow',
@@ -195,7 +201,7 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     assert.deepEqual(actions, ['trigger', 'resolve', 'resolve']);
   });
 
-  it('are told nothing by an input that somebody made up', async () => {
+  it('receive nothing if the workflow is started with invalid input', async () => {
     const { client } = recoveries.temporal;
     const notice = { cluster: 'told', sentence: 'x', details: [] };
     for (const [index, input] of [
@@ -205,13 +211,13 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
     ].entries()) {
       const options = { workflowId: `made-up-${index}`, taskQueue: runbookQueue, args: [input] };
       await assert.rejects(client.workflow.execute('Notification', options), ({ cause }: Error) => {
-        assert.match(String(cause), /This is started by recoveries/);
+        assert.match(String(cause), /This workflow is started only by recoveries/);
         return true;
       });
     }
   });
 
-  it('can be tested: each says whether the message has arrived', async () => {
+  it('can be tested: the result shows whether each one received the notification', async () => {
     recoveries.host(brokenCluster('tested', { notify: ['gone', 'ops'] }));
     const { client, server } = recoveries.temporal;
     const gateway = gatewayOf({ client, place: { address: server.address, namespace: 'default' } });
@@ -223,12 +229,12 @@ describe('Those whom the inventory names', { concurrency: 4, timeout: 540_000 },
         ['ops', 'arrived'],
       ],
     );
-    assert.match(deliveries[0]?.because ?? '', /404: no_service; check what/);
+    assert.match(deliveries[0]?.because ?? '', /404: no_service; check the contents of/);
     assert.deepEqual(events('tested'), ['test']);
     assert.deepEqual(
       await gateway.undelivered('tested'),
       [],
-      'a test that failed was seen by whoever made it',
+      'a failed test was already reported to the user who ran it',
     );
   });
 });

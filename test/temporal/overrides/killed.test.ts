@@ -10,10 +10,10 @@ import { startTestTemporal, type TestTemporal } from '../support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../support/worker-process.ts';
 import { leaseBundle, leaseWorker, takeLease, watchdogOf } from './support/leases.ts';
 
-/** The lease on the object of the etcd operator, in a field that was not there before. */
+/** The etcd operator's spec, without the field that the override adds. */
 const spec = { managementState: 'Managed' };
 
-describe('A lease whose run is killed together with', { timeout: 540_000 }, () => {
+describe('A temporary override is reverted', { timeout: 540_000 }, () => {
   let temporal: TestTemporal;
   let bundle: Awaited<ReturnType<typeof leaseBundle>>;
   let worker: WorkerProcess;
@@ -29,7 +29,7 @@ describe('A lease whose run is killed together with', { timeout: 540_000 }, () =
     bundle.remove();
   });
 
-  /** The product's worker for all three clusters. */
+  /** Starts the real worker for all three clusters. */
   function startWorker(): Promise<WorkerProcess> {
     const env = { TEMPORAL_ADDRESS: temporal.server.address };
     const file = join(bundle.directory, 'clusters.yaml');
@@ -38,7 +38,7 @@ describe('A lease whose run is killed together with', { timeout: 540_000 }, () =
 
   async function cluster(t: TestContext, name: string): Promise<LeaseObject> {
     const object = await leaseObject(t, 'etcd-unsafe-override', { spec });
-    // Read anew for each activity: it may come after the worker.
+    // The kubeconfig is read for each activity, so it can be created after the worker starts.
     copyFileSync(object.kubeconfig, join(bundle.directory, name));
     return object;
   }
@@ -46,7 +46,7 @@ describe('A lease whose run is killed together with', { timeout: 540_000 }, () =
   const take = (name: string, holdMs: number) =>
     takeLease(temporal.client, name, 'for-ever', { target: 'etcd-unsafe-override', holdMs });
 
-  it('its worker is put back by the next worker', async (t) => {
+  it('by the next worker after its run and its worker are killed', async (t) => {
     const object = await cluster(t, 'worker');
     const found = object.text();
     const run = await take('worker', 600_000);
@@ -60,7 +60,7 @@ describe('A lease whose run is killed together with', { timeout: 540_000 }, () =
     assert.equal(object.text(), found);
   });
 
-  it('the Temporal server is put back when that is there again', async (t) => {
+  it('after the Temporal server is killed and restarted and its run is terminated', async (t) => {
     const object = await cluster(t, 'server');
     const found = object.text();
     const run = await take('server', 600_000);
@@ -76,7 +76,7 @@ describe('A lease whose run is killed together with', { timeout: 540_000 }, () =
     assert.equal(because, 'owner-over');
   });
 
-  it('Temporal, and comes to its deadline meanwhile, is put back when Temporal is there again', async (t) => {
+  it('once Temporal is back, if it expired while Temporal was down', async (t) => {
     const object = await cluster(t, 'deadline');
     const found = object.text();
     await take('deadline', 15_000);
@@ -86,7 +86,7 @@ describe('A lease whose run is killed together with', { timeout: 540_000 }, () =
     };
     await temporal.killServer();
     await sleep(Math.max(0, Date.parse(deadline) - Date.now()) + 500);
-    assert.ok(isSet(object), 'nobody could put it back');
+    assert.ok(isSet(object), 'the override cannot be reverted while Temporal is down');
     await temporal.startServerAgain();
     await until(() => !isSet(object));
     assert.equal(object.text(), found);
@@ -100,7 +100,7 @@ function isSet(object: LeaseObject): boolean {
   return Object.keys(unsupportedConfigOverrides).length > 0;
 }
 
-/** Clients come back to a server that was away, but not with their first call. */
+/** Retries a call: clients reconnect to a restarted server, but not on their first call. */
 async function untilDone<T>(call: () => Promise<T>): Promise<T> {
   let done: { value: T } | undefined;
   await until(async () => {

@@ -15,7 +15,7 @@ import {
   setByHand,
 } from './support/serve-leases.ts';
 
-describe('A lease', { concurrency: 4, timeout: 540_000 }, () => {
+describe('A temporary override', { concurrency: 4, timeout: 540_000 }, () => {
   let temporal: TestTemporal;
   let leases: Leases;
   before(async () => {
@@ -33,7 +33,7 @@ describe('A lease', { concurrency: 4, timeout: 540_000 }, () => {
   });
   after(() => leases.close());
 
-  it('stands while the work goes on, and is gone with every trace before the run goes on', async (t) => {
+  it('is set during the work, and fully reverted before the run continues', async (t) => {
     const object = await leases.cluster(t, 'released');
     const found = object.text();
     const run = await takeLease(temporal.client, 'released', 'until-told');
@@ -50,7 +50,7 @@ describe('A lease', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(object.patches().length, 2);
   });
 
-  it('is put back when the work fails, and the failure is passed on', async (t) => {
+  it('is reverted when the work fails, and the failure is propagated', async (t) => {
     const object = await leases.cluster(t, 'failed');
     const found = object.text();
     const run = await takeLease(temporal.client, 'failed', 'fail');
@@ -59,7 +59,7 @@ describe('A lease', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(object.patches().length, 2);
   });
 
-  it('is put back when the run is aborted, without waiting for the work', async (t) => {
+  it('is reverted when the run is aborted, without waiting for the work', async (t) => {
     const object = await leases.cluster(t, 'aborted');
     const found = object.text();
     const run = await takeLease(temporal.client, 'aborted', 'for-ever');
@@ -71,7 +71,7 @@ describe('A lease', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(object.text(), found);
   });
 
-  it('is put back at its deadline, and the run is told that its time ran out', async (t) => {
+  it('is reverted at its deadline, and the run fails with LeaseOver', async (t) => {
     const object = await leases.cluster(t, 'deadline');
     const found = object.text();
     const run = await takeLease(temporal.client, 'deadline', 'for-ever', { holdMs: 20_000 });
@@ -80,7 +80,7 @@ describe('A lease', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(object.patches().length, 2);
   });
 
-  it('is put back when its run is terminated', async (t) => {
+  it('is reverted when its run is terminated', async (t) => {
     const object = await leases.cluster(t, 'terminated');
     const found = object.text();
     const run = await takeLease(temporal.client, 'terminated', 'for-ever');
@@ -94,7 +94,7 @@ describe('A lease', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(object.text(), found);
   });
 
-  it('is put back by the run itself when somebody has ended the watchdog', async (t) => {
+  it('is reverted by the run itself if the watchdog was terminated', async (t) => {
     const object = await leases.cluster(t, 'watchdog-killed');
     const found = object.text();
     const run = await takeLease(temporal.client, 'watchdog-killed', 'until-told');
@@ -105,7 +105,7 @@ describe('A lease', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal(object.text(), found);
   });
 
-  it('is put back, and not left alone, when somebody cancels the watchdog', async (t) => {
+  it('is reverted, not abandoned, when the watchdog is canceled', async (t) => {
     const object = await leases.cluster(t, 'cancelled');
     const found = object.text();
     const run = await takeLease(temporal.client, 'cancelled', 'until-told');
@@ -118,7 +118,7 @@ describe('A lease', { concurrency: 4, timeout: 540_000 }, () => {
     assert.equal((await run.result()).end.outcome, 'restored');
   });
 
-  it('that somebody else has changed is reported, and what they wrote stays', async (t) => {
+  it('that was modified externally is reported and not overwritten', async (t) => {
     const object = await leases.cluster(t, 'foreign');
     const run = await takeLease(temporal.client, 'foreign', 'until-told');
     await until(() => isHeld(object));

@@ -21,7 +21,7 @@ import {
 } from './support/serve-leases.ts';
 
 describe(
-  'A lease, where it must not be set or cannot be put back yet,',
+  'A temporary override that must not be set or cannot be reverted yet',
   { concurrency: 4, timeout: 540_000 },
   () => {
     let temporal: TestTemporal;
@@ -32,7 +32,7 @@ describe(
     });
     after(() => leases.close());
 
-    /** What an attempt to set the lease says that comes now. */
+    /** The failure type of an attempt to set the override now. */
     async function lateAttempt({ cluster: name, target, id, owner, deadline }: OverrideState) {
       const run = await temporal.client.workflow.start<typeof LateAttempt>('LateAttempt', {
         taskQueue: 'runbooks',
@@ -42,7 +42,7 @@ describe(
       return await failureTypeOf(run);
     }
 
-    it('is not set where its key stands already, and whatever stands there stays', async (t) => {
+    it('is not set if its key already exists, and the existing value is kept', async (t) => {
       const object = await leases.cluster(t, 'not-ours');
       setByHand(object, true);
       const theirs = object.text();
@@ -52,7 +52,7 @@ describe(
       assert.equal(object.patches().length, 0);
     });
 
-    it('is refused while another one of the cluster is open', async (t) => {
+    it('is refused while the cluster has another active override', async (t) => {
       const object = await leases.cluster(t, 'second');
       const first = await takeLease(temporal.client, 'second', 'until-told');
       await until(() => isHeld(object));
@@ -62,7 +62,7 @@ describe(
         args: [{}],
       });
       await assert.rejects(second, WorkflowExecutionAlreadyStartedError);
-      // A run of another kind, which does not bear the cluster's lock.
+      // A different kind of run, which does not hold the cluster's lock.
       const other = await temporal.client.workflow.start('LeaseProbe', {
         taskQueue: 'runbooks',
         workflowId: 'other/second',
@@ -80,7 +80,7 @@ describe(
       assert.equal((await first.result()).end.outcome, 'restored');
     });
 
-    it('is not set again by what wakes up when all is over: a request on its way, or an attempt of its activity', async (t) => {
+    it('is not set again by a delayed request or activity attempt after it was reverted', async (t) => {
       const object = await leases.cluster(t, 'zombie');
       const found = object.text();
       object.interfere = ({ method }) =>
@@ -93,7 +93,7 @@ describe(
       const [onItsWay] = object.patches();
       assert.equal(patched(object.read(), onItsWay?.body as JsonPatch), undefined);
       assert.equal(await lateAttempt(lease), 'LeaseOver');
-      // Another lease's watchdog is none of this one's.
+      // The watchdog of a different override does not count.
       const another = await takeLease(temporal.client, 'zombie', 'until-told');
       await until(() => isHeld(object));
       assert.equal(await lateAttempt(lease), 'LeaseOver');
@@ -102,12 +102,12 @@ describe(
       assert.equal(object.text(), found);
     });
 
-    it('is put back as soon as the API is there again, however long that takes', async (t) => {
+    it('is reverted as soon as the API is available again, however long that takes', async (t) => {
       const object = await leases.cluster(t, 'api-away');
       const found = object.text();
       const run = await takeLease(temporal.client, 'api-away', 'for-ever');
       await until(() => isHeld(object));
-      // Of a kind that no retry policy repeats: somebody took our rights away.
+      // A non-retryable error: the RBAC permission was removed.
       object.interfere = ({ method }) =>
         method === 'PATCH' ? { status: 403, body: { message: 'forbidden' } } : undefined;
       await run.terminate('by mistake');
@@ -120,7 +120,7 @@ describe(
       assert.equal(object.text(), found);
     });
 
-    it('cannot be opened by hand with words that nobody understands', async (t) => {
+    it('cannot be started manually with invalid input', async (t) => {
       await leases.cluster(t, 'by-hand');
       const owner = { workflow: 'w', run: 'r' };
       const good = {
@@ -145,7 +145,7 @@ describe(
         });
         assert.equal(await failureTypeOf(run), 'BadRequest', String(index));
       }
-      // One that is understood finds nothing of its own to put back.
+      // With valid input, the watchdog finds nothing of its own to revert.
       const run = await temporal.client.workflow.start('OverrideLease', {
         taskQueue: 'runbooks',
         workflowId: watchdogId('by-hand'),
@@ -162,7 +162,7 @@ describe(
         args: [input],
       });
 
-    it('is not opened on a retired target, but one that an earlier release opened there is put back', async (t) => {
+    it('is not created for a retired target, but one created by an earlier release is reverted', async (t) => {
       const object = await leases.cluster(t, 'retired', 'lab-lease-proof');
       const found = object.text();
       const request = {
@@ -173,10 +173,10 @@ describe(
       } as const;
       assert.match(
         await failureOf(await openByHand(request)),
-        /"lab-lease-proof" is retired: no new lease is opened/,
+        /"lab-lease-proof" is retired: no new override can be created/,
       );
       assert.equal(object.patches().length, 0);
-      object.interfere = () => ({ status: 403, body: { message: 'not before the lease stands there' } });
+      object.interfere = () => ({ status: 403, body: { message: 'not before the override is set' } });
       const continued = await openByHand({ ...request, because: 'deadline' });
       const judged = decideSet(object.read(), { ...request, id: continued.firstExecutionRunId });
       assert.ok(judged.may === 'set');

@@ -6,7 +6,7 @@ import { serveClusters } from '../support/served-clusters.ts';
 
 describe('A report that is too large for Temporal', { timeout: 120_000 }, () => {
   const recoveries = serveClusters(['large']);
-  it('does not keep its run from ending', async () => {
+  it('does not prevent its run from finishing', async () => {
     const simulator = recoveries.host(brokenCluster('large'));
     simulator.intercept('decideKubeletAuthRecovery', async (perform) => {
       const verdict = (await perform()) as { evidence: object[] };

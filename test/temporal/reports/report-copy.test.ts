@@ -17,7 +17,7 @@ function git(...args: string[]): string {
   return execFileSync('git', args, { encoding: 'utf8', stdio: 'pipe' });
 }
 
-/** Why each report that is being kept could not be yet. */
+/** The last failure of each pending report copy. */
 async function failuresOf({ client: { workflow } }: TestTemporal): Promise<string[]> {
   const failures = [];
   for await (const { workflowId } of workflow.list({ query: "WorkflowType = 'ReportCopy'" })) {
@@ -58,7 +58,7 @@ describe('The report of a recovery', { timeout: 300_000 }, () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  it('does not keep the run open, and reaches the remote although that was away and the worker was killed', async () => {
+  it('does not keep the run open, and reaches the remote after a remote outage and a killed worker', async () => {
     const first = await startWorker();
     const runs = await Promise.all(
       clusters.map((cluster) => startRecovery(temporal, { cluster, dryRun: true })),
@@ -109,12 +109,12 @@ describe('The report of a recovery', { timeout: 300_000 }, () => {
     });
     await until(async () => !(await handle.describe().then(Boolean, () => false)));
     for (const line of [`report ${clusters[0]}`, `report ${clusters[0]} --run ${runId.slice(0, 13)}`]) {
-      await until(async () => (await cpr(line)).err.includes('was kept in'));
+      await until(async () => (await cpr(line)).err.includes('report saved in'));
       const { code, out, err } = await cpr(line);
       assert.deepEqual([code, out], [0, report]);
       assert.match(
         err,
-        /^Temporal no longer has this recovery; its report was kept in .*reports\/simulated-a\/.*\.json\.$/m,
+        /^Temporal no longer retains this recovery\. Showing the report saved in .*reports\/simulated-a\/.*\.json\.$/m,
       );
     }
     assert.equal((await cpr(`report ${clusters[0]} --run ffff`)).code, 1);

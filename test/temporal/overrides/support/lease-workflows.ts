@@ -10,7 +10,7 @@ import {
 
 export { OverrideLease } from '../../../../workflows/override-lease.ts';
 
-/** What the work under the lease does: ends when it is told to, fails, or never ends. */
+/** The work done under the override: finishes on a signal, fails, or never finishes. */
 export type ProbeWork = 'until-told' | 'fail' | 'for-ever';
 
 export const workDone = defineSignal('workDone');
@@ -22,7 +22,7 @@ export interface LeaseProbeInput {
   work: ProbeWork;
 }
 
-/** A run that is nothing but one lease, as a runbook takes it. */
+/** A run that only sets one override, the way a runbook does. */
 export async function LeaseProbe({ cluster, terms, work }: LeaseProbeInput): Promise<OverrideResult<string>> {
   let told = false;
   const run: { request: { cluster: string; requester: string; origin: 'cli' }; stop?: Stop } = {
@@ -42,7 +42,7 @@ export async function LeaseProbe({ cluster, terms, work }: LeaseProbeInput): Pro
   });
 }
 
-/** One more attempt to set a lease, long after it was over. */
+/** A delayed attempt to set an override, long after it has ended. */
 export async function LateAttempt(input: OverrideRef): Promise<void> {
   await overrideActivities(input.cluster).brief.setLease(input);
 }

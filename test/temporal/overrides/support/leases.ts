@@ -11,7 +11,7 @@ const here = import.meta.dirname;
 
 export const leaseWorker = join(here, 'lease-worker.ts');
 
-/** The probe and the product's watchdog, bundled for a worker. Removed with `remove`. */
+/** Bundles the probe and the real watchdog for a worker. Call `remove` to clean up. */
 export async function leaseBundle(): Promise<{ codePath: string; directory: string; remove: () => void }> {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-lease-'));
   const { code } = await bundleWorkflowCode({
@@ -26,7 +26,7 @@ export async function leaseBundle(): Promise<{ codePath: string; directory: stri
 
 export type Probe = WorkflowHandleWithFirstExecutionRunId<typeof LeaseProbe>;
 
-/** A run that takes a lease on the cluster, and looks again at once where it finds nothing. */
+/** Starts a run that sets an override on the cluster, with a short recheck delay. */
 export function takeLease(
   client: Client,
   cluster: string,

@@ -15,7 +15,7 @@ import { startTestTemporal, type TestTemporal } from '../../support/temporal.ts'
 import { testInventory } from '../../support/workers.ts';
 import { leaseBundle } from './leases.ts';
 
-/** A dev server and the product's workers for the lease, each cluster with an API of its own. */
+/** A dev server and real workers for override tests. Each cluster has its own fake API. */
 export interface Leases {
   temporal: TestTemporal;
   cluster(t: TestContext, name: string, target?: OverrideTargetName): Promise<LeaseObject>;
@@ -70,7 +70,7 @@ export function isHeld(object: LeaseObject): boolean {
   );
 }
 
-/** Somebody else writes a value of theirs to the key of the lease. */
+/** Simulates an external write to the override's key. */
 export function setByHand(object: LeaseObject, value: unknown): void {
   object.change((fields) => Object.assign(valueAt(fields, parent) as object, { [key]: value }));
 }
@@ -82,7 +82,7 @@ async function failure(run: AnyRun): Promise<ApplicationFailure> {
     () => undefined,
     (failed: unknown) => failed,
   );
-  assert.ok(error instanceof WorkflowFailedError, `the run failed, not ${String(error)}`);
+  assert.ok(error instanceof WorkflowFailedError, `expected the run to fail, got ${String(error)}`);
   let cause: unknown = error;
   while (cause instanceof Error && !(cause instanceof ApplicationFailure)) cause = cause.cause;
   assert.ok(cause instanceof ApplicationFailure);

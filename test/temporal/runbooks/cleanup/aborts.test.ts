@@ -7,13 +7,13 @@ import { abort, approve } from '../../support/approvals/commands.ts';
 import { ended, type Recovery, untilBlocked } from '../../support/recoveries.ts';
 import { serveClusters } from '../../support/served-clusters.ts';
 
-const because = { by: 'grace', reason: 'wrong night' };
+const because = { by: 'grace', reason: 'wrong window' };
 const leftRunId = '0b1c2d3e4f50';
 
 describe('Aborting Cleanup', { concurrency: 3, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['half-cleaned', 'late']);
 
-  /** A run of Cleanup with two steps that cannot be undone, and the final check. */
+  /** A Cleanup run with two irreversible steps and the final verification. */
   async function clean(name: string): Promise<{ simulator: Simulator; node: SimulatedNode; run: Recovery }> {
     const simulator = recoveries.host(healthyCluster(name));
     const node = nodeIn(simulator.cluster, 'master-1');
@@ -23,7 +23,7 @@ describe('Aborting Cleanup', { concurrency: 3, timeout: 540_000 }, () => {
     return { simulator, node, run };
   }
 
-  it('the outcome names the steps that are done and stay', async () => {
+  it('the outcome names the completed steps that are not rolled back', async () => {
     const { simulator, node, run } = await clean('half-cleaned');
     simulator.fail('concludeRun', 'NodeScriptFailed');
     await approve(run);
@@ -32,11 +32,11 @@ describe('Aborting Cleanup', { concurrency: 3, timeout: 540_000 }, () => {
     const { outcome } = await ended(run);
     assert.equal(outcome.status, 'aborted');
     assert.equal(node.bootstrap.kind, 'durable', 'the first step was carried out');
-    assert.match(outcome.sentence, /Done, and not put back: bootstrap\./);
+    assert.match(outcome.sentence, /Completed and not rolled back: bootstrap\./);
     assert.match(outcome.handOver ?? '', /"cpr clean half-cleaned"/);
   });
 
-  it('an abort during the last step comes too late, and the outcome says so', async () => {
+  it('an abort during the last step comes too late, and the outcome reports that', async () => {
     const { simulator, run } = await clean('late');
     simulator.intercept('observeControlPlane', async (perform) => {
       const { phase } = await run.query(stateQuery);
@@ -46,6 +46,6 @@ describe('Aborting Cleanup', { concurrency: 3, timeout: 540_000 }, () => {
     await approve(run);
     const { outcome } = await ended(run);
     assert.equal(outcome.status, 'healed');
-    assert.match(outcome.sentence, /abort by grace \(wrong night\) came too late/);
+    assert.match(outcome.sentence, /abort by grace \(wrong window\) came too late/);
   });
 });

@@ -14,149 +14,159 @@ import { serveClusters } from '../../support/served-clusters.ts';
 const names = ['proposed', 'skipping', 'sick', 'clean', 'stuck', 'half', 'gone', 'paused'];
 const leftRunId = '0b1c2d3e4f50';
 
-describe('Cleanup of what a terminated run left on a node', { concurrency: 4, timeout: 540_000 }, () => {
-  const recoveries = serveClusters(names);
+describe(
+  'Cleanup of the leftovers of a terminated run on a node',
+  { concurrency: 4, timeout: 540_000 },
+  () => {
+    const recoveries = serveClusters(names);
 
-  /** A healthy cluster. On master-1 a run was terminated after the node had recovered, before the run's last steps. */
-  function leftBehind(name: string): { simulator: Simulator; node: SimulatedNode } {
-    const simulator = recoveries.host(healthyCluster(name));
-    const node = nodeIn(simulator.cluster, 'master-1');
-    node.backups[leftRunId] = { sha256: 'de'.repeat(32), kind: 'rejected' };
-    node.restarts.push(`${leftRunId}/1`);
-    node.bootstrap = { sha256: '0a'.repeat(32), kind: 'temporary', by: leftRunId };
-    return { simulator, node };
-  }
-
-  const check = (cluster: string) => checkHealth(recoveries, cluster);
-  const runOf = (cluster: string) => latestRun(recoveries, cluster);
-  const clean = (name: string) => recoveries.start({ name }, {}, 'Cleanup');
-
-  it('is proposed by a health check, runs after a vote, and the next check finds nothing', async () => {
-    const { node } = leftBehind('proposed');
-    const found = await check('proposed');
-    assert.deepEqual(
-      found.findings.map(({ code }) => code),
-      ['TemporaryCredentialLeft', 'UnfinishedRecoveryOnNode'],
-    );
-    assert.equal(found.recovery?.started, true, found.notProposed);
-    const { plan, runbook } = await untilGate(runOf('proposed'));
-    assert.equal(runbook, 'Cleanup');
-    assert.equal(plan && planOf<CleanupPlan>('Cleanup', plan).pins.bootstrap?.runId, leftRunId);
-    assert.equal(node.bootstrap.kind, 'temporary', 'nothing is done before the vote');
-
-    await approve(runOf('proposed'));
-    const { outcome, report } = await ended(runOf('proposed'));
-    assert.equal(outcome.status, 'healed', outcome.sentence);
-    assert.match(report, new RegExp(`/var/lib/kubelet-recovery/${leftRunId}`));
-    assert.equal(node.bootstrap.kind, 'durable');
-    assert.deepEqual(node.concluded, { [leftRunId]: 'cleaned up' });
-    assert.deepEqual((await check('proposed')).findings, []);
-  });
-
-  it('goes on without a skipped step, and says what is left', async () => {
-    const { simulator, node } = leftBehind('skipping');
-    simulator.fail('installDurableBootstrap', 'PreconditionFailed', 100);
-    simulator.fail('concludeRun', 'PreconditionFailed', 100);
-    const run = await clean('skipping');
-    await approve(run);
-    for (const stepId of ['bootstrap', `conclude-${leftRunId}`]) {
-      const { blocked } = await untilState(run, (state) => state.blocked?.stepId === stepId);
-      assert.deepEqual(blocked?.choices, ['retry', 'skip', 'abort']);
-      await skip(run, stepId);
+    /** A healthy cluster. On master-1 a run was terminated after the node had recovered, before the run's last steps. */
+    function leftBehind(name: string): { simulator: Simulator; node: SimulatedNode } {
+      const simulator = recoveries.host(healthyCluster(name));
+      const node = nodeIn(simulator.cluster, 'master-1');
+      node.backups[leftRunId] = { sha256: 'de'.repeat(32), kind: 'rejected' };
+      node.restarts.push(`${leftRunId}/1`);
+      node.bootstrap = { sha256: '0a'.repeat(32), kind: 'temporary', by: leftRunId };
+      return { simulator, node };
     }
-    const { outcome } = await ended(run);
-    assert.equal(outcome.status, 'healed', outcome.sentence);
-    assert.match(outcome.evidence.map(({ fact }) => fact).join(), /but what was skipped/);
-    assert.equal(node.bootstrap.kind, 'temporary');
-  });
 
-  it('is refused on an unhealthy node, where the health check proposes the recovery instead', async () => {
-    const simulator = recoveries.host(brokenCluster('sick'));
-    nodeIn(simulator.cluster, 'master-1').backups[leftRunId] = { sha256: 'de'.repeat(32), kind: 'rejected' };
-    const { outcome } = await ended(await clean('sick'));
-    assert.equal(outcome.reason, 'RecoveryNeededFirst', outcome.sentence);
-    const { recovery, findings } = await check('sick');
-    assert.deepEqual(
-      findings.map(({ code }) => code),
-      ['KubeletClientCredentialLost', 'UnfinishedRecoveryOnNode'],
-    );
-    assert.match(recovery?.sentence ?? '', /^KubeletAuthRecovery of master-1/);
-    await runOf('sick').terminate('the test is over');
-  });
+    const check = (cluster: string) => checkHealth(recoveries, cluster);
+    const runOf = (cluster: string) => latestRun(recoveries, cluster);
+    const clean = (name: string) => recoveries.start({ name }, {}, 'Cleanup');
 
-  it('resumes the remediators that a terminated run left paused, and none that a person paused', async () => {
-    const cluster = healthyEtcd('paused');
-    recoveries.host(cluster);
-    cluster.model.paused = [{ name: 'masters', by: leftRunId }];
-    const found = await check('paused');
-    assert.deepEqual(
-      found.findings.map(({ code }) => code),
-      ['RemediatorLeftPaused'],
-    );
-    assert.match(found.recovery?.sentence ?? '', /Cleanup/);
-    await untilGate(runOf('paused'));
-    assert.deepEqual(cluster.effects, []);
-    await approve(runOf('paused'));
-    const { outcome } = await ended(runOf('paused'));
-    assert.equal(outcome.status, 'healed', outcome.sentence);
-    assert.match(outcome.evidence.map(({ fact }) => fact).join(), /nothing of the plan is paused by a run/);
-    assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
-    assert.deepEqual((await check('paused')).findings, []);
+    it('is proposed by a health check, runs after approval, and the next check finds nothing', async () => {
+      const { node } = leftBehind('proposed');
+      const found = await check('proposed');
+      assert.deepEqual(
+        found.findings.map(({ code }) => code),
+        ['TemporaryCredentialLeft', 'UnfinishedRecoveryOnNode'],
+      );
+      assert.equal(found.recovery?.started, true, found.notProposed);
+      const { plan, runbook } = await untilGate(runOf('proposed'));
+      assert.equal(runbook, 'Cleanup');
+      assert.equal(plan && planOf<CleanupPlan>('Cleanup', plan).pins.bootstrap?.runId, leftRunId);
+      assert.equal(node.bootstrap.kind, 'temporary', 'nothing is changed before approval');
 
-    cluster.model.paused = [{ name: 'masters', by: 'anna' }];
-    assert.deepEqual((await check('paused')).findings, []);
-  });
-
-  it('is refused when nothing is left', async () => {
-    recoveries.host(healthyCluster('clean'));
-    const { outcome } = await ended(await clean('clean'));
-    assert.deepEqual([outcome.status, outcome.reason], ['refused', 'NothingLeft']);
-  });
-
-  it('ends as resolved when somebody else has cleaned up before the vote', async () => {
-    const { node } = leftBehind('gone');
-    const run = await clean('gone');
-    await untilGate(run);
-    node.concluded[leftRunId] = 'cleaned up';
-    node.bootstrap = { sha256: 'd0'.repeat(32), kind: 'durable' };
-    await approve(run);
-    const { outcome } = await ended(run);
-    assert.equal(outcome.status, 'resolved', outcome.sentence);
-  });
-
-  it('blocks when something is still left at the end', async () => {
-    const { simulator, node } = leftBehind('stuck');
-    simulator.intercept('concludeRun', async (perform) => {
-      const done = await perform();
-      node.halfWritten['another'] = ['/etc/kubernetes/kubeconfig.cpr-another'];
-      return done;
+      await approve(runOf('proposed'));
+      const { outcome, report } = await ended(runOf('proposed'));
+      assert.equal(outcome.status, 'healed', outcome.sentence);
+      assert.match(report, new RegExp(`/var/lib/kubelet-recovery/${leftRunId}`));
+      assert.equal(node.bootstrap.kind, 'durable');
+      assert.deepEqual(node.concluded, { [leftRunId]: 'cleaned up' });
+      assert.deepEqual((await check('proposed')).findings, []);
     });
-    const run = await clean('stuck');
-    await approve(run);
-    const { blocked } = await untilBlocked(run);
-    assert.deepEqual([blocked.stepId, blocked.errorType], ['verify', 'NotYetHealthy']);
-    assert.match(blocked.error, /another/);
-    delete node.halfWritten['another'];
-    await retry(run, 'verify');
-    assert.equal((await ended(run)).outcome.status, 'healed');
-  });
 
-  it('counts as irreversible when it deletes half-written files', async () => {
-    const simulator = recoveries.host(healthyCluster('half'));
-    const node = nodeIn(simulator.cluster, 'master-1');
-    node.halfWritten[leftRunId] = [`/etc/kubernetes/kubeconfig.cpr-${leftRunId}`];
-    const run = await clean('half');
-    assert.equal((await untilGate(run)).gate?.risk, 'irreversible');
-    await approve(run);
-    assert.equal((await ended(run)).outcome.status, 'healed');
-    assert.deepEqual(node.halfWritten, {});
-  });
-});
+    it('continues after a skipped step, and reports what remains', async () => {
+      const { simulator, node } = leftBehind('skipping');
+      simulator.fail('installDurableBootstrap', 'PreconditionFailed', 100);
+      simulator.fail('concludeRun', 'PreconditionFailed', 100);
+      const run = await clean('skipping');
+      await approve(run);
+      for (const stepId of ['bootstrap', `conclude-${leftRunId}`]) {
+        const { blocked } = await untilState(run, (state) => state.blocked?.stepId === stepId);
+        assert.deepEqual(blocked?.choices, ['retry', 'skip', 'abort']);
+        await skip(run, stepId);
+      }
+      const { outcome } = await ended(run);
+      assert.equal(outcome.status, 'healed', outcome.sentence);
+      assert.match(outcome.evidence.map(({ fact }) => fact).join(), /except for skipped steps/);
+      assert.equal(node.bootstrap.kind, 'temporary');
+    });
 
-describe('What a recovery leaves on a node', { concurrency: 4, timeout: 540_000 }, () => {
+    it('is refused on an unhealthy node, where the health check proposes the recovery instead', async () => {
+      const simulator = recoveries.host(brokenCluster('sick'));
+      nodeIn(simulator.cluster, 'master-1').backups[leftRunId] = {
+        sha256: 'de'.repeat(32),
+        kind: 'rejected',
+      };
+      const { outcome } = await ended(await clean('sick'));
+      assert.equal(outcome.reason, 'RecoveryNeededFirst', outcome.sentence);
+      const { recovery, findings } = await check('sick');
+      assert.deepEqual(
+        findings.map(({ code }) => code),
+        ['KubeletClientCredentialLost', 'UnfinishedRecoveryOnNode'],
+      );
+      assert.match(recovery?.sentence ?? '', /^Started KubeletAuthRecovery for master-1/);
+      await runOf('sick').terminate('the test is over');
+    });
+
+    it('resumes the remediators that a terminated run left paused, and none that a person paused', async () => {
+      const cluster = healthyEtcd('paused');
+      recoveries.host(cluster);
+      cluster.model.paused = [{ name: 'masters', by: leftRunId }];
+      const found = await check('paused');
+      assert.deepEqual(
+        found.findings.map(({ code }) => code),
+        ['RemediatorLeftPaused'],
+      );
+      assert.match(found.recovery?.sentence ?? '', /Cleanup/);
+      await untilGate(runOf('paused'));
+      assert.deepEqual(cluster.effects, []);
+      await approve(runOf('paused'));
+      const { outcome } = await ended(runOf('paused'));
+      assert.equal(outcome.status, 'healed', outcome.sentence);
+      assert.match(
+        outcome.evidence.map(({ fact }) => fact).join(),
+        /no remediator in the plan is still paused by a finished run/,
+      );
+      assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
+      assert.deepEqual((await check('paused')).findings, []);
+
+      cluster.model.paused = [{ name: 'masters', by: 'anna' }];
+      assert.deepEqual((await check('paused')).findings, []);
+    });
+
+    it('is refused when nothing is left', async () => {
+      recoveries.host(healthyCluster('clean'));
+      const { outcome } = await ended(await clean('clean'));
+      assert.deepEqual([outcome.status, outcome.reason], ['refused', 'NothingLeft']);
+    });
+
+    it('ends as resolved if the leftovers were removed before approval', async () => {
+      const { node } = leftBehind('gone');
+      const run = await clean('gone');
+      await untilGate(run);
+      node.concluded[leftRunId] = 'cleaned up';
+      node.bootstrap = { sha256: 'd0'.repeat(32), kind: 'durable' };
+      await approve(run);
+      const { outcome } = await ended(run);
+      assert.equal(outcome.status, 'resolved', outcome.sentence);
+    });
+
+    it('blocks if leftovers remain at the end', async () => {
+      const { simulator, node } = leftBehind('stuck');
+      simulator.intercept('concludeRun', async (perform) => {
+        const done = await perform();
+        node.halfWritten['another'] = ['/etc/kubernetes/kubeconfig.cpr-another'];
+        return done;
+      });
+      const run = await clean('stuck');
+      await approve(run);
+      const { blocked } = await untilBlocked(run);
+      assert.deepEqual([blocked.stepId, blocked.errorType], ['verify', 'NotYetHealthy']);
+      assert.match(blocked.error, /another/);
+      delete node.halfWritten['another'];
+      await retry(run, 'verify');
+      assert.equal((await ended(run)).outcome.status, 'healed');
+    });
+
+    it('counts as irreversible when it deletes partially written files', async () => {
+      const simulator = recoveries.host(healthyCluster('half'));
+      const node = nodeIn(simulator.cluster, 'master-1');
+      node.halfWritten[leftRunId] = [`/etc/kubernetes/kubeconfig.cpr-${leftRunId}`];
+      const run = await clean('half');
+      assert.equal((await untilGate(run)).gate?.risk, 'irreversible');
+      await approve(run);
+      assert.equal((await ended(run)).outcome.status, 'healed');
+      assert.deepEqual(node.halfWritten, {});
+    });
+  },
+);
+
+describe('The node state of a recovery', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['terminated', 'ended']);
 
-  it('is marked as finished once the node is healed', async () => {
+  it('is marked as finished once the node has recovered', async () => {
     const { cluster } = recoveries.host(brokenCluster('ended'));
     const run = await recoveries.start(cluster);
     await approve(run);
@@ -164,7 +174,7 @@ describe('What a recovery leaves on a node', { concurrency: 4, timeout: 540_000 
     assert.deepEqual(Object.values(nodeIn(cluster, 'master-1').concluded), ['healed']);
   });
 
-  it('is found after a termination, credential included, and the next recovery goes on from there', async () => {
+  it('is found after a termination, credential included, and the next recovery continues from there', async () => {
     const simulator = recoveries.host(brokenCluster('terminated'));
     const { cluster } = simulator;
     const run = await recoveries.start(cluster);
@@ -172,7 +182,7 @@ describe('What a recovery leaves on a node', { concurrency: 4, timeout: 540_000 
     await approve(run);
     await untilBlocked(run);
     const check = () => checkHealth(recoveries, 'terminated', false);
-    assert.deepEqual(codesOf(await check()), ['KubeletAuthenticationFault'], 'an open run leaves nothing');
+    assert.deepEqual(codesOf(await check()), ['KubeletAuthenticationFault'], 'an open run has no leftovers');
 
     await run.terminate('somebody was in a hurry');
     const found = await check();
@@ -186,7 +196,7 @@ describe('What a recovery leaves on a node', { concurrency: 4, timeout: 540_000 
     assert.deepEqual(
       codesOf(await check()),
       ['UnfinishedRecoveryOnNode'],
-      'the first one still says nothing',
+      'the first run still has no recorded outcome',
     );
   });
 });

@@ -15,10 +15,10 @@ import { serveClusters } from '../../support/served-clusters.ts';
 
 const stepId = 'lease-etcd-unsafe-override';
 
-describe('A lent setting that was never put back', { concurrency: 4, timeout: 540_000 }, () => {
+describe('A temporary override that was never reverted', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['left', 'changed', 'skipped', 'stuck', 'both']);
 
-  /** A run that holds a lease, and its watchdog, on queues that nobody serves: neither does anything until it is terminated. */
+  /** A run that holds an override, and its watchdog. No worker polls their queue, so both idle until terminated. */
   async function lent(
     cluster: string,
   ): Promise<{ simulator: Simulator; found: string; terminate: () => Promise<void> }> {
@@ -45,7 +45,7 @@ describe('A lent setting that was never put back', { concurrency: 4, timeout: 54
   const check = (cluster: string) => checkHealth(recoveries, cluster);
   const runOf = (cluster: string) => latestRun(recoveries, cluster);
 
-  /** A setting was lent and left, and a health check has found it: returns the run that waits for approval to put it back. */
+  /** Abandons an override, runs a health check, and returns the Cleanup run that waits for approval to revert it. */
   async function proposed(cluster: string) {
     const { simulator, found, terminate } = await lent(cluster);
     await terminate();
@@ -54,7 +54,7 @@ describe('A lent setting that was never put back', { concurrency: 4, timeout: 54
     return { simulator, found, run: runOf(cluster) };
   }
 
-  it('is found once its run and its watchdog are gone, and after a vote is put back exactly as it was', async () => {
+  it('is found once its run and its watchdog are gone, and is reverted exactly after approval', async () => {
     const { simulator, found, terminate } = await lent('left');
     const { cluster } = simulator;
     assert.deepEqual(codesOf(await check('left')), [], 'its watchdog is open');
@@ -63,7 +63,7 @@ describe('A lent setting that was never put back', { concurrency: 4, timeout: 54
     assert.deepEqual(codesOf(first), ['OverrideLeaseLeft']);
     assert.equal(
       first.recovery?.sentence,
-      'Cleanup of left was started; it changes nothing before its plan is approved.',
+      'Started Cleanup for left. Nothing is changed until its plan is approved.',
       first.notProposed,
     );
 
@@ -71,25 +71,25 @@ describe('A lent setting that was never put back', { concurrency: 4, timeout: 54
     assert.deepEqual([runbook, node, gate?.risk, plan?.target], ['Cleanup', undefined, 'reversible', 'left']);
     const [pinned] = planOf<CleanupPlan>('Cleanup', plan!).pins.leases;
     assert.equal(pinned?.lease.owner.workflow, 'recovery/left');
-    assert.deepEqual(cluster.effects, [], 'nothing is done before the vote');
+    assert.deepEqual(cluster.effects, [], 'nothing is changed before approval');
 
     await approve(runOf('left'));
     const { outcome, report } = await ended(runOf('left'));
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(cluster.effects, ['put back etcd-unsafe-override']);
     assert.equal(contentOf(simulator), found);
-    assert.match(report, /etcd-unsafe-override is not set, and no lease is noted/);
+    assert.match(report, /etcd-unsafe-override is not set, and no temporary override is recorded/);
     assert.deepEqual((await check('left')).findings, []);
   });
 
-  it('is not overwritten when somebody changes it after the vote: the step blocks until they undo that', async () => {
+  it('is not overwritten if it is modified after approval: the step blocks until that change is reverted', async () => {
     const { simulator, found, run } = await proposed('changed');
     simulator.before('restoreLease', 1, changedByHand);
     await approve(run);
     const { blocked } = await untilBlocked(run);
     assert.deepEqual([blocked.stepId, blocked.errorType], [stepId, 'LeaseForeign']);
     assert.match(blocked.error, /NonHANonProductionUnstableEtcd is false/);
-    assert.match(blocked.advice ?? '', /ask who.*cpr explain lease/);
+    assert.match(blocked.advice ?? '', /Find out who.*cpr explain lease/);
     assert.match(contentOf(simulator), /"useUnsupportedUnsafeNonHANonProductionUnstableEtcd":false/);
 
     simulator.cluster.etcdObject = JSON.parse(found);
@@ -98,7 +98,7 @@ describe('A lent setting that was never put back', { concurrency: 4, timeout: 54
     assert.deepEqual(simulator.cluster.effects, []);
   });
 
-  it('stays as it is when its step is skipped, and the next check reminds of it', async () => {
+  it('stays in place if its step is skipped, and the next check reports it', async () => {
     const { simulator, run } = await proposed('skipped');
     simulator.before('restoreLease', 1, changedByHand);
     await approve(run);
@@ -108,13 +108,13 @@ describe('A lent setting that was never put back', { concurrency: 4, timeout: 54
     await skip(run, stepId);
     const { outcome } = await ended(run);
     assert.equal(outcome.status, 'healed');
-    assert.match(outcome.sentence, /except for what was skipped: lease-/);
+    assert.match(outcome.sentence, /except for skipped steps: lease-/);
     assert.equal(contentOf(simulator), theirs);
     const [finding] = (await check('skipped')).findings;
     assert.deepEqual(finding?.remedy, { page: 'docs/findings.md#overrideleaseleft' });
   });
 
-  it('is not reported as put back while it still stands', async () => {
+  it('is not reported as reverted while it is still set', async () => {
     const { simulator, run } = await proposed('stuck');
     simulator.intercept('restoreLease', async (perform) => {
       const asLent = simulator.cluster.etcdObject;
@@ -125,11 +125,11 @@ describe('A lent setting that was never put back', { concurrency: 4, timeout: 54
     await approve(run);
     const { blocked } = await untilBlocked(run);
     assert.deepEqual([blocked.stepId, blocked.errorType], ['verify', 'NotYetHealthy']);
-    assert.match(blocked.error, /lent to recovery\/stuck/);
+    assert.match(blocked.error, /overridden by recovery\/stuck/);
     await run.terminate('the test is over');
   });
 
-  it('is put back in the same run as what is left on a node, and before that', async () => {
+  it('is reverted in the same run as the leftovers on a node, and before them', async () => {
     const { simulator, terminate } = await lent('both');
     const { cluster } = simulator;
     nodeIn(cluster, 'master-1').backups['0b1c2d3e4f50'] = { sha256: 'de'.repeat(32), kind: 'rejected' };
@@ -155,7 +155,7 @@ function changedByHand(cluster: Simulator['cluster']): void {
   cluster.etcdObject = JSON.parse(text.replace('UnstableEtcd":true', 'UnstableEtcd":false'));
 }
 
-/** Without an empty map of annotations, which is what a removed note leaves. */
+/** Ignores the empty annotations map that remains after the annotation is removed. */
 function contentOf({ cluster }: Simulator): string {
   return JSON.stringify(cluster.etcdObject, (key, value: unknown) =>
     key === 'annotations' && JSON.stringify(value) === '{}' ? undefined : value,

@@ -41,7 +41,7 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     return recovery;
   }
 
-  it('is proposed by the health check, and restores after the second vote', async () => {
+  it('is proposed by the health check, and restores after the second approval', async () => {
     const cluster = afterOutage('lost', 'runs', 'lost', 'lost');
     recoveries.host(cluster);
     const found = await checkHealth(recoveries, 'lost');
@@ -52,15 +52,15 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     await approve(recovery, 'plan-1', 'ada');
     const { outcome, report } = await ended(recovery);
     assert.deepEqual([outcome.status, ours(cluster)], ['healed', restored]);
-    assert.match(report, /## What was lost\s+- Kept: everything up to revision 80044/);
+    assert.match(report, /## Data loss\s+- Kept: everything up to revision 80044/);
   });
 
-  it('starts stopped members only once a person has vouched for them, and owes the third', async () => {
+  it('starts stopped members only once a person has declared them intact, and requires follow-up for the third', async () => {
     const cluster = afterOutage('stopped', 'runs', 'stopped', 'lost');
     recoveries.host(cluster);
     assert.match(
       (await checkHealth(recoveries, 'stopped')).notProposed ?? '',
-      /unless it was set back on master-1/,
+      /unless it was reverted to older data on master-1/,
     );
     const recovery = await approvedRun(cluster, undefined, { restore: { intact: ['master-1'] } });
     const { outcome } = await ended(recovery);
@@ -68,7 +68,7 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     await recordHistory(recovery, 'quorum-owed');
   });
 
-  it('ends by itself when the quorum is back before the vote', async () => {
+  it('ends as resolved if quorum returns before approval', async () => {
     const cluster = afterOutage('back', 'runs', 'lost', 'off');
     recoveries.host(cluster);
     const recovery = await recoveries.start(cluster, {}, 'EtcdQuorumRestore');
@@ -77,33 +77,36 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual([(await ended(recovery)).outcome.status, cluster.effects], ['resolved', []]);
   });
 
-  it('leaves a guard that fences the silent master when it comes back, and lets it join', async () => {
+  it('leaves a guard that fences the unreachable master when it returns, and lets it join', async () => {
     const cluster = afterOutage('silent', 'runs', 'lost', 'off');
     const { outcome, state } = await ended(await approvedRun(cluster));
     assert.match(outcome.owed?.keptBy ?? '', /^workflow guard\/silent\//);
     cluster.effects = [];
     switchOn(cluster);
-    assert.deepEqual(await guardOf(state.plan).result(), ['master-2 is fenced.', 'master-2 is a voter.']);
+    assert.deepEqual(await guardOf(state.plan).result(), [
+      'master-2 is fenced.',
+      'master-2 is a voting member.',
+    ]);
     assert.deepEqual(ours(cluster), ['fence master-2', 'release master-2']);
     await recordHistory(guardOf(state.plan), 'quorum-guard');
   });
 
-  it('restores nothing if the silent master is back after the fence; an abort puts all back and ends the guard', async () => {
+  it('restores nothing if the unreachable master returns after fencing; an abort rolls everything back and ends the guard', async () => {
     const cluster = afterOutage('returns', 'runs', 'lost', 'off');
     const recovery = await approvedRun(cluster, (simulator) =>
       simulator.before('startQuorum', 1, () => switchOn(cluster)),
     );
     const { blocked, plan } = await untilBlocked(recovery);
-    assert.match(blocked.error, /master-2 answers again/);
+    assert.match(blocked.error, /master-2 is reachable again/);
     await abort(recovery);
     const { report } = await recovery.result();
     await guardOf(plan).result();
     assert.deepEqual(ours(cluster).slice(3), ['unfence master-1', 'unfence master-0']);
-    assert.doesNotMatch(report, /What was lost/);
+    assert.doesNotMatch(report, /Data loss/);
     await recordHistory(recovery, 'quorum-aborted');
   });
 
-  it('borrows the override for one revision where a master is not added without', async () => {
+  it('disables the quorum guard for one revision if a master cannot be added otherwise', async () => {
     const cluster = afterOutage('manifest', 'runs', 'lost', 'lost');
     const recovery = await approvedRun(cluster, (simulator) => {
       simulator.before('admitNext', 1, () => (etcdMasterIn(cluster, 'master-2').manifest = 'differs'));
@@ -111,11 +114,11 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     });
     const { outcome, report } = await ended(recovery);
     assert.deepEqual([outcome.status, overridesOf(cluster)], ['healed', undefined]);
-    assert.match(report, /came while the quorum guard was off/);
+    assert.match(report, /was created while the quorum guard was disabled/);
     await recordHistory(recovery, 'quorum-restored');
   });
 
-  it('puts no old data back when it is aborted after the restore', async () => {
+  it('does not bring back the old data if aborted after the restore', async () => {
     const cluster = afterOutage('stuck', 'runs', 'lost', 'lost');
     const recovery = await approvedRun(cluster, (simulator) =>
       simulator.fail('bringApiBack', 'NotYetHealthy'),
@@ -124,12 +127,12 @@ describe('EtcdQuorumRestore', { concurrency: 4, timeout: 300_000 }, () => {
     await abort(recovery);
     assert.match(
       (await recovery.result()).outcome.handOver ?? '',
-      /Still to do: .*add master-1 and master-2/,
+      /Still to do: .*Add master-1 and master-2/,
     );
     assert.deepEqual(ours(cluster), [...fenced, 'start master-0']);
   });
 
-  it('is not healed while the proof fails, and nobody can skip that', async () => {
+  it('does not report recovery while verification fails, and verification cannot be skipped', async () => {
     const cluster = afterOutage('unproved', 'runs', 'lost', 'lost');
     const recovery = await approvedRun(cluster, (simulator) =>
       simulator.fail('proveQuorumServes', 'NotYetHealthy'),

@@ -20,12 +20,12 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
     'etcd-aborted-waiting',
   ]);
 
-  it('before the removal, all is put back, even what failed half-way; only the snapshot and the mark of the abort stay', async () => {
+  it('before the removal, everything is rolled back, even a partially failed step; only the snapshot and the abort marker remain', async () => {
     const cluster = dataGoes(healthyEtcd('etcd-aborted-before'), 'corrupt');
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
       simulator.intercept('quarantineEtcd', async (perform) => {
         await perform();
-        throw ApplicationFailure.nonRetryable('the manifest could not be put back', 'NodeScriptFailed');
+        throw ApplicationFailure.nonRetryable('the manifest could not be restored', 'NodeScriptFailed');
       }),
     );
     await untilBlocked(recovery);
@@ -42,12 +42,12 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
     );
     assert.match(
       state.kept?.[2] ?? '',
-      /^\/var\/lib\/etcd-recovery\/\S+ on master-2: the mark that holds back/,
+      /^\/var\/lib\/etcd-recovery\/\S+ on master-2: a marker that blocks delayed attempts/,
     );
     await recordHistory(recovery, 'etcd-aborted-before-removal');
   });
 
-  it('when the removal may have happened, the data is not brought back', async () => {
+  it('when the removal may have happened, the data is not restored', async () => {
     const cluster = dataGoes(healthyEtcd('etcd-aborted-unsure'), 'corrupt');
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
       simulator.fail('removeMember', 'ApiForbidden'),
@@ -61,7 +61,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
     assert.ok(state.kept?.some((one) => one.includes('quarantine')));
   });
 
-  it('after the removal, override and remediators are restored, the quarantined data stays, and the run says what is left to do', async () => {
+  it('after the removal, override and remediators are restored, the quarantined data stays, and the run reports the remaining work', async () => {
     const cluster = dataGoes(healthyEtcd('etcd-aborted-after'), 'corrupt');
     cluster.model.lag.join = 1_000;
     const { recovery } = await approvedRun(recoveries, cluster);
@@ -71,7 +71,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
     await abort(recovery, { by: 'ada', reason: 'the disk is replaced first' });
     const { outcome, report } = await recovery.result();
     assert.equal(outcome.status, 'aborted');
-    assert.match(outcome.handOver ?? '', /Still to do: Wait until the operator has added the new member/);
+    assert.match(outcome.handOver ?? '', /Still to do: Wait for the new member on master-2 to be added/);
     assert.equal(etcdMasterIn(cluster, 'master-2').data, 'aside');
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('restore')), String(cluster.effects));
     assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
@@ -80,7 +80,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
     await recordHistory(recovery, 'etcd-aborted-after-removal');
   });
 
-  it('during the wait for the new revision, the run ends at once and the override is put back', async () => {
+  it('during the wait for the new revision, the run ends immediately and the override is reverted', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-aborted-waiting'));
     const { promise: never, resolve: release } = Promise.withResolvers<void>();
     const { simulator, recovery } = await approvedRun(recoveries, cluster, (one) =>

@@ -23,10 +23,10 @@ const names = [
   'etcd-unproved',
 ];
 
-describe('EtcdRecovery after the vote', { concurrency: 4, timeout: 600_000 }, () => {
+describe('EtcdRecovery after approval', { concurrency: 4, timeout: 600_000 }, () => {
   const recoveries = serveClusters(names);
 
-  it('goes on at the blocked step once a person has repaired what it named', async () => {
+  it('continues at the blocked step once the reported error is fixed', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-blocked'));
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
       simulator.fail('takeSnapshot', 'NodeScriptFailed'),
@@ -65,7 +65,7 @@ describe('EtcdRecovery after the vote', { concurrency: 4, timeout: 600_000 }, ()
     assert.equal(outcome.reason, 'QuorumLost');
     assert.match(
       outcome.sentence,
-      /Done, and not put back: snapshot, copy-off-node\. Put back: pause-remediators/,
+      /Completed and not rolled back: snapshot, copy-off-node\. Rolled back: pause-remediators/,
     );
     assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')));
@@ -85,7 +85,7 @@ describe('EtcdRecovery after the vote', { concurrency: 4, timeout: 600_000 }, ()
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')));
   });
 
-  it('ends as refused, with nothing changed, when the snapshot does not verify', async () => {
+  it('ends as refused, with nothing changed, when snapshot verification fails', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-bad-snapshot'));
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
       simulator.fail('takeSnapshot', 'SnapshotNotVerified'),
@@ -95,7 +95,7 @@ describe('EtcdRecovery after the vote', { concurrency: 4, timeout: 600_000 }, ()
     assert.deepEqual(cluster.effects, []);
   });
 
-  it('ends as refused in the same way when the brake has first delayed the snapshot several times', async () => {
+  it('ends as refused in the same way when a pause has first delayed the snapshot several times', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-delayed-snapshot'));
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) => {
       simulator.fail('takeSnapshot', 'SnapshotNotVerified', 10);
@@ -105,7 +105,7 @@ describe('EtcdRecovery after the vote', { concurrency: 4, timeout: 600_000 }, ()
     assert.equal(outcome.reason, 'SnapshotNotVerified', outcome.sentence);
   });
 
-  it('connects again when the connection is cut while it waits, and repeats no act', async () => {
+  it('reconnects if the connection drops during a wait, and repeats no action', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-cut-off'));
     const { outcome } = await finishedRun(recoveries, cluster, (simulator) => {
       simulator.fail('awaitEtcd', 'ApiUnreachable', 2);
@@ -115,17 +115,17 @@ describe('EtcdRecovery after the vote', { concurrency: 4, timeout: 600_000 }, ()
     assert.equal(cluster.effects.filter((effect) => effect.startsWith('remove')).length, 1);
   });
 
-  it('blocks, and is not called healed, when the new member is not proved', async () => {
+  it('blocks and does not report recovery if the new member cannot be verified', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-unproved'));
     const running = finishedRun(recoveries, cluster, (simulator) =>
-      simulator.before('resumeRemediators', 1, () => assert.fail('nothing was proved')),
+      simulator.before('resumeRemediators', 1, () => assert.fail('nothing was verified')),
     );
     cluster.model.lag.join = 100_000;
     await assert.rejects(running, /blocked at await-voter/);
     assert.ok(!cluster.effects.includes('resume masters'));
   });
 
-  it('says where an unfinished snapshot may lie as soon as it is being taken', async () => {
+  it('reports where an incomplete snapshot may remain as soon as the snapshot starts', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-half-snapshot'));
     const { promise: never, resolve: release } = Promise.withResolvers<void>();
     const { simulator, recovery } = await approvedRun(recoveries, cluster, (one) =>
@@ -135,13 +135,13 @@ describe('EtcdRecovery after the vote', { concurrency: 4, timeout: 600_000 }, ()
     const { kept } = await untilState(recovery, (state) => state.kept !== undefined);
     assert.match(
       kept?.join() ?? '',
-      /\/var\/lib\/etcd-recovery\/\w+ on master-0: a snapshot of etcd that was not finished may lie there, or in \/var\/lib\/etcd\/\.cpr-snapshot-/,
+      /\/var\/lib\/etcd-recovery\/\w+ on master-0: an incomplete etcd snapshot may remain there or in \/var\/lib\/etcd\/\.cpr-snapshot-/,
     );
     await recovery.terminate('a test');
     release();
   });
 
-  it('blocks and says why when the Machine keeps the old address after the removal', async () => {
+  it('blocks and reports why when the Machine keeps the old address after the removal', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-machine'));
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
       simulator.before('removeMember', 1, () => {
@@ -151,13 +151,13 @@ describe('EtcdRecovery after the vote', { concurrency: 4, timeout: 600_000 }, ()
     );
     const { blocked } = await untilBlocked(recovery);
     assert.deepEqual([blocked.stepId, blocked.errorType], ['await-voter', 'MachineNotFollowing']);
-    assert.match(blocked.advice, /Make the Machine’s status name the node’s address/);
+    assert.match(blocked.advice, /Get the Machine status updated with the node’s address/);
     cluster.model.lag.machine = 0;
     await retry(recovery, 'await-voter');
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  it('removes nothing when the operator has just removed the member, and goes on', async () => {
+  it('removes nothing when the operator has just removed the member, and continues', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-raced'));
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
       simulator.before('pauseRemediators', 1, () => {

@@ -4,7 +4,7 @@ import { approve } from '../../support/approvals/commands.ts';
 import { ended } from '../../support/recoveries.ts';
 import type { Recoveries } from '../../support/served-clusters.ts';
 
-/** A run of EtcdRecovery on this cluster, just after a person has approved its plan. `arrange` may first make calls fail. */
+/** Starts EtcdRecovery on this cluster and approves its plan. `arrange` can inject failures first. */
 export async function approvedRun(
   recoveries: Recoveries,
   cluster: TestEtcd,
@@ -17,7 +17,7 @@ export async function approvedRun(
   return { simulator, recovery };
 }
 
-/** The same until its end; fails when a step blocks. */
+/** Like `approvedRun`, but waits for the result. Fails if a step blocks. */
 export async function finishedRun(...args: Parameters<typeof approvedRun>) {
   const { recovery } = await approvedRun(...args);
   return { recovery, ...(await ended(recovery)) };
