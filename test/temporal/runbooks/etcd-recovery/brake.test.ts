@@ -12,7 +12,7 @@ const names = ['old-look-well', 'old-look-ill'];
 describe('EtcdRecovery after a pause just before the removal', { concurrency: 2, timeout: 540_000 }, () => {
   const recoveries = serveClusters(names);
 
-  /** The brake goes on between the last check of the cluster and the removal; then `meanwhile` happens, and it is released. */
+  /** Pauses between the last preflight check and the removal, runs `whilePaused`, then resumes. */
   async function releasedAfter(cluster: TestEtcd, meanwhile: () => void) {
     const simulator = recoveries.host(cluster);
     let brake: WorkflowHandle | undefined;
@@ -34,15 +34,15 @@ describe('EtcdRecovery after a pause just before the removal', { concurrency: 2,
     return { outcome, more };
   }
 
-  it('checks the cluster again, and then removes the member', async () => {
+  it('rechecks the cluster, and then removes the member', async () => {
     const cluster = dataGoes(healthyEtcd('old-look-well'), 'lost');
     const { outcome, more } = await releasedAfter(cluster, () => undefined);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    assert.ok(more >= 1, 'it was asked once more');
+    assert.ok(more >= 1, 'the preflight check ran again');
     assert.equal(cluster.effects.filter((effect) => effect.startsWith('remove')).length, 1);
   });
 
-  it('removes no member when another one has failed meanwhile', async () => {
+  it('removes no member when another member has failed in the meantime', async () => {
     const cluster = dataGoes(healthyEtcd('old-look-ill'), 'lost');
     const { outcome } = await releasedAfter(cluster, () => {
       etcdMasterIn(cluster, 'master-1').stopped = true;

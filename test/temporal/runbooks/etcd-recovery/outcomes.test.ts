@@ -31,7 +31,7 @@ const names = [
 describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
   const recoveries = serveClusters(names);
 
-  it('healed after a change of address: the member is replaced, every step is done once, and nothing of ours is left', async () => {
+  it('healed after an address change: the member is replaced, every step runs once, and no override or pause remains', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-replaced'));
     const { spec } = structuredClone(cluster.etcdObject) as { spec: unknown };
     const { recovery, outcome, state, report } = await finishedRun(recoveries, cluster);
@@ -56,12 +56,12 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
     assert.match(report, /sudo rm -rf -- \/var\/lib\/etcd-recovery\//);
     assert.match(
       report,
-      /member-removed-archive-20[?-]+ on master-2: .* Every Secret of the cluster is in it/,
+      /member-removed-archive-20[?-]+ on master-2: .* It contains every Secret in the cluster/,
     );
     await recordHistory(recovery, 'etcd-replaced');
   });
 
-  it('healed on a release whose quorum guard holds back certificates, too: they come with the override', async () => {
+  it('healed on a release whose quorum guard also blocks certificates: the override unblocks them', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-all-gated', { kind: 'all-gated' }));
     const { outcome } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
@@ -69,14 +69,14 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('renew')));
   });
 
-  it('healed on 4.17, whose signer has to be asked for new copies of the certificates', async () => {
+  it('healed on 4.17, where new copies of the certificates must be requested from the signer', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-copies-gated', { kind: 'copies-gated' }));
     const { outcome } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.ok(cluster.effects.includes('renew certificates of master-2'), String(cluster.effects));
   });
 
-  it('healed in place where the policy asks for it: the same member and data, and three voters throughout', async () => {
+  it('healed in place if the policy requests it: the same member and data, and three voters throughout', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-in-place', { etcd: { inPlace: true } }));
     cluster.model.lag.machine = 'never';
     const { recovery, outcome, state } = await finishedRun(recoveries, cluster);
@@ -99,7 +99,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
     assert.ok(cluster.effects.includes('operator: add a000000000000001'));
   });
 
-  it('healed after data was corrupted: the data is quarantined, and the report says where it is and how to delete it', async () => {
+  it('healed after data was corrupted: the data is quarantined, and the report shows where it is and how to delete it', async () => {
     const cluster = dataGoes(healthyEtcd('etcd-data-corrupt'), 'corrupt');
     const { outcome, report } = await finishedRun(recoveries, cluster);
     assert.equal(outcome.status, 'healed', outcome.sentence);
@@ -127,7 +127,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('remove')));
   });
 
-  it('resolved when the operator heals the cluster in the time it is given: no gate opens, and nothing is done', async () => {
+  it('resolved when the operator repairs the cluster within its grace period: no approval is requested, and nothing is changed', async () => {
     const cluster = dataGoes(healthyEtcd('etcd-healed-alone', { etcd: { operatorGraceMs: 600_000 } }));
     const simulator = recoveries.host(cluster);
     simulator.before('observeEtcd', 3, () => {
@@ -137,7 +137,9 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
     const { outcome, state } = await ended(recovery);
     assert.equal(outcome.status, 'resolved', outcome.sentence);
     assert.equal(state.gate, undefined);
-    assert.ok(state.timeline.some(({ text }) => text.includes('the operator has 600 s to mend it')));
+    assert.ok(
+      state.timeline.some(({ text }) => text.includes('the operator has 600 s to fix it automatically')),
+    );
     assert.deepEqual(cluster.effects, []);
     await recordHistory(recovery, 'etcd-healed-by-operator');
   });
@@ -164,7 +166,7 @@ describe('EtcdRecovery ends as', { concurrency: 4, timeout: 600_000 }, () => {
     assert.equal(cluster.model.members.length, 5);
   });
 
-  it('healed when the address changed during a roll-out and the certificates stayed stale', async () => {
+  it('healed when the address changed during a rollout and the certificates stayed stale', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-mid-roll-out'));
     const { model } = cluster;
     model.latest = 3;

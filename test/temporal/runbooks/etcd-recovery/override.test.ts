@@ -16,7 +16,7 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
     'etcd-override-fails',
   ]);
 
-  it('leaves unchanged what somebody else had set beside it', async () => {
+  it('leaves other unsupportedConfigOverrides unchanged', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-foreign-override'));
     const theirs = { controlPlane: { foo: 1 } };
     (cluster.etcdObject as { spec: object }).spec = { unsupportedConfigOverrides: theirs };
@@ -25,7 +25,7 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
     assert.deepEqual(overridesOf(cluster), theirs);
   });
 
-  it('stands until the new revision exists, and not until the roll-out ends', async () => {
+  it('stays set until the new revision exists, not until the rollout ends', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-override-window'));
     cluster.model.lag = { ...cluster.model.lag, revision: 8, installer: 12 };
     const { outcome } = await finishedRun(recoveries, cluster);
@@ -36,14 +36,14 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
     assert.ok(at('put back etcd-unsafe-override') < at('operator: add a000000000000001'));
   });
 
-  it('is put back and set again when the brake holds back its second act, and its step is then done', async () => {
+  it('is reverted and set again when a pause delays its second action, and its step then completes', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-second-act'));
     cluster.model.lag.revision = 10;
     let attempts = 0;
     const { recovery } = await approvedRun(recoveries, cluster, (simulator) =>
       simulator.intercept('forceRedeployment', (perform) => {
         if (attempts++ > 0) return perform();
-        throw ApplicationFailure.nonRetryable('the brake is on', 'BrakeOn', { unbegun: true });
+        throw ApplicationFailure.nonRetryable('recoveries are paused', 'BrakeOn', { unbegun: true });
       }),
     );
     const { outcome, state } = await ended(recovery);
@@ -53,7 +53,7 @@ describe('The override that EtcdRecovery sets for the operator', { concurrency: 
     assert.equal(cluster.effects.filter((effect) => effect.startsWith('put back')).length, 2);
   });
 
-  it('is put back when no revision comes, and the step blocks', async () => {
+  it('is reverted if no revision is created, and the step blocks', async () => {
     const cluster = addressChanges(healthyEtcd('etcd-override-fails'));
     cluster.model.lag.revision = 100_000;
     const other = { ...(overridesOf(cluster) as object), theirs: { kept: 'byte for byte' } };

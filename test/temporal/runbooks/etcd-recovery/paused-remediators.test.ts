@@ -26,7 +26,7 @@ describe('Remediators that EtcdRecovery has paused', { concurrency: 2, timeout: 
     return { recovery, id };
   }
 
-  /** As an activity asks it. */
+  /** Calls `isRecoveryOver` in an activity context. */
   function isOver(cluster: string, run: string): Promise<boolean> {
     const environment = new MockActivityEnvironment({}, { client: recoveries.temporal.client });
     return environment.run(isRecoveryOver, cluster, run);
@@ -34,10 +34,14 @@ describe('Remediators that EtcdRecovery has paused', { concurrency: 2, timeout: 
 
   it('are resumed by the next run if the run that paused them was terminated, and not while it is open', async () => {
     const cluster = dataGoes(healthyEtcd('pauses-terminated'), 'lost');
-    assert.equal(await isOver(cluster.name, '0123456789ab'), false, 'nothing is known of any run');
+    assert.equal(await isOver(cluster.name, '0123456789ab'), false, 'no run is known');
     const { recovery, id } = await paused(cluster);
     assert.equal(await isOver(cluster.name, id), false);
-    assert.equal(await isOver(cluster.name, '0123456789ab'), false, 'it may go on in another Temporal');
+    assert.equal(
+      await isOver(cluster.name, '0123456789ab'),
+      false,
+      'the run may be open on another Temporal server',
+    );
     await recovery.terminate('a person');
     assert.equal(await isOver(cluster.name, id), true);
 
@@ -45,7 +49,7 @@ describe('Remediators that EtcdRecovery has paused', { concurrency: 2, timeout: 
     await approve(next);
     const { outcome, report } = await ended(next);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    assert.match(report, new RegExp(`paused by run ${id}, and taken over if that is over`));
+    assert.match(report, new RegExp(`paused by run ${id}; taken over if that run has finished`));
     assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);
   });
 

@@ -10,7 +10,7 @@ import { serveClusters } from '../../support/served-clusters.ts';
 const cases: [string, string, (cluster: TestEtcd) => void][] = [
   ['etcd is healthy', 'EtcdHealthy', (cluster) => (etcdMasterIn(cluster, 'master-2').data = 'sound')],
   ['two of three members have failed', 'QuorumLost', (cluster) => void dataGoes(cluster, 'lost', 'master-1')],
-  ['the member may come back by itself', 'MemberTransientlyBad', transient],
+  ['the member may recover on its own', 'MemberTransientlyBad', transient],
   [
     'an unknown learner is a member',
     'LearnerInTheWay',
@@ -24,12 +24,12 @@ const cases: [string, string, (cluster: TestEtcd) => void][] = [
     (cluster) => (etcdMasterIn(cluster, 'master-1').behind = 20_000),
   ],
   ['the etcd operator is unmanaged', 'OperatorUnmanaged', (cluster) => (cluster.model.managed = false)],
-  ['somebody else has set the override', 'ForeignOverride', overridden],
+  ['the override was set outside this run', 'ForeignOverride', overridden],
   ['the release is not supported', 'UnsupportedRelease', (cluster) => (cluster.model.version = '4.13.9')],
   ['an upgrade takes longer than the run may wait', 'UpgradeInProgress', upgrading],
   ['the node is not Ready', 'NodeNotReady', (cluster) => (etcdMasterIn(cluster, 'master-2').ready = false)],
   ['the node’s kubelet cannot authenticate', 'KubeletNotAuthenticated', unauthenticated],
-  ['the API does not answer', 'ApiUnreachable', (cluster) => (cluster.apiReachable = false)],
+  ['the API is unreachable', 'ApiUnreachable', (cluster) => (cluster.apiReachable = false)],
 ];
 
 describe('EtcdRecovery refuses and changes nothing when', { concurrency: 4, timeout: 600_000 }, () => {

@@ -31,7 +31,7 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
     return recovery;
   }
 
-  it('is proposed by the health check, and after one vote etcd takes writes again', async () => {
+  it('is proposed by the health check, and etcd accepts writes again after one approval', async () => {
     const cluster = fillsUp(healthyEtcd('full'));
     recoveries.host(cluster);
     const found = await checkHealth(recoveries, 'full');
@@ -46,21 +46,21 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(cluster.effects, healing);
     assert.match(
       outcome.handOver ?? '',
-      /^The database has 9 MiB of 64 MiB \(14 %\)/,
-      'whether it fills again',
+      /^The database uses 9 MiB of 64 MiB \(14%\)/,
+      'the outcome shows how full the database is',
     );
-    assert.match(report, /snapshot of etcd at revision 80050.*sudo rm -rf/);
+    assert.match(report, /etcd snapshot at revision 80050.*sudo rm -rf/);
     assert.deepEqual(codesOf(await checkHealth(recoveries, 'full')), []);
     await recordHistory(recovery, 'space-healed');
   });
 
-  it('waits for people where objects fill etcd, and goes on once they have deleted some', async () => {
+  it('blocks if live objects fill etcd, and continues once some are deleted', async () => {
     const cluster = fillsUp(healthyEtcd('objects'), { objects: 60, history: 3 });
     const recovery = await approvedRun(cluster, () => {});
     const { blocked } = await untilBlocked(recovery);
     assert.deepEqual([blocked.stepId, blocked.errorType], ['objects-fit', 'LiveObjectsFill']);
     assert.match(blocked.error, /configmaps \(64 objects, 60 MiB\)/);
-    assert.match(blocked.advice, /works for ConfigMaps.*does not for Pods/);
+    assert.match(blocked.advice, /works for ConfigMaps.*does not work for Pods/);
     assert.deepEqual(blocked.choices, ['retry', 'abort']);
     assert.deepEqual(cluster.effects, ['snapshot through master-0', 'compact'], 'no member is touched');
 
@@ -75,7 +75,7 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
     await recordHistory(recovery, 'space-blocked-then-retried');
   });
 
-  it('does nothing when somebody has ended the alarm before the vote', async () => {
+  it('does nothing if the alarm was disarmed before approval', async () => {
     const cluster = fillsUp(healthyEtcd('gone'));
     recoveries.host(cluster);
     const recovery = await recoveries.start(cluster, {}, 'EtcdSpace');
@@ -86,7 +86,7 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(cluster.effects, []);
   });
 
-  it('touches no other member when one dies between two defragmentations, and goes on when it is back', async () => {
+  it('touches no other member when one dies between two defragmentations, and continues when it is back', async () => {
     const cluster = fillsUp(healthyEtcd('dying'));
     const dead = etcdMasterIn(cluster, 'master-2');
     const recovery = await approvedRun(cluster, (simulator) =>
@@ -94,7 +94,7 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
     );
     const { blocked } = await untilBlocked(recovery);
     assert.equal(blocked.stepId, 'defragment');
-    assert.match(blocked.error, /on master-2 does not answer/);
+    assert.match(blocked.error, /on master-2 does not respond/);
     assert.deepEqual(cluster.effects, healing.slice(0, 3));
     dead.stopped = false;
     await retry(recovery, 'defragment');
@@ -102,7 +102,7 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(cluster.effects, healing);
   });
 
-  it('repeats nothing that a person has done by hand meanwhile', async () => {
+  it('repeats nothing that was done manually in the meantime', async () => {
     const cluster = fillsUp(healthyEtcd('raced'));
     const recovery = await approvedRun(cluster, (simulator) =>
       simulator.before('compactEtcd', 1, () => {
@@ -120,17 +120,17 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
     );
   });
 
-  it('can be stopped after the compaction, and says what is left to do', async () => {
+  it('can be aborted after compaction, and reports the remaining work', async () => {
     const cluster = fillsUp(healthyEtcd('stopped'));
     const recovery = await approvedRun(cluster, (simulator) =>
       simulator.fail('defragmentNext', 'NodeScriptFailed', 10),
     );
     const { pastPointOfNoReturn } = await untilBlocked(recovery);
-    assert.match(pastPointOfNoReturn?.abortMeans ?? '', /no object is lost, but etcd refuses writes/);
+    assert.match(pastPointOfNoReturn?.abortMeans ?? '', /no objects are lost, but etcd rejects writes/);
     await abort(recovery);
     const { outcome } = await recovery.result();
     assert.equal(outcome.status, 'aborted');
-    assert.match(outcome.handOver ?? '', /Still to do: .*Disarm the alarm NOSPACE.*cpr recover stopped/);
+    assert.match(outcome.handOver ?? '', /Still to do: .*Disarm the NOSPACE alarm.*cpr recover stopped/);
   });
 
   it('stops between two members when it is aborted while one is defragmented', async () => {
@@ -146,7 +146,7 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(cluster.effects, healing.slice(0, 3));
   });
 
-  it('removes history once more when etcd has filled up again before the end', async () => {
+  it('compacts again if etcd fills up again before verification', async () => {
     const cluster = fillsUp(healthyEtcd('refilled'));
     const recovery = await approvedRun(cluster, (simulator) =>
       simulator.before('proveSpace', 1, () => fillsUp(cluster)),
@@ -158,7 +158,7 @@ describe('EtcdSpace', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(cluster.effects, [...healing, ...healing.slice(1)]);
   });
 
-  it('does each act once, although its worker dies after the act and never answers', async () => {
+  it('runs each action once, even if the worker dies afterward and never responds', async () => {
     const cluster = fillsUp(healthyEtcd('lost'));
     const over = Promise.withResolvers<never>();
     over.promise.catch(() => {});

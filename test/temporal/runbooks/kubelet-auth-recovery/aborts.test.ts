@@ -20,11 +20,11 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
     'last-moment',
   ]);
 
-  it('before the restart, an abort puts the bootstrap file back', async () => {
+  it('before the restart, an abort restores the bootstrap kubeconfig', async () => {
     const simulator = recoveries.host(brokenCluster('aborted'));
     simulator.intercept('installBootstrapCredential', async (perform) => {
       await perform();
-      throw failure('PreconditionFailed', 'the token could not be proved');
+      throw failure('PreconditionFailed', 'the token could not be verified');
     });
     const { cluster } = simulator;
     const recovery = await recoveries.start(cluster);
@@ -34,14 +34,14 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
     await resolveStep(recovery, { ...stop, stepId: 'bootstrap', action: 'abort' });
     const { outcome, state } = await ended(recovery);
     assert.equal(outcome.status, 'aborted');
-    assert.match(outcome.handOver ?? '', /started by itself/);
+    assert.match(outcome.handOver ?? '', /restarted on its own/);
     assert.deepEqual(cluster.effects, ['back up master-1', 'install bootstrap master-1', 'restore master-1']);
     assert.equal(nodeIn(cluster, 'master-1').bootstrap.sha256, 'de'.repeat(32));
     assert.equal(state.steps.find((step) => step.id === 'bootstrap')?.state, 'undone');
     await recordHistory(recovery, 'aborted');
   });
 
-  it('after the restart, an abort is refused with what to do instead, and the run goes on', async () => {
+  it('after the restart, an abort is refused with an alternative, and the run continues', async () => {
     const simulator = recoveries.host(brokenCluster('too-late'));
     simulator.fail('approveKubeletCsr', 'ApiForbidden');
     const recovery = await recoveries.start(simulator.cluster);
@@ -80,7 +80,7 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
     ]);
   });
 
-  it('after the restart, a cancel request is refused, and the node is healed', async () => {
+  it('after the restart, a cancel request is refused, and the node recovers', async () => {
     const simulator = recoveries.host(brokenCluster('cancelled-late'));
     const recovery = await recoveries.start(simulator.cluster);
     simulator.intercept('approveKubeletCsr', async (perform) => {
@@ -93,7 +93,7 @@ describe('Aborting KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, (
     assert.ok(state.timeline.some(({ text }) => text.startsWith('The cancel request was refused')));
   });
 
-  it('when putting back fails, the run blocks, and a retry puts the bootstrap file back', async () => {
+  it('when the rollback fails, the run blocks, and a retry restores the bootstrap kubeconfig', async () => {
     const simulator = recoveries.host(brokenCluster('undo-fails'));
     simulator.fail('restoreKubeletBackup', 'NodeScriptFailed');
     const recovery = await recoveries.start(simulator.cluster);

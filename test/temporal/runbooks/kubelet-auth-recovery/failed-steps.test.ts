@@ -13,7 +13,7 @@ const names = ['blocked', 'two-csrs', 'no-csr', 'lost-reply'];
 describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(names);
 
-  it('blocks the run, and a retry goes on at exactly that step', async () => {
+  it('blocks the run, and a retry continues at exactly that step', async () => {
     const simulator = recoveries.host(brokenCluster('blocked'));
     simulator.fail('installDurableBootstrap', 'NodeScriptFailed');
     const recovery = await recoveries.start(simulator.cluster);
@@ -37,7 +37,7 @@ describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_
     await recordHistory(recovery, 'blocked-then-retried');
   });
 
-  it('that found two matching certificate requests restarts the kubelet on a retry and approves the newest', async () => {
+  it('that found two matching CSRs restarts the kubelet on a retry and approves the newest', async () => {
     const simulator = recoveries.host(brokenCluster('two-csrs'));
     const { cluster } = simulator;
     simulator.before('approveKubeletCsr', 1, () => {
@@ -47,7 +47,7 @@ describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_
     await approve(recovery);
     const { blocked } = await untilBlocked(recovery);
     assert.equal(blocked.errorType, 'TwoMatchingCsrs');
-    assert.match(blocked.advice, /restarts the kubelet once more/);
+    assert.match(blocked.advice, /restarts the kubelet again/);
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('approve')));
 
     await retry(recovery, 'approve-csr');
@@ -60,12 +60,12 @@ describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_
     ]);
   });
 
-  it('that waited in vain for a certificate request renews the credential on a retry', async () => {
+  it('that timed out waiting for a CSR renews the credential on a retry', async () => {
     const simulator = recoveries.host(brokenCluster('no-csr'));
     const { cluster } = simulator;
     simulator.intercept('approveKubeletCsr', async (perform, call) => {
       if (call > 1) return await perform();
-      throw ApplicationFailure.nonRetryable('no request came', 'CsrNotYetThere');
+      throw ApplicationFailure.nonRetryable('no CSR appeared', 'CsrNotYetThere');
     });
     const recovery = await recoveries.start(cluster);
     await approve(recovery);
@@ -83,7 +83,7 @@ describe('A failed step of KubeletAuthRecovery', { concurrency: 4, timeout: 540_
     ]);
   });
 
-  it('whose reply was lost is tried again, and acts once', async () => {
+  it('whose reply was lost is retried, and takes effect once', async () => {
     const simulator = recoveries.host(brokenCluster('lost-reply'));
     for (const name of ['restartKubelet', 'approveKubeletCsr'] as const) {
       simulator.intercept(name, async (perform, call) => {

@@ -17,7 +17,7 @@ import { serveClusters } from '../../support/served-clusters.ts';
 
 const node = 'master-1';
 
-/** As rung R4b leaves it, once the certificate signer is back and has signed the request that the kubelet filed as cluster-admin. */
+/** The state after "admin kubeconfig", once the signer is back and has signed the CSR submitted as cluster-admin. */
 function lentCluster(name: string): TestCluster {
   const cluster = brokenCluster(name);
   const master = nodeIn(cluster, node);
@@ -53,14 +53,14 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
     });
   }
 
-  it('is started by a run that gave a new certificate, and begins anew with the next such run', async () => {
+  it('is started by a run that issued a new certificate, and restarts monitoring after the next such run', async () => {
     const simulator = recoveries.host(brokenCluster('watched'));
     const recovery = await recoveries.start(simulator.cluster);
     await approve(recovery);
     const { outcome, report } = await ended(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     await recordHistory(recovery, 'kubelet-watched');
-    assert.match(report, /What stays on purpose:\n\n- Workflow follow-up\/watched\/master-1/);
+    assert.match(report, /Kept intentionally:\n\n- Workflow follow-up\/watched\/master-1/);
     const seen = await untilDebt('watched', ({ debt }) => debt.state === 'watching');
     assert.deepEqual([seen.lent, seen.first?.serial], [false, '4F2A']);
 
@@ -70,11 +70,11 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
     await approve(second);
     const { state } = await ended(second);
     const step = state.steps.find(({ id }) => id === 'follow-up');
-    assert.match(step?.note ?? '', /was open already, and starts over/);
+    assert.match(step?.note ?? '', /was already running and has restarted monitoring/);
     await untilDebt('watched', ({ first }) => first === undefined);
   });
 
-  it('starts a run that takes lent cluster-admin back as soon as it can, and that asks for its own approval', async () => {
+  it('starts a run that removes temporary cluster-admin as soon as possible and needs its own approval', async () => {
     recoveries.host(lentCluster('lent'));
     await follow('lent');
     await untilDebt('lent', ({ proposals }) => proposals === 1);
@@ -94,7 +94,7 @@ describe('KubeletFollowUp', { concurrency: 4, timeout: 240_000 }, () => {
     recoveries.host(cluster);
     await follow(cluster.name);
     const { debt, proposals } = await untilDebt(cluster.name, (state) =>
-      /comes first/.test(state.debt.because),
+      /must be recovered first/.test(state.debt.because),
     );
     assert.deepEqual([debt.state, proposals], ['waiting', 0]);
     await assert.rejects(

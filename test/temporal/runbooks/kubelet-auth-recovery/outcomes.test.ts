@@ -27,7 +27,7 @@ const names = [
 describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(names);
 
-  it('healed while the API endpoint is down; the report says through which master the cluster was read', async () => {
+  it('healed while the API endpoint is down; the report names the master used to read the cluster', async () => {
     const simulator = recoveries.host(brokenCluster('roundabout'));
     const { cluster } = simulator;
     cluster.detour = 'master-0';
@@ -37,9 +37,9 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     await approve(recovery);
     const { outcome, state, report } = await ended(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    const told = state.timeline.filter(({ text }) => text.includes('does not answer'));
-    assert.equal(told.length, 1, 'once, not at every look');
-    assert.match(report, /does not answer .*read through the API server on master-0/);
+    const told = state.timeline.filter(({ text }) => text.includes('is not responding'));
+    assert.equal(told.length, 1, 'logged once, not for every observation');
+    assert.match(report, /is not responding .*reading the cluster through the API server on master-0/);
   });
 
   it('healed after an approval, with every step done once and in the order of the plan', async () => {
@@ -69,7 +69,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     await recordHistory(recovery, 'healed');
   });
 
-  it('refused, with its plan shown, when the inventory does not say how to approve', async () => {
+  it('refused, with its plan shown, when the inventory configures no approval mode', async () => {
     const { cluster } = recoveries.host(brokenCluster('observed-only', { approvals: 'none' }));
     const { outcome, state } = await ended(await recoveries.start(cluster));
     assert.equal(outcome.reason, 'ApprovalsNotConfigured');
@@ -78,7 +78,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     assert.deepEqual(cluster.effects, []);
   });
 
-  it('dry-run, with the plan and its digest, before any gate opens', async () => {
+  it('dry-run, with the plan and its digest, before approval is requested', async () => {
     const { cluster } = recoveries.host(brokenCluster('dry'));
     const { outcome, state } = await ended(await recoveries.start(cluster, { dryRun: true }));
     assert.equal(outcome.status, 'dry-run');
@@ -87,7 +87,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     assert.deepEqual(cluster.effects, []);
   });
 
-  it('rejected when a person votes no', async () => {
+  it('rejected when a person rejects the plan', async () => {
     const { cluster } = recoveries.host(brokenCluster('rejected'));
     const recovery = await recoveries.start(cluster);
     const { gate } = await untilGate(recovery);
@@ -99,7 +99,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     await recordHistory(recovery, 'rejected');
   });
 
-  it('expired when nobody answers its reminders: time alone approves nothing', async () => {
+  it('expired when nobody responds to its reminders: time alone approves nothing', async () => {
     const policy = { gateDeadlineMs: 5_000, remindEveryMs: 500 };
     const { cluster } = recoveries.host(brokenCluster('expired', policy));
     const { outcome, state } = await ended(await recoveries.start(cluster));
@@ -119,7 +119,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     assert.deepEqual(cluster.effects, []);
   });
 
-  it('healed without delay when a look at the cluster hangs while the vote arrives', async () => {
+  it('healed without delay when an observation hangs while the approval arrives', async () => {
     const simulator = recoveries.host(brokenCluster('silent', { reobserveEveryMs: 200 }));
     const { promise: silence, resolve: release } = Promise.withResolvers<void>();
     simulator.intercept('observeControlPlane', async (perform, call) => {
@@ -137,7 +137,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     assert.equal(outcome.status, 'healed');
   });
 
-  it('aborted when a person stops it at the gate', async () => {
+  it('aborted when a person aborts it while it waits for approval', async () => {
     const { cluster } = recoveries.host(brokenCluster('aborted-at-gate'));
     const recovery = await recoveries.start(cluster);
     await untilGate(recovery);
@@ -147,7 +147,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     assert.deepEqual(cluster.effects, []);
   });
 
-  it('aborted at once when a person stops it while the first look at the cluster hangs', async () => {
+  it('aborted immediately when a person aborts it while the first observation hangs', async () => {
     const simulator = recoveries.host(brokenCluster('stopped-early'));
     const { promise: silence, resolve: release } = Promise.withResolvers<void>();
     simulator.intercept('observeControlPlane', async (perform) => {
@@ -162,7 +162,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
     assert.equal(outcome.status, 'aborted');
   });
 
-  it('healed when the certificate signer is down for a moment just after the vote', async () => {
+  it('healed when the certificate signer is briefly down just after approval', async () => {
     const simulator = recoveries.host(brokenCluster('blip'));
     simulator.before('readPolicy', 2, ({ policy }) => {
       policy.reobserveEveryMs = 200;

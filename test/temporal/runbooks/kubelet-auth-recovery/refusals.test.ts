@@ -15,7 +15,7 @@ const node = 'master-1';
 const refusals: [string, string, Change][] = [
   ['the node is healthy', 'NodeHealthy', (cluster) => (cluster.nodes = healthyCluster('refusing').nodes)],
   [
-    'ssh does not reach the node',
+    'the node is unreachable over SSH',
     'NodeUnreachable',
     (cluster) => (nodeIn(cluster, node).sshReachable = false),
   ],
@@ -31,21 +31,21 @@ const refusals: [string, string, Change][] = [
     (cluster) => (nodeIn(cluster, 'master-0').apiServerHealthy = false),
   ],
   [
-    'ssh does not reach another master',
+    'another master is unreachable over SSH',
     'OtherMasterUnknown',
     (cluster) => (nodeIn(cluster, 'master-2').sshReachable = false),
   ],
   ['the certificate signer is down', 'SignerDown', (cluster) => (cluster.signerAlive = false)],
-  ['the API does not answer', 'ApiUnreachable', (cluster) => (cluster.apiReachable = false)],
+  ['the API is unreachable', 'ApiUnreachable', (cluster) => (cluster.apiReachable = false)],
   [
-    'two certificate requests of the node are pending',
+    'two CSRs for the node are pending',
     'TwoMatchingCsrs',
     (cluster) => {
       for (let count = 0; count < 2; count++) cluster.csrs.push(newCsr(cluster, node));
     },
   ],
   [
-    'the secret of the bootstrap token is gone, and the worker may not file a request for the node',
+    'the bootstrap token Secret is missing, and the worker may not submit a CSR for the node',
     'BootstrapSecretMissing',
     (cluster) => Object.assign(cluster, { bootstrapSecret: false, mayFile: false }),
   ],
@@ -77,7 +77,7 @@ async function assertRefused(reason: string, cluster: TestCluster, recovery: Rec
   const { outcome, state } = await ended(recovery);
   assert.equal(outcome.status, 'refused');
   assert.equal(outcome.reason, reason, outcome.sentence);
-  assert.ok(outcome.handOver, 'says what to do instead');
+  assert.ok(outcome.handOver, 'the outcome suggests a next step');
   assert.equal(state.gate, undefined);
   assert.deepEqual(cluster.effects, []);
 }

@@ -21,13 +21,13 @@ const names = [
 describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(names);
 
-  it('is repeated on a retry when its result is unknown, and only a newer certificate request is approved', async () => {
+  it('is repeated on a retry when its result is unknown, and only a newer CSR is approved', async () => {
     const simulator = recoveries.host(brokenCluster('restart-fails'));
     const { cluster } = simulator;
     simulator.intercept('restartKubelet', async (perform, call) => {
       const report = await perform();
       if (call > 1) return report;
-      // While the step is blocked the kubelet exits by itself, and its next process files a request of its own.
+      // While the step is blocked, the kubelet exits, and its next process submits its own CSR.
       cluster.csrs.push(newCsr(cluster, 'master-1'));
       throw failure('NodeScriptFailed', 'the kubelet did not become active in time');
     });
@@ -45,7 +45,7 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
     assert.equal(simulator.calls.filter((name) => name === 'installBootstrapCredential').length, 2);
   });
 
-  it('is repeated with a new credential when the kubelet got no certificate; the proof counts from the first restart', async () => {
+  it('is repeated with a new credential when the kubelet got no certificate; verification is measured from the first restart', async () => {
     const simulator = recoveries.host(brokenCluster('no-identity'));
     const { cluster } = simulator;
     const since: string[] = [];
@@ -76,7 +76,7 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
     assert.deepEqual([...new Set(since)], [firstStart]);
   });
 
-  it('waits for another master’s API server that is only starting, and wakes nobody', async () => {
+  it('waits for another master’s API server that is still starting, without blocking', async () => {
     const simulator = recoveries.host(brokenCluster('api-starting'));
     simulator.intercept('objectToRestart', async (perform, call) =>
       call > 3 ? await perform() : { because: 'the API server on master-0 is not healthy', passes: true },
@@ -116,7 +116,7 @@ describe('The restart of the kubelet', { concurrency: 4, timeout: 540_000 }, () 
     assert.ok(simulator.cluster.effects.includes('restore master-1'), simulator.cluster.effects.join(', '));
   });
 
-  it('is not done by a worker that was upgraded since the vote, but by one of the approved version', async () => {
+  it('is not done by a worker that was upgraded since approval, but by one of the approved version', async () => {
     const simulator = recoveries.host(brokenCluster('upgraded'));
     const { cluster } = simulator;
     const { scripts } = cluster;

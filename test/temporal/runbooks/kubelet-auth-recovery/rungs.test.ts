@@ -35,7 +35,7 @@ function goodBootstrap(cluster: TestCluster): void {
 const climbs: Climb[] = [
   {
     rung: 'R0',
-    what: 'the kubelet’s pending request is approved, and nothing is restarted',
+    what: 'the kubelet’s pending CSR is approved, and nothing is restarted',
     change: (cluster) => {
       goodBootstrap(cluster);
       cluster.csrs.push(newCsr(cluster, node));
@@ -44,32 +44,32 @@ const climbs: Climb[] = [
   },
   {
     rung: 'R1',
-    what: 'the certificate that is still on the node is linked again, and a durable bootstrap file follows',
+    what: 'the certificate still on the node is relinked, then a long-lived bootstrap kubeconfig is installed',
     change: (cluster) => (nodeIn(cluster, node).kept = true),
     effects: ['backup', 'relink', 'restart', 'graduate'],
   },
   {
     rung: 'R2a',
-    what: 'the kubelet is restarted with the bootstrap credential that it still has',
+    what: 'the kubelet is restarted with its existing bootstrap token',
     change: goodBootstrap,
     effects: ['backup', 'restart', 'approve uid-csr-1'],
   },
   {
     rung: 'R3',
-    what: 'a certificate request is filed for the kubelet, and approved by its key',
+    what: 'a manual CSR is submitted for the kubelet, and approved by its key',
     change: (cluster) => (cluster.bootstrapSecret = false),
     effects: ['backup', 'make key', 'file', 'approve uid-kar', 'install certificate', 'restart'],
   },
   {
     rung: 'R4a',
-    what: 'the kubelet is lent cluster-admin until it has a certificate, and no longer',
+    what: 'the kubelet has temporary cluster-admin only until it has a certificate',
     change: (cluster) => (cluster.mayApprove = false),
     effects: ['backup', 'lend admin', 'restart', 'graduate'],
     breakGlass: true,
   },
 ];
 
-describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, () => {
+describe('The strategies of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 }, () => {
   const names = [
     ...climbs.map(({ rung }) => `rung-${rung.toLowerCase()}`),
     'rung-r4b',
@@ -88,7 +88,7 @@ describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 
       const recovery = await recoveries.start(simulator.cluster, breakGlass ? { breakGlass } : {});
       await approve(recovery);
       if (breakGlass) {
-        assert.deepEqual(simulator.cluster.effects, [], 'one vote is not enough for cluster-admin');
+        assert.deepEqual(simulator.cluster.effects, [], 'one approval is not enough for cluster-admin');
         await approve(recovery, 'plan-1', 'heidi');
       }
       const { outcome } = await ended(recovery);
@@ -98,7 +98,7 @@ describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 
     });
   }
 
-  it('R4b: while the certificate signer is down, two people lend cluster-admin; the run ends as owed, and a later run takes it back', async () => {
+  it('R4b: while the certificate signer is down, two people approve temporary cluster-admin; the run requires follow-up, and a later run removes it', async () => {
     const simulator = recoveries.host(brokenCluster('rung-r4b', twoVotes));
     simulator.cluster.signerAlive = false;
     const recovery = await recoveries.start(simulator.cluster, { breakGlass: true });
@@ -106,7 +106,7 @@ describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 
     await approve(recovery, 'plan-1', 'heidi');
     const { outcome } = await ended(recovery);
     assert.equal(outcome.status, 'owed', outcome.sentence);
-    assert.match(outcome.sentence, /as cluster-admin \(system:masters\), which it was only lent/);
+    assert.match(outcome.sentence, /with temporary cluster-admin \(system:masters\)/);
     await recordHistory(recovery, 'kubelet-owed');
     assert.equal(outcome.owed?.keptBy, `workflow follow-up/rung-r4b/${node}`);
     assert.deepEqual(Object.values(nodeIn(simulator.cluster, node).concluded), ['left owing']);
@@ -115,7 +115,7 @@ describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 
 
     simulator.cluster.signerAlive = true;
     goodBootstrap(simulator.cluster);
-    // What the controller-manager does by itself with a request that cluster-admin has filed.
+    // The controller manager automatically approves a CSR that was submitted as cluster-admin.
     nodeIn(simulator.cluster, node).certificate = 'present';
     delete nodeIn(simulator.cluster, node).runsAsAdmin;
     const graduation = await recoveries.start(simulator.cluster);
@@ -125,7 +125,7 @@ describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 
     assert.equal(standing(simulator.cluster), 'healthy');
   });
 
-  it('R0 blocks and approves nothing when a second request appears just before the approval', async () => {
+  it('R0 blocks and approves nothing when a second CSR appears just before the approval', async () => {
     const simulator = recoveries.host(brokenCluster('rung-late'));
     goodBootstrap(simulator.cluster);
     simulator.cluster.csrs.push(newCsr(simulator.cluster, node));
@@ -134,7 +134,10 @@ describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 
     await approve(recovery);
     const { blocked } = await untilBlocked(recovery);
     assert.equal(blocked.errorType, 'TwoMatchingCsrs');
-    assert.ok(blocked.choices.includes('abort'), 'it has taken nothing away, and may stop');
+    assert.ok(
+      blocked.choices.includes('abort'),
+      'nothing irreversible has happened, so the run can be aborted',
+    );
     assert.deepEqual(simulator.cluster.effects, [`back up ${node}`]);
     await resolveStep(recovery, {
       stepId: 'approve-csr',
@@ -145,7 +148,7 @@ describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 
     assert.equal((await ended(recovery)).outcome.status, 'aborted');
   });
 
-  it('R0 approves the newest request when the vote comes an hour late and the kubelet has restarted since', async () => {
+  it('R0 approves the newest CSR when the plan is approved an hour late and the kubelet has restarted since', async () => {
     const simulator = recoveries.host(brokenCluster('rung-an-hour'));
     const { cluster } = simulator;
     goodBootstrap(cluster);
@@ -160,7 +163,7 @@ describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 
     assert.equal(cluster.csrs.filter(({ state }) => state === 'Approved').length, 1);
   });
 
-  it('R3: when Kubernetes has deleted the request while a step was blocked, a retry files it again', async () => {
+  it('R3: when Kubernetes has deleted the CSR while a step was blocked, a retry resubmits it', async () => {
     const simulator = recoveries.host(brokenCluster('rung-requests-gone'));
     const { cluster } = simulator;
     cluster.bootstrapSecret = false;
@@ -171,13 +174,13 @@ describe('The rungs of KubeletAuthRecovery', { concurrency: 4, timeout: 540_000 
     for (const stepId of ['approve-request', 'install-certificate']) {
       const { blocked } = await untilBlocked(recovery);
       assert.equal(blocked.stepId, stepId);
-      assert.match(blocked.advice, /it is filed again/);
+      assert.match(blocked.advice, /the CSR is resubmitted/);
       await retry(recovery, stepId);
     }
     assert.equal((await ended(recovery)).outcome.status, 'healed');
   });
 
-  it('of three masters whose kubelets cannot authenticate, each run heals one', async () => {
+  it('of three masters whose kubelets cannot authenticate, each run recovers one', async () => {
     const simulator = recoveries.host(brokenCluster('c9', {}, 'master-0'));
     for (const other of ['master-1', 'master-2'])
       simulator.cluster.nodes[other] = brokenCluster('c9', {}, other).nodes[other]!;

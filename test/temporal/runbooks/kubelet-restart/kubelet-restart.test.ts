@@ -20,22 +20,22 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
   }
   const restart = (name: string) => recoveries.start({ name }, {}, 'KubeletRestart');
 
-  it('heals a kubelet that hangs, and the next health check finds nothing', async () => {
+  it('recovers a hung kubelet, and the next health check finds nothing', async () => {
     const { cluster } = broken('hung', 'master-1', { hangs: 'kubelet' });
     const run = await restart('hung');
     const { verdict } = await untilGate(run);
-    assert.match(verdict?.evidence.map(({ fact }) => fact).join() ?? '', /journal of the kubelet/);
-    assert.deepEqual(cluster.effects, [], 'nothing is done before the vote');
+    assert.match(verdict?.evidence.map(({ fact }) => fact).join() ?? '', /kubelet journal/);
+    assert.deepEqual(cluster.effects, [], 'nothing is changed before approval');
     await approve(run);
     const { outcome, report } = await ended(run);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    assert.match(report, /Node master-1 is Ready/, 'the proofs are in the report');
+    assert.match(report, /Node master-1 is Ready/, 'the report lists the verified postconditions');
     assert.deepEqual(cluster.effects, ['keep traces master-1', 'restart master-1']);
     assert.deepEqual(codesOf(await checkHealth(recoveries, 'hung')), []);
     await recordHistory(run, 'restart-healed');
   });
 
-  it('is proposed by the health check for a worker that is silent', async () => {
+  it('is proposed by the health check for an unresponsive worker node', async () => {
     const { cluster } = broken('worker', 'worker-1', { kubeletActive: false });
     const found = await checkHealth(recoveries, 'worker');
     assert.deepEqual(codesOf(found), ['WorkersNotReady']);
@@ -48,17 +48,17 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     assert.deepEqual(cluster.effects, ['keep traces worker-1', 'restart worker-1']);
   });
 
-  it('restarts a container runtime that hangs, and not the kubelet', async () => {
+  it('restarts a hung container runtime, but not the kubelet', async () => {
     const { cluster } = broken('runtime', 'master-2', { hangs: 'runtime' });
     const { recovery } = await checkHealth(recoveries, 'runtime');
-    assert.match(recovery?.sentence ?? '', /^KubeletRestart of master-2/);
+    assert.match(recovery?.sentence ?? '', /^Started KubeletRestart for master-2/);
     await approve(latestRun(recoveries, 'runtime'));
     const { outcome } = await ended(latestRun(recoveries, 'runtime'));
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.deepEqual(cluster.effects, ['keep traces master-2', 'restart runtime master-2']);
   });
 
-  it('ends as resolved if the kubelet answers again before the vote counts', async () => {
+  it('ends as resolved if the kubelet responds again before approval', async () => {
     const { cluster } = broken('gone', 'master-1', { hangs: 'kubelet' });
     const run = await restart('gone');
     await untilGate(run);
@@ -69,7 +69,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     assert.deepEqual(cluster.effects, []);
   });
 
-  it('goes on to the proof if a person has restarted the kubelet directly before', async () => {
+  it('continues to verification if the kubelet was just restarted manually', async () => {
     const simulator = broken('by-hand', 'master-1', { hangs: 'kubelet' });
     const { cluster } = simulator;
     simulator.before('restartStalledKubelet', 1, () => delete nodeIn(cluster, 'master-1').hangs);
@@ -81,7 +81,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     assert.deepEqual(cluster.effects, ['keep traces master-1']);
   });
 
-  it('is refused if its certificate is gone, and says how to go on', async () => {
+  it('is refused if the kubelet’s certificate is missing, and suggests the next step', async () => {
     broken('refused', 'master-1', { kubeletActive: false, certificate: 'missing' });
     const run = await restart('refused');
     const { outcome } = await ended(run);
@@ -90,7 +90,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     await recordHistory(run, 'restart-refused');
   });
 
-  it('restarts once more, with another attempt, if the kubelet hangs again before it is proved well', async () => {
+  it('restarts the kubelet again, as a new attempt, if it hangs again before verification', async () => {
     const simulator = broken('again', 'master-1', { hangs: 'kubelet' });
     const { cluster } = simulator;
     simulator.before('proveKubeletServes', 1, () => (nodeIn(cluster, 'master-1').hangs = 'kubelet'));
@@ -123,7 +123,7 @@ describe('KubeletRestart', { concurrency: 4, timeout: 540_000 }, () => {
     assert.deepEqual(left, ['put back']);
   });
 
-  it('starts nothing where a worker says itself that it is not Ready', async () => {
+  it('starts nothing if a worker node itself reports that it is not Ready', async () => {
     const simulator = recoveries.host(clusterWithWorkers('alike'));
     simulator.intercept('observeControlPlane', async (perform) => {
       const seen = structuredClone(await perform()) as { workers: { value: { ready: string }[] } };
