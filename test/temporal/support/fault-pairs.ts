@@ -20,7 +20,7 @@ import { checkHealth, codesOf } from './approvals/health-checks.ts';
 import { ended, type Runbook, untilState } from './recoveries.ts';
 import { type Recoveries, serveClusters } from './served-clusters.ts';
 
-/** What is broken. The first three are on one master, which can have only one fault of each part. */
+/** The broken component. The first three are per master, and a master can have only one fault per component. */
 type Part = 'credential' | 'process' | 'member' | 'certificates' | 'worker' | 'space' | 'quorum';
 const onOneMaster = new Set<Part>(['credential', 'process', 'member']);
 
@@ -76,7 +76,7 @@ function pairsOf(names: string[]): Pair[] {
   );
 }
 
-/** The pairs that no runbook may repair, as patterns of their titles, with the refusal and its advice. The first match counts. */
+/** Pairs that no runbook may repair: a title pattern, the refusal and its advice. The first match applies. */
 const refusals: [title: RegExp, reason: string, advice: RegExp][] = [
   [/^(kubelet|runtime)-(hung|stopped) and etcd-quorum-lost/, 'MasterUnfit', /systemctl/],
   [/^etcd-data-\S+ and etcd-quorum-lost$/, 'NothingToRestore', /--snapshot/],
@@ -92,10 +92,10 @@ const refusals: [title: RegExp, reason: string, advice: RegExp][] = [
     /systemctl start kubelet/,
   ],
   [/^kubelet-anonymous and runtime-hung$/, 'EvidenceIncomplete', /systemctl restart crio/],
-  // Two members are down, and repairing either cause brings the quorum back without a restore.
-  [/^(?=etcd).*bad-certificate.*(elsewhere|quorum-lost)$/, 'MasterUnfit', /certificates of etcd/],
+  // Two members are down, and fixing either cause restores quorum without a restore.
+  [/^(?=etcd).*bad-certificate.*(elsewhere|quorum-lost)$/, 'MasterUnfit', /etcd certificates are missing/],
   [/^(?=etcd).*bad-manifest.*(elsewhere|quorum-lost)$/, 'MasterUnfit', /copy in \/etc\/kubernetes/],
-  [/^(?=etcd).*address-change.*(elsewhere|quorum-lost)$/, 'MasterUnfit', /old address back/],
+  [/^(?=etcd).*address-change.*(elsewhere|quorum-lost)$/, 'MasterUnfit', /restore the old address/],
 ];
 
 /** Runs `cpr recover` until the cluster is healthy, or a runbook refuses. No step may block. */
@@ -134,7 +134,7 @@ async function recoverAll(recoveries: Recoveries, cluster: TestEtcd) {
 
 export function testFaultPairs(names = Object.keys(faults)): void {
   const pairs = pairsOf(names);
-  // Each cluster has pollers of its own, and a server takes only so many.
+  // Each cluster has its own pollers, and the server limits their number.
   for (let from = 0; from < pairs.length; from += 25) {
     const some = pairs.slice(from, from + 25);
     describe('two faults at once', { concurrency: 3 }, () => {

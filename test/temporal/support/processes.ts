@@ -10,7 +10,7 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** Process ids of all dev servers and their watchers that have this text in their arguments. */
+/** PIDs of the dev servers and their watchers whose arguments contain this text. */
 export function serversNaming(text: string): number[] {
   return globSync('/proc/[0-9]*/cmdline')
     .filter((file) => {
@@ -24,7 +24,7 @@ export function serversNaming(text: string): number[] {
     .map((file) => Number(file.split('/')[2]));
 }
 
-/** Waits until `holds` is true; fails after `seconds`, which no healthy run needs. */
+/** Waits until `holds` is true. Fails after `seconds`, which is longer than any healthy run needs. */
 export async function until(holds: () => boolean | Promise<boolean>, seconds = 60): Promise<void> {
   const deadline = AbortSignal.timeout(seconds * 1000);
   while (!(await holds())) await sleep(50, undefined, { signal: deadline });

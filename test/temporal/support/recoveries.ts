@@ -35,10 +35,10 @@ export function startRecovery(
   });
 }
 
-/** Long, since a machine that runs all test files at once is slow. */
+/** Generous, because running all test files at once slows the machine down. */
 const PATIENCE_MS = 120_000;
 
-/** The state, as soon as `holds` is true of it. */
+/** Returns the first state for which `holds` is true. */
 export async function untilState(
   recovery: Pick<Recovery, 'query'>,
   holds: (state: RunState) => boolean,
@@ -51,10 +51,12 @@ export async function untilState(
     if (state && holds(state)) return state;
     await sleep(50);
   }
-  throw new Error(`never came to that state; the last one was ${JSON.stringify(state, null, 2)}`);
+  throw new Error(
+    `the run never reached the expected state; its last state was ${JSON.stringify(state, null, 2)}`,
+  );
 }
 
-/** The result. Fails at once when a step is blocked instead, so that the test does not hang. */
+/** Waits for the result. Fails immediately if a step blocks, so that the test does not hang. */
 export async function ended(recovery: Recovery): Promise<RecoveryResult> {
   const state = await untilState(
     recovery,
@@ -73,13 +75,16 @@ export async function untilBlocked(recovery: Recovery): Promise<RunState & { blo
   return { ...state, blocked: state.blocked! };
 }
 
-/** The refusal that an update met; fails when it was accepted. */
+/** Returns the refusal of an update. Fails if the update was accepted. */
 export async function refusalOf(update: Promise<unknown>): Promise<{ type: string; message: string }> {
   const error: unknown = await update.then(
     () => undefined,
     (failed: unknown) => failed,
   );
-  assert.ok(error instanceof WorkflowUpdateFailedError, `the update was refused, not ${String(error)}`);
+  assert.ok(
+    error instanceof WorkflowUpdateFailedError,
+    `expected the update to be refused, got ${String(error)}`,
+  );
   assert.ok(error.cause instanceof ApplicationFailure);
   return { type: error.cause.type ?? '', message: error.cause.message };
 }

@@ -11,10 +11,10 @@ import { temporalActivities } from './temporal-activities.ts';
 import { startTestTemporal, type TestTemporal } from './temporal.ts';
 import { testInventory } from './workers.ts';
 
-/** A dev server with the product's workers, whose activities act on simulated clusters. */
+/** A dev server with real workers whose activities run against simulated clusters. */
 export interface Recoveries {
   readonly temporal: TestTemporal;
-  /** Makes a cluster exist; its name must be one of those that are served. */
+  /** Adds a simulated cluster. Its name must have been passed to `serveClusters`. */
   host(cluster: TestCluster): Simulator;
   start(
     cluster: Pick<TestCluster, 'name'>,
@@ -25,9 +25,8 @@ export interface Recoveries {
 }
 
 /**
- * One server and one set of workers for the tests of the `describe` that calls it, from its first test to its last. Each
- * test has a cluster of its own, so that they may overlap. `substitutes` replace activities that read Temporal, or are beside the cluster;
- * `settings` are for the server.
+ * Starts one server and one set of workers for the enclosing `describe`. Each test uses its own cluster, so tests can
+ * overlap. `substitutes` replace activities that do not access the cluster; `settings` configure the server.
  */
 export function serveClusters(
   names: readonly string[],
@@ -53,13 +52,13 @@ export function serveClusters(
     await workers?.stop();
     await temporal?.close();
   });
-  const server = () => temporal ?? assert.fail('served only while the tests run');
+  const server = () => temporal ?? assert.fail('the server is available only while the tests run');
   return {
     get temporal() {
       return server();
     },
     host: (cluster) => {
-      assert.ok(names.includes(cluster.name), `${cluster.name} is served`);
+      assert.ok(names.includes(cluster.name), `${cluster.name} is not served`);
       const simulator = simulate(cluster);
       simulators.set(cluster.name, simulator);
       return simulator;
@@ -70,9 +69,9 @@ export function serveClusters(
   };
 }
 
-/** Each call goes to the cluster that it names. */
+/** Routes each activity call to the simulator of the cluster in its input. */
 function simulated(simulators: Map<string, Simulator>): Partial<Activities> {
-  // Whatever a simulator has, so that a new activity needs no line here.
+  // Taken from a simulator, so that new activities need no change here.
   const names = Object.keys(simulate(healthyCluster('any')).activities) as (keyof Simulator['activities'])[];
   const entries = names.map((name) => {
     const call = (input: { cluster?: string; observation?: { cluster: string } }) => {

@@ -8,9 +8,9 @@ import { temporalActivities } from './temporal-activities.ts';
 import { testInventory } from './workers.ts';
 
 /**
- * The product's worker process on a simulated cluster that is kept in a file, so that it outlives this process:
- * `simulated-worker.ts FILE [ACTIVITY before|after]`. With the latter two, the first call of that activity stops for good
- * directly before or after its effect, says so, and waits to be killed.
+ * The real worker on a simulated cluster that is stored in a file, so that its state outlives this process:
+ * `simulated-worker.ts FILE [ACTIVITY before|after]`. With the optional arguments, the first call of that activity
+ * hangs just before or after its effect, logs that, and waits to be killed.
  */
 const [file = '', heldActivity = '', heldAt = ''] = process.argv.slice(2);
 const cluster = JSON.parse(readFileSync(file, 'utf8')) as TestCluster;

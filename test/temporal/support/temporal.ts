@@ -8,20 +8,20 @@ import { terminalProgress } from '../../../lab/host/progress.ts';
 import { resolveTemporalBinary } from '../../../lab/temporal/binary.ts';
 import { startTemporalServer, type TemporalServer } from '../../../lab/temporal/server.ts';
 
-/** A dev server of one test file, on free ports, with a client and a worker's connection. */
+/** A dev server for one test file, on free ports, with a client and a worker connection. */
 export interface TestTemporal {
   readonly server: TemporalServer;
   client: Client;
   nativeConnection: NativeConnection;
-  /** `kill -9` of the server; resolves when it is gone. */
+  /** Sends SIGKILL to the server and waits for it to exit. */
   killServer(): Promise<void>;
-  /** After that: the server again, on the same ports and with the same runs. Clients and workers come back by themselves. */
+  /** Restarts the killed server with the same ports and runs. Clients and workers reconnect automatically. */
   startServerAgain(): Promise<void>;
-  /** Closes the connections, ends the server and removes its database. */
+  /** Closes the connections, stops the server and removes its database. */
   close(): Promise<void>;
 }
 
-/** Takes half a second. Not durable: a test's runs need not survive a power cut. */
+/** Takes half a second. Not durable, because test runs need not survive a power failure. */
 export async function startTestTemporal(settings: readonly string[] = []): Promise<TestTemporal> {
   const directory = await mkdtemp(join(tmpdir(), 'cpr-temporal-'));
   const binary = await resolveTemporalBinary({ progress: terminalProgress() });
@@ -30,10 +30,10 @@ export async function startTestTemporal(settings: readonly string[] = []): Promi
   const { address, uiUrl } = server;
   const ports = { grpc: Number(new URL(`tcp://${address}`).port), ui: Number(new URL(uiUrl).port) };
   const connection = await Connection.connect({ address });
-  // Not before the server runs: the SDK's runtime keeps the process alive, and without a server nobody would end it.
+  // Only once the server is running: the SDK runtime keeps the process alive, so a failed start would hang.
   installQuietRuntime();
   const nativeConnection = await NativeConnection.connect({ address });
-  // Identities stand in histories, and histories are committed: no names of hosts.
+  // Identities appear in histories, which are committed, so they must not contain hostnames.
   const client = new Client({
     connection,
     identity: 'someone@test',
@@ -59,7 +59,7 @@ export async function startTestTemporal(settings: readonly string[] = []): Promi
   };
 }
 
-/** As `cpr` does: when an activity completes at the moment in which an update ends the run, the server drops both. */
+/** Retries like `cpr`: if an activity completes just as an update ends the run, the server drops both. */
 const asCpr: WorkflowClientInterceptor = {
   startUpdate: (input, next) => retryIfDiscarded(() => next(input)),
 };

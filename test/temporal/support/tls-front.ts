@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { createServer, type TlsOptions } from 'node:tls';
 
-/** Stands before a dev server, which has no TLS itself, and passes every byte on. */
+/** A TLS-terminating proxy for the dev server, which does not support TLS. */
 export async function startTlsFront(
   target: string,
   options: TlsOptions,

@@ -5,13 +5,13 @@ import { createInterface } from 'node:readline';
 /** A worker in a process of its own, which a test can kill. */
 export interface WorkerProcess {
   pid: number;
-  /** Its exit code, when it has ended; null when a signal ended it. */
+  /** Resolves with the exit code, or null if the process was killed by a signal. */
   ended: Promise<number | null>;
   /** Every line it has logged so far, parsed. */
   lines: LogLine[];
-  /** Resolves with the first line, past or future, for which `matches` holds; rejects when the process ends first. */
+  /** Resolves with the first matching line, past or future. Rejects if the process exits first. */
   untilLogged(matches: (line: LogLine) => boolean): Promise<LogLine>;
-  /** `kill -9`; resolves when it is gone. */
+  /** Sends SIGKILL and waits for the process to exit. */
   kill(): Promise<void>;
   /** SIGTERM; resolves with the exit code. */
   stop(): Promise<number | null>;
@@ -24,7 +24,7 @@ export interface LogLine {
 }
 
 export interface SpawnWorkerOptions {
-  /** A `.ts` file; absent: the product's own worker. */
+  /** A `.ts` file. Defaults to the real worker. */
   entry?: string;
   args?: string[];
   env?: NodeJS.ProcessEnv;
@@ -32,14 +32,14 @@ export interface SpawnWorkerOptions {
 
 const productEntry = new URL('../../../worker/main.ts', import.meta.url).pathname;
 
-/** Starts a worker and returns when it says "worker ready". What it writes to stderr is shown when it ends early. */
+/** Starts a worker and waits until it logs "worker ready". If it exits early, the error includes its stderr. */
 export async function spawnWorker(options: SpawnWorkerOptions): Promise<WorkerProcess> {
   const worker = launch(options);
   await worker.untilLogged(({ msg }) => msg === 'worker ready');
   return worker;
 }
 
-/** The same without waiting: for tests of a worker that cannot start. */
+/** Starts a worker without waiting, for tests of startup failures. */
 export function launch({ entry = productEntry, args = [], env = {} }: SpawnWorkerOptions): WorkerProcess {
   const child = spawn(process.execPath, [entry, ...args], {
     env: { ...process.env, ...env },
@@ -67,7 +67,7 @@ export function launch({ entry = productEntry, args = [], env = {} }: SpawnWorke
         });
         void ended.then((code) => {
           const logged = lines.map((line) => JSON.stringify(line)).join('\n');
-          reject(new Error(`the worker ended with exit code ${code}:\n${logged}\n${stderr()}`));
+          reject(new Error(`the worker exited with code ${code}:\n${logged}\n${stderr()}`));
         });
       });
     },

@@ -9,11 +9,11 @@ import type { TestTemporal } from './temporal.ts';
 export interface WithWorkerOptions {
   activities: Activities;
   inventory?: Inventory;
-  /** Absent: the product's own workflows. */
+  /** Defaults to the real workflows. */
   bundle?: WorkflowBundle;
 }
 
-/** Serves `runbooks` and the clusters' queues in this process while `work` runs. Ends the workers also when it fails. */
+/** Serves `runbooks` and the cluster queues in this process while `work` runs, then stops the workers. */
 export async function withWorker<T>(
   { nativeConnection }: Pick<TestTemporal, 'nativeConnection'>,
   { activities, inventory = testInventory(), bundle }: WithWorkerOptions,
@@ -29,14 +29,14 @@ export async function withWorker<T>(
     shutdownGraceMs: 0,
   });
   try {
-    const failed = workers.finished.then(() => Promise.reject(new Error('the workers ended by themselves')));
+    const failed = workers.finished.then(() => Promise.reject(new Error('the workers stopped unexpectedly')));
     return await Promise.race([work(), failed]);
   } finally {
     await workers.stop();
   }
 }
 
-/** An inventory with the named clusters of three masters each, allowed to act. Its files do not exist. */
+/** An inventory of the named clusters, each with three masters and open approvals. Its files do not exist. */
 export function testInventory(
   clusters: readonly string[] = ['lab'],
   policy: Partial<Policy> = {},

@@ -56,7 +56,7 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
     return client.workflow.getHandle(recoveryWorkflowId(cluster), idIn(address)) as Recovery;
   }
 
-  /** As a client does that knows nothing but the form of the answers. */
+  /** Polls like a client that knows only the response format. */
   async function poll(address: string) {
     const { pathname, search } = new URL(address);
     for (;;) {
@@ -71,7 +71,7 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
     return recoveries.temporal.client.workflow.getHandle(recoveryWorkflowId(cluster)).describe();
   }
 
-  it('the documented command opens a gate, and its operation succeeds once a person has approved', async () => {
+  it('the documented command requests approval, and its operation succeeds once a person has approved', async () => {
     recoveries.host(dataGoes(healthyEtcd('aro-healed')));
     const { head, body } = await type(patchCommand, 'aro-healed');
     assert.match(head, /^HTTP\/1.1 200 /);
@@ -94,7 +94,7 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
     assert.equal(resource.body.properties.provisioningState, 'Succeeded');
   });
 
-  it('the operation of a run that refuses has failed, and says why', async () => {
+  it('the operation of a refused run fails with the reason', async () => {
     recoveries.host(healthyEtcd('aro-healthy'));
     const { head } = await type(patchCommand, 'aro-healthy');
     const { status, error } = await poll(addressIn(head));
@@ -102,7 +102,7 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
     assert.match(error.message, /`cpr diagnose`/);
   });
 
-  it('ten at once open one gate, and so does one who asks again', async () => {
+  it('ten concurrent requests and a later one all join the same run', async () => {
     recoveries.host(dataGoes(healthyEtcd('aro-ten')));
     const path = `${pathOf('aro-ten').toUpperCase()}?api-version=admin`;
     const ask = () => fromHere.ask('PATCH', path, { token: null, body: task });
@@ -115,25 +115,21 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
     await untilGate(run);
     await abort(run);
     await run.result();
-    assert.equal(
-      (await newestRun('aro-ten')).runId,
-      idIn(String(address)),
-      'no other run had waited behind it',
-    );
+    assert.equal((await newestRun('aro-ten')).runId, idIn(String(address)), 'no other run was queued');
   });
 
-  it('while another runbook is open, the answer says which', async () => {
+  it('while another runbook is open, the response names it', async () => {
     const { cluster } = recoveries.host(brokenCluster('aro-other'));
     const other = await recoveries.start(cluster);
     await untilGate(other);
     const path = `${pathOf('aro-other')}?api-version=admin`;
     const { status, body } = await fromHere.ask('PATCH', path, { token: null, body: task });
     assert.deepEqual([status, body.error.code], [409, 'RequestNotAllowed']);
-    assert.match(body.error.message, /KubeletAuthRecovery is open on aro-other/);
+    assert.match(body.error.message, /KubeletAuthRecovery is already open on aro-other/);
     await abort(other);
   });
 
-  it('whoever is not proved opens nothing', async () => {
+  it('an unauthenticated caller cannot start a run', async () => {
     recoveries.host(dataGoes(healthyEtcd('aro-strangers')));
     const path = `${pathOf('aro-strangers')}?api-version=admin`;
     const sentOn = { 'x-forwarded-for': '192.0.2.7' };
@@ -141,7 +137,7 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
       // The inventory does not allow it from this host.
       await strict.ask('PATCH', path, { token: null, body: task }),
       await strict.ask('PATCH', path, { token: 'not-the-token-of-the-portal', body: task }),
-      // It comes from this host, but a proxy has sent it on.
+      // The request comes from this host, but a proxy forwarded it.
       await fromHere.ask('PATCH', path, { token: null, body: task, headers: sentOn }),
     ];
     for (const { status, body } of answers) {
@@ -150,14 +146,14 @@ describe('the admin API on a real Temporal server', { concurrency: 3, timeout: 5
     }
     await assert.rejects(newestRun('aro-strangers'), { name: 'WorkflowNotFoundError' });
     const { status } = await strict.ask('PATCH', path, { body: task });
-    assert.equal(status, 200, 'with its token the portal may');
+    assert.equal(status, 200, 'the portal is accepted with its token');
   });
 
-  it('its successor tells people what to do', async () => {
+  it('the POST endpoint responds with instructions in plain text', async () => {
     recoveries.host(dataGoes(healthyEtcd('aro-text')));
     const { head, body } = await type(postCommand, 'aro-text');
     assert.match(head, /^content-type: text\/plain/im);
-    assert.match(body, /^EtcdRecovery of aro-text has begun: recovery\/aro-text\./);
+    assert.match(body, /^EtcdRecovery on aro-text started: recovery\/aro-text\./);
     assert.match(body, /^ {2}cpr approve aro-text$/m);
     const [, address = ''] = /^ {2}(https:.*)$/m.exec(body) ?? [];
     const run = runAt(address, 'aro-text');

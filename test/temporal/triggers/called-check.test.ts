@@ -13,7 +13,7 @@ import { serveClusters } from '../support/served-clusters.ts';
 
 const hourMs = 3_600_000;
 
-describe('A health check that an alert calls for', { concurrency: 4, timeout: 540_000 }, () => {
+describe('A health check triggered by an alert', { concurrency: 4, timeout: 540_000 }, () => {
   const recoveries = serveClusters(['seen-once', 'turned-down', 'called-again', 'over', 'flooded']);
 
   function gateway(): Gateway {
@@ -21,7 +21,7 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
     return gatewayOf({ client, place: { address: server.address, namespace: 'default' } });
   }
 
-  /** Its result, once it has ended. */
+  /** Triggers a health check and returns its result. */
   async function call(cluster: string): Promise<HealthCheckResult> {
     await gateway().requestHealthCheck(cluster, 'alertmanager (10.0.0.5)');
     return await resultOf(cluster);
@@ -39,7 +39,7 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
     return recoveries.host(cluster).cluster;
   }
 
-  it('starts the recovery of a fault that was seen only once, and that waits by itself', async () => {
+  it('starts the recovery of a fault that was observed only once, and the recovery waits for confirmation', async () => {
     unwellEtcd('seen-once');
     const found = await call('seen-once');
     assert.equal(found.recovery?.started, true, found.notProposed);
@@ -50,15 +50,15 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
     await turnDown(recovery);
     const again = await call('seen-once');
     assert.equal(again.recovery, undefined);
-    assert.match(again.notProposed ?? '', /The last EtcdRecovery was rejected at .* a scheduled check does/);
+    assert.match(again.notProposed ?? '', /The last EtcdRecovery was rejected at .* a scheduled check will/);
   });
 
-  it('does not propose again what a person has turned down', async () => {
+  it('does not propose again a plan that a person rejected', async () => {
     recoveries.host(brokenCluster('turned-down'));
     assert.equal((await call('turned-down')).recovery?.started, true);
     await turnDown(latestRun(recoveries, 'turned-down'));
     assert.match((await call('turned-down')).notProposed ?? '', /was rejected at/);
-    // `cpr status` says why nothing waits at a gate. Temporal's list may lag by a second.
+    // `cpr status` shows why no recovery is waiting for approval. Temporal's list may lag by a second.
     await until(async () => {
       const checks = (await gateway().checks()).get('turned-down');
       const look = checks && (await gateway().latestCheckResult(checks));
@@ -66,7 +66,7 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
     });
   });
 
-  it('looks once more when it is called again while it looks, and finds what broke meanwhile', async () => {
+  it('rechecks if triggered again during an observation, and finds what broke in the meantime', async () => {
     const cluster = healthyCluster('called-again');
     const simulator = recoveries.host(cluster);
     const looks = Promise.withResolvers<void>();
@@ -92,7 +92,7 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
     await turnDown(latestRun(recoveries, 'called-again'));
   });
 
-  it('and when the alerts are over, the run at its gate looks at once and ends', async () => {
+  it('starts a run that rechecks immediately and ends when the alerts are resolved', async () => {
     const { cluster } = recoveries.host(brokenCluster('over', { reobserveEveryMs: hourMs }));
     await call('over');
     const recovery = latestRun(recoveries, 'over');
@@ -102,11 +102,11 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
     await gateway().notifyAlertsResolved(run!, ['KubeNodeNotReady', 'KubeNodeNotReady']);
     const { outcome, report } = await ended(recovery);
     assert.equal(outcome.status, 'resolved');
-    assert.match(report, /The monitoring says that .*KubeNodeNotReady.* is resolved/);
+    assert.match(report, /Monitoring reports that .*KubeNodeNotReady.* is resolved/);
     await gateway().notifyAlertsResolved(run!, ['too late']);
   });
 
-  it('a run that is told so again and again, whatever is sent, looks once', async () => {
+  it('starts a run that rechecks only once for repeated alertsResolved signals, whatever their payload', async () => {
     const simulator = recoveries.host(brokenCluster('flooded', { reobserveEveryMs: hourMs }));
     await call('flooded');
     const recovery = latestRun(recoveries, 'flooded');
@@ -118,7 +118,7 @@ describe('A health check that an alert calls for', { concurrency: 4, timeout: 54
     const { timeline } = await untilGate(recovery);
     assert.ok(timeline.length < 20);
     await turnDown(recovery);
-    assert.ok(count() - before <= 2, 'one for the signal, and perhaps one that had begun');
+    assert.ok(count() - before <= 2, 'one for the signal, and at most one already in progress');
   });
 });
 

@@ -19,7 +19,7 @@ const commandLine = new URL('../../../client/main.ts', import.meta.url).pathname
 const recorded = new URL('../../client/triggers/support/alertmanager-firing.json', import.meta.url);
 
 describe(
-  'On a practice cluster, an alert leads to a gate, and a signed vote to the end',
+  'On a practice cluster, an alert leads to an approval request, and a signed approval completes the recovery',
   { timeout: 300_000 },
   () => {
     let temporal: TestTemporal;
@@ -73,11 +73,11 @@ describe(
       return { ...started, port: Number(port) };
     }
 
-    it('also when the server that heard the alert is killed, and when the alert comes twice', async () => {
+    it('even if the server that received the alert is killed and the alert is sent twice', async () => {
       const { pem } = await serverCertificate();
       const alert = { token, body: readFileSync(recorded) };
       const first = await start('serve');
-      // No worker runs yet: Temporal keeps the check for it.
+      // No worker is running yet, so Temporal queues the check.
       const heard = await ask(first.port, pem, 'POST', '/v1/alerts', alert);
       assert.equal(heard.status, 200, JSON.stringify(heard.body));
       await first.kill();

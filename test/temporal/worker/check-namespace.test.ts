@@ -8,7 +8,7 @@ import { testInventory } from '../support/workers.ts';
 
 const day = 24 * 3_600_000;
 
-describe('when it starts, a worker says what the Temporal namespace lacks', { timeout: 120_000 }, () => {
+describe('at startup, a worker warns about the Temporal namespace:', { timeout: 120_000 }, () => {
   let temporal: TestTemporal;
   before(async () => {
     temporal = await startTestTemporal(['frontend.enableUpdateWorkflowExecution=false']);
@@ -17,7 +17,7 @@ describe('when it starts, a worker says what the Temporal namespace lacks', { ti
       namespace: 'bare',
       workflowExecutionRetentionPeriod: { seconds: (3 * 86_400) as never },
     });
-    // The server takes a moment before it knows a namespace everywhere.
+    // A new namespace takes a moment to propagate within the server.
     for (let tries = 0; tries < 100; tries++) {
       const known = workflowService.countWorkflowExecutions({ namespace: 'bare', query: '' });
       if (
@@ -32,7 +32,7 @@ describe('when it starts, a worker says what the Temporal namespace lacks', { ti
   });
   after(() => temporal.close());
 
-  /** As Temporal Cloud does. */
+  /** Like Temporal Cloud, which has no operator service. */
   const operatorService = {
     listSearchAttributes: () => Promise.reject(new Error('not offered here')),
     addSearchAttributes: () => Promise.reject(new Error('not offered here')),
@@ -46,12 +46,15 @@ describe('when it starts, a worker says what the Temporal namespace lacks', { ti
     return checkNamespace({ connection, namespace, retentionMs: 3 * day } as never, inventory);
   }
 
-  it('updates, which are off by default before server 1.25', async () => {
-    assert.match((await check('default')).join('\n'), /^Updates are switched off in default.*1\.25/);
+  it('disabled updates, the default before server 1.25', async () => {
+    assert.match((await check('default')).join('\n'), /^Updates are disabled in default.*1\.25/);
   });
 
-  it('search attributes that it may not register itself, and only if they are missing', async () => {
-    assert.match((await check('bare', { isCloud: true }))[0] ?? '', /of bare are missing.*may not register/);
+  it('search attributes that it is not permitted to register, but only if they are missing', async () => {
+    assert.match(
+      (await check('bare', { isCloud: true }))[0] ?? '',
+      /of bare are missing.*is not permitted to register/,
+    );
     assert.equal((await check('default', { isCloud: true })).length, 1);
   });
 
@@ -59,7 +62,7 @@ describe('when it starts, a worker says what the Temporal namespace lacks', { ti
     const said = (await check('default', { dampingMs: 30 * day })).at(-1);
     assert.match(
       said ?? '',
-      /forgets closed runs after 72 hours.*of lab asks for 720 hours.*--retention 720h/,
+      /deletes closed runs.* after 72 hours.*for lab needs 720 hours.*--retention 720h/,
     );
   });
 });

@@ -28,14 +28,14 @@ describe('npm run worker', () => {
     await rm(directory, { recursive: true, force: true });
   });
 
-  /** Runs a worker that must not become ready; its exit code and what its log says. */
+  /** Runs a worker that is expected to fail at startup, and returns its exit code and log. */
   async function failed(args: string[], over: NodeJS.ProcessEnv = {}) {
     const worker = launch({ args, env: { ...env, ...over } });
     const code = await worker.ended;
-    return { code, said: worker.lines.map(({ msg }) => msg).join('\n') };
+    return { code, log: worker.lines.map(({ msg }) => msg).join('\n') };
   }
 
-  it('serves the runbooks and every cluster, warns of what it cannot read, exports metrics, and ends on SIGTERM', async () => {
+  it('serves the runbooks and every cluster, warns about unreadable files, exports metrics, and exits on SIGTERM', async () => {
     const [port] = await freePorts(1);
     const worker = await spawnWorker({ args: ['--config', config, '--metrics', `127.0.0.1:${port}`], env });
     const ready = await worker.untilLogged(({ msg }) => msg === 'worker ready');
@@ -55,62 +55,62 @@ describe('npm run worker', () => {
     const ready = await worker.untilLogged(({ msg }) => msg === 'worker ready');
     assert.deepEqual(ready['queues'], ['runbooks', 'cluster/west']);
     assert.equal(await worker.stop(), 0);
-    const { code, said } = await failed(['--config', config, '--cluster', 'wset']);
+    const { code, log } = await failed(['--config', config, '--cluster', 'wset']);
     assert.deepEqual(
-      [code, said.split('\n').at(-1)],
-      [2, `${config} knows no cluster wset; it has east, west.`],
+      [code, log.split('\n').at(-1)],
+      [2, `${config} has no cluster named wset. Known clusters: east, west.`],
     );
   });
 
-  it('ends with 1 when Temporal cannot be reached, and says where', async () => {
+  it('exits with 1 and logs the address when Temporal is unreachable', async () => {
     const [port] = await freePorts(1);
-    const { code, said } = await failed(['--config', config], { TEMPORAL_ADDRESS: `127.0.0.1:${port}` });
+    const { code, log } = await failed(['--config', config], { TEMPORAL_ADDRESS: `127.0.0.1:${port}` });
     assert.equal(code, 1);
     assert.match(
-      said,
+      log,
       new RegExp(
-        `Temporal cannot be reached \\(127\\.0\\.0\\.1:${port}, namespace default, no profile\\): connection refused`,
+        `Temporal is unreachable \\(127\\.0\\.0\\.1:${port}, namespace default, no profile\\): connection refused`,
       ),
     );
   });
 
-  it('ends with 2 when the namespace does not exist', async () => {
-    const { code, said } = await failed(['--config', config], { TEMPORAL_NAMESPACE: 'nowhere' });
+  it('exits with 2 when the namespace does not exist', async () => {
+    const { code, log } = await failed(['--config', config], { TEMPORAL_NAMESPACE: 'nowhere' });
     assert.equal(code, 2);
-    assert.match(said, /Temporal has no such namespace \(.*namespace nowhere/);
+    assert.match(log, /The Temporal namespace does not exist \(.*namespace nowhere/);
   });
 
-  it('ends with 2 when the profile does not exist', async () => {
+  it('exits with 2 when the profile does not exist', async () => {
     const toml = join(directory, 'night.toml');
     await writeFile(toml, '[profile.night]\naddress = "127.0.0.1:1"\n');
-    const { code, said } = await failed(['--config', config, '--profile', 'nihgt'], {
+    const { code, log } = await failed(['--config', config, '--profile', 'nihgt'], {
       TEMPORAL_CONFIG_FILE: toml,
     });
     assert.equal(code, 2);
-    assert.match(said, /The Temporal profile nihgt cannot be used: it is not in .*which has night/);
+    assert.match(log, /The Temporal profile nihgt cannot be used: .*has no such profile, only night/);
   });
 
-  it('ends with 2 when the inventory is wrong, one log line for each problem', async () => {
+  it('exits with 2 when the inventory is invalid, and logs one line per problem', async () => {
     const wrong = join(directory, 'wrong.yaml');
     await writeFile(
       wrong,
       'clusters:\n  a: { api: { kubeconfig: k }, masters: { m: { address: foo }, n: { address: bar } } }\n',
     );
-    const { code, said } = await failed(['--config', wrong]);
+    const { code, log } = await failed(['--config', wrong]);
     assert.equal(code, 2);
-    assert.deepEqual(said.split('\n').length, 2);
-    assert.match(said, /wrong\.yaml:2: clusters\.a\.masters\.m\.address: expected an IP address, got 'foo'/);
+    assert.deepEqual(log.split('\n').length, 2);
+    assert.match(log, /wrong\.yaml:2: clusters\.a\.masters\.m\.address: expected an IP address, got 'foo'/);
   });
 
-  it('ends with 1 when the port for the metrics is taken', async () => {
+  it('exits with 1 when the metrics port is in use', async () => {
     await using squatter = createServer().listen(0, '127.0.0.1');
     await once(squatter, 'listening');
     const metrics = `127.0.0.1:${(squatter.address() as AddressInfo).port}`;
-    const { code, said } = await failed(['--config', config, '--metrics', metrics]);
-    assert.deepEqual([code, said], [1, `Metrics cannot be served on ${metrics}: the port is taken.`]);
+    const { code, log } = await failed(['--config', config, '--metrics', metrics]);
+    assert.deepEqual([code, log], [1, `Cannot serve metrics on ${metrics}: the port is already in use.`]);
   });
 
-  it('ends with 2 when it does not know an option', async () => {
+  it('exits with 2 on an unknown option', async () => {
     assert.equal((await failed(['--confg', config])).code, 2);
   });
 });

@@ -14,7 +14,7 @@ const cluster = 'simulated-eu-1';
 const ended = (outcome: string) =>
   `cpr_runs_ended_total{cluster="${cluster}",namespace="default",outcome="${outcome}"`;
 
-describe('What a worker tells its monitoring', { timeout: 300_000 }, () => {
+describe('The monitoring endpoint of a worker', { timeout: 300_000 }, () => {
   let temporal: TestTemporal;
   let directory: string;
   let worker: WorkerProcess;
@@ -45,25 +45,25 @@ describe('What a worker tells its monitoring', { timeout: 300_000 }, () => {
     return { status: response.status, text: await response.text() };
   }
 
-  /** The value of the first sample whose line begins so. */
+  /** The value of the first sample with this prefix. */
   async function valueOf(sample: string, address = at): Promise<number | undefined> {
     const { text } = await ask('/metrics', address);
     const line = text.split('\n').find((each) => each.startsWith(sample));
     return line === undefined ? undefined : Number(line.split(' ').at(-1));
   }
 
-  it('is ready while it asks Temporal for work, and says why not while the server is down', async () => {
+  it('is ready while the worker polls Temporal, and gives the reason while the server is down', async () => {
     await until(async () => (await ask('/healthz')).status === 200);
     assert.equal(await valueOf('cpr_worker_ready'), 1);
     await temporal.killServer();
     await until(async () => (await ask('/healthz')).status === 503);
-    assert.match((await ask('/healthz')).text, /^Temporal at 127\.0\.0\.1:\d+ does not answer/);
+    assert.match((await ask('/healthz')).text, /^Temporal at 127\.0\.0\.1:\d+ is not responding/);
     assert.equal(await valueOf('cpr_worker_ready'), 0);
     await temporal.startServerAgain();
     await until(async () => (await ask('/healthz')).status === 200);
   });
 
-  it('tells since when a plan waits, also after another worker has taken over', async () => {
+  it('reports when a plan started waiting, even after another worker has taken over', async () => {
     const recovery = await startRecovery(temporal, { cluster });
     const { gate } = await untilGate(recovery);
     const opened = `cpr_gate_opened_timestamp_seconds{cluster="${cluster}"}`;
@@ -75,7 +75,7 @@ describe('What a worker tells its monitoring', { timeout: 300_000 }, () => {
     await recovery.executeUpdate('abort', { args: [{ by: 'ada', reason: 'a drill' }] });
     await recovery.result();
     await until(async () => (await valueOf(opened)) === undefined);
-    // Prometheus would see no increase if the others were absent until their first run.
+    // Every outcome starts at 0, or Prometheus would not see an increase on its first run.
     assert.deepEqual([await valueOf(ended('aborted')), await valueOf(ended('healed'))], [1, 0]);
   });
 
@@ -93,7 +93,7 @@ describe('What a worker tells its monitoring', { timeout: 300_000 }, () => {
     }
   });
 
-  it('shows what the newest scheduled look has found, and when that was', async () => {
+  it('reports the findings and time of the latest scheduled check', async () => {
     assert.equal(await valueOf(`cpr_health_check_interval_seconds{cluster="${cluster}"}`), 0);
     const handle = await temporal.client.schedule.create({
       scheduleId: healthCheckScheduleId(cluster),

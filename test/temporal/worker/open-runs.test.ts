@@ -35,7 +35,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
     await rm(directory, { recursive: true });
   });
 
-  /** Starts a worker with these workflows, and keeps what it logs. */
+  /** Starts a worker with these workflows and captures its log. */
   async function serve({ activities, cluster }: Simulator, codePath: string, silentMs = 75_000) {
     const log = join(directory, `${cluster.name}-${codePath === ours ? 'ours' : 'others'}.log`);
     // Two workers of one queue cannot share a connection.
@@ -58,7 +58,7 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
     return { ...workers, stop, logged: () => readFile(log, 'utf8') };
   }
 
-  it('leaves the runs to the workers that serve them, names those to end first, and takes over when nobody takes their tasks', async () => {
+  it('leaves the runs to the workers that serve them, names the runs to finish first, and takes over when no worker takes their tasks', async () => {
     const simulator = simulate(brokenCluster('left'));
     const first = await serve(simulator, ours);
     const recovery = await startRecovery(temporal, { cluster: 'left' });
@@ -66,7 +66,10 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
     const second = await serve(simulator, others);
     try {
       assert.deepEqual(second.queues, ['cluster/left']);
-      assert.match(await second.logged(), /serve the runs: ours@test.*before you stop them: recovery\/left/);
+      assert.match(
+        await second.logged(),
+        /serving the runs: ours@test.*Before you stop them, let these runs finish: recovery\/left/,
+      );
       await approve(recovery);
       assert.equal((await ended(recovery)).outcome.status, 'healed');
       const events = (await recovery.fetchHistory()).events ?? [];
@@ -76,14 +79,14 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
       );
       await first.stop();
       await startRecovery(temporal, { cluster: 'next' });
-      await until(async () => (await second.logged()).includes('serves the runs, too'));
+      await until(async () => (await second.logged()).includes('worker now also serves runs'));
     } finally {
       await Promise.all([first.stop(), second.stop()]);
     }
     await temporal.client.workflow.getHandle('recovery/next').terminate();
   });
 
-  it('serves them when no other worker does any more, and says which run stands still', async () => {
+  it('serves the runs once no other worker does, and logs which run is stalled', async () => {
     const serving = async () => {
       const { workflowService } = temporal.client;
       const request = { namespace: 'default', taskQueue: { name: 'runbooks' } };
@@ -97,23 +100,23 @@ describe('A worker of another version', { timeout: 400_000 }, () => {
     await able.stop();
     const unable = await serve(simulator, others, 1_000);
     try {
-      await until(async () => /stand still.*recovery\/still/.test(await unable.logged()));
+      await until(async () => /are stalled.*recovery\/still/.test(await unable.logged()));
       await until(async () => (await serving()).includes('others@test'));
     } finally {
       await unable.stop();
     }
   });
 
-  it('says what it does not know: a history that is too long, and runs for which there was no time', async () => {
+  it('reports the runs that it could not replay: a history that is too large, and runs past the time limit', async () => {
     const { client } = temporal;
     const look = (withinMs: number, historyBytes: number) =>
       replayOpenRuns(client, { codePath: ours }, 'no such code', { withinMs, historyBytes });
     const long = await look(60_000, 10);
     assert.equal(long.fine, 0);
-    assert.match(long.unknown[0] ?? '', /^recovery\/\w+: its history of 0 MB is too long/);
-    // The second is the watch over the kubelet that was healed above.
+    assert.match(long.unknown[0] ?? '', /^recovery\/\w+: its history of 0 MB is too large/);
+    // The second run is the follow-up for the kubelet that was recovered above.
     const late = await look(0, 1e9);
-    assert.deepEqual(late.unknown, ['2 more: there was no time to replay them.']);
+    assert.deepEqual(late.unknown, ['2 more runs: the replay time limit was reached.']);
     assert.deepEqual(await look(60_000, 1e9), { fine: 2, stuck: [], unknown: [] });
   });
 });

@@ -24,8 +24,12 @@ test('a worker renews the token in its kubeconfig as soon as it serves', { timeo
   const env = { TEMPORAL_ADDRESS: temporal.server.address };
   const worker = await spawnWorker({ args: ['--config', config], env });
   t.after(() => worker.kill());
-  await worker.untilLogged(({ msg }) => msg === "cpr's own token was renewed");
+  await worker.untilLogged(({ msg }) => msg === 'service account token renewed');
   assert.ok(readFileSync(kubeconfig, 'utf8').includes(fresh));
   assert.doesNotMatch(JSON.stringify(worker.lines), /eyJ/);
-  assert.equal(await worker.stop(), 0, 'it ends at once, although the next renewal is hours away');
+  assert.equal(
+    await worker.stop(),
+    0,
+    'the worker exits immediately, although the next renewal is hours away',
+  );
 });

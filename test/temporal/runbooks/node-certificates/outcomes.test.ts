@@ -16,7 +16,7 @@ describe('NodeCertificates', { concurrency: 4, timeout: 300_000 }, () => {
   const recoveries = serveClusters(names);
   const start = (cluster: { name: string }) => recoveries.start(cluster, {}, 'NodeCertificates');
 
-  it('gives masters their certificates first, then workers, and proves that they serve', async () => {
+  it('approves CSRs for masters first, then for worker nodes, and verifies that the nodes are serving', async () => {
     const { cluster } = recoveries.host(startedAgain('all-off'));
     const recovery = await start(cluster);
     await approve(recovery);
@@ -33,10 +33,10 @@ describe('NodeCertificates', { concurrency: 4, timeout: 300_000 }, () => {
     await recordHistory(recovery, 'node-certificates');
   });
 
-  it('leaves to a person a node that it cannot reach, helps the others, and owes that one', async () => {
+  it('recovers the reachable nodes, and requires manual follow-up for an unreachable one', async () => {
     const { cluster } = recoveries.host(startedAgain('one-left'));
     nodeIn(cluster, 'master-1').sshReachable = false;
-    // A rival beside the kubelet's own request: the kubelet is restarted, and asks once more.
+    // A second CSR competes with the kubelet's own, so the kubelet is restarted and submits a new one.
     cluster.csrs.push(newCsr(cluster, 'worker-0'));
     const recovery = await start(cluster);
     await approve(recovery);
@@ -52,12 +52,12 @@ describe('NodeCertificates', { concurrency: 4, timeout: 300_000 }, () => {
     await recordHistory(recovery, 'node-certificates-one-left');
   });
 
-  it('helps a worker that starts while the others are helped', async () => {
+  it('recovers a worker node that starts while the others are being recovered', async () => {
     const simulator = recoveries.host(startedAgain('late'));
     const { cluster } = simulator;
     const late = cluster.csrs.findIndex(({ commonName }) => commonName === 'system:node:worker-1');
     const [request] = cluster.csrs.splice(late, 1);
-    // The first calls are for one master each, the next for the workers.
+    // The first calls handle one master each; the next handles the worker nodes.
     simulator.before('approveNodes', 4, () => cluster.csrs.push(request!));
     const recovery = await start(cluster);
     await approve(recovery);
@@ -66,7 +66,7 @@ describe('NodeCertificates', { concurrency: 4, timeout: 300_000 }, () => {
     assert.equal(simulator.calls.filter((name) => name === 'approveNodes').length, 5);
   });
 
-  it('ends as resolved when somebody approves all of them by hand before the vote', async () => {
+  it('ends as resolved if all CSRs are approved manually before the plan is approved', async () => {
     const { cluster } = recoveries.host(startedAgain('by-hand'));
     const recovery = await start(cluster);
     const { gate } = await untilGate(recovery);
@@ -78,7 +78,7 @@ describe('NodeCertificates', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(cluster.effects, []);
   });
 
-  it('is blocked when it can help nobody, and a retry begins with the approvals again', async () => {
+  it('blocks if it can recover no node, and a retry starts again with the CSR approvals', async () => {
     const { cluster } = recoveries.host(startedAgain('nobody-reached'));
     for (const name of ['master-0', 'master-1', 'master-2', 'worker-0'])
       nodeIn(cluster, name).certificate = 'present';
@@ -108,7 +108,7 @@ describe('NodeCertificates', { concurrency: 4, timeout: 300_000 }, () => {
     await castVote(run, voteAt(state.gate!, 'grace', 'reject'));
   });
 
-  it('is not proposed for requests of nodes that do not exist', async () => {
+  it('is not proposed for CSRs of nodes that do not exist', async () => {
     const { cluster } = recoveries.host(startedAgain('strangers'));
     for (const node of Object.values({ ...cluster.nodes, ...cluster.workers })) node.certificate = 'present';
     const createdAt = new Date(Date.now() - 300_000).toISOString();
@@ -119,6 +119,6 @@ describe('NodeCertificates', { concurrency: 4, timeout: 300_000 }, () => {
       ['CertificateRequestsWaiting'],
     );
     assert.equal(recovery, undefined);
-    assert.match(notProposed ?? '', /waits for a certificate/);
+    assert.match(notProposed ?? '', /is waiting for a certificate/);
   });
 });

@@ -15,14 +15,14 @@ type Server = { temporal: Pick<Recoveries['temporal'], 'client'> };
 
 const PATIENCE_MS = 120_000;
 
-/** Puts the brake of a cluster on, as olga would, and returns when it is on. */
+/** Pauses the recoveries of a cluster as olga, and waits until the pause is active. */
 export async function pause(recoveries: Server, cluster: string, said: object = {}): Promise<WorkflowHandle> {
   const brake = await startBrake(recoveries, cluster, said);
   await untilOn(brake);
   return brake;
 }
 
-/** The same without waiting: for a request that the brake refuses. */
+/** Starts the pause workflow without waiting, for requests that it will refuse. */
 export function startBrake(
   { temporal }: Server,
   cluster: string,
@@ -45,19 +45,19 @@ export async function untilBrake(
 ): Promise<void> {
   const until = Date.now() + PATIENCE_MS;
   while (Date.now() < until) {
-    // On a busy machine a brake that has just been started may not answer in time.
+    // On a busy machine, a newly started workflow may not respond in time.
     const state = await brake.query(brakeStateQuery).catch(() => undefined);
     if (state && holds(state)) return;
     await sleep(25);
   }
-  assert.fail('the brake never came to that state');
+  assert.fail('the pause workflow never reached the expected state');
 }
 
 export function untilOn(brake: WorkflowHandle): Promise<void> {
   return untilBrake(brake, ({ phase }) => phase === 'on');
 }
 
-/** The brake as Temporal's description of its workflow shows it. */
+/** Reads the pause state from the workflow description. */
 export async function readIn({ temporal }: Recoveries, cluster: string): Promise<PauseReading> {
   return await findPause(temporal.client.workflow, brakeWorkflowId(cluster));
 }

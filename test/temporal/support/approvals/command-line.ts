@@ -5,7 +5,7 @@ import { fakeConsole, type Ran } from '../../../client/support/console.ts';
 export async function typeCommand(line: string, env: NodeJS.ProcessEnv): Promise<Ran> {
   const terminal = fakeConsole({ env: { TEMPORAL_CONFIG_FILE: '/nonexistent/temporal.toml', ...env } });
   const words = [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, word]) => quoted ?? word ?? '');
-  // The server's clock is the real one, and a vote says by when it was given.
+  // The server uses the real clock, and an approval has an expiry time.
   const io = { ...terminal.io, now: Date.now };
   const code = await runCommandLine(words, io, { inventory: async () => undefined, pollMs: 100 });
   return { code, out: terminal.out(), err: terminal.err() };

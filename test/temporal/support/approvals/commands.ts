@@ -10,14 +10,14 @@ import {
 } from '../../../../workflows/messages.ts';
 import { type Recovery, untilGate } from '../recoveries.ts';
 
-/** What people say to a run, as updates: each resolves once the run has accepted it, and rejects when the run refuses. */
+/** The helpers below send updates: each resolves when the run accepts the update and rejects when it refuses. */
 type Run = Pick<WorkflowHandle, 'executeUpdate'>;
 
 export function castVote(run: Run, vote: ApprovalResponse) {
   return run.executeUpdate(voteUpdate, { args: [vote] });
 }
 
-/** An unsigned vote at this gate. */
+/** An unsigned response to this approval request. */
 export function voteAt(
   { id, nonce, subject }: Pick<ApprovalRequest, 'id' | 'nonce' | 'subject'>,
   by: string,
@@ -27,14 +27,14 @@ export function voteAt(
   return { gate: id, nonce, decision, by, reason, cluster: subject.cluster };
 }
 
-/** Waits for the gate and approves its plan. */
+/** Waits for the approval request and approves its plan. */
 export async function approve(recovery: Recovery, gateId = 'plan-1', by = 'grace'): Promise<void> {
   const { gate } = await untilGate(recovery, gateId);
   assert.ok(gate);
   await castVote(recovery, voteAt(gate, by));
 }
 
-/** So many approvals, whatever the risk: `votes` of a policy. */
+/** A policy's `votes` that require this many approvals at every risk level. */
 export function votesNeeded(count: number) {
   return { reversible: count, irreversible: count, breakGlass: count };
 }
@@ -47,7 +47,6 @@ export function retry(run: Run, stepId: string) {
   return resolveStep(run, { stepId, action: 'retry', by: 'grace', reason: 'repaired' });
 }
 
-/** Goes on without the step. */
 export function skip(run: Run, stepId: string) {
   return resolveStep(run, { stepId, action: 'skip', by: 'grace', reason: 'not needed tonight' });
 }

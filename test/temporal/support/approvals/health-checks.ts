@@ -4,7 +4,7 @@ import { type HealthCheckResult, recoveryWorkflowId, runbookQueue } from '../../
 import type { Recovery } from '../recoveries.ts';
 import type { Recoveries } from '../served-clusters.ts';
 
-/** One check of that cluster, now. */
+/** Runs one health check and returns its result. */
 export function checkHealth(
   { temporal }: Pick<Recoveries, 'temporal'>,
   cluster: string,

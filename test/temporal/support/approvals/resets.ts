@@ -10,7 +10,7 @@ type Point = (completedTasks: EventId[]) => EventId | undefined;
 export const firstTask: Point = (tasks) => tasks[0];
 export const lastTask: Point = (tasks) => tasks.at(-1);
 
-/** As `temporal workflow reset` does it: the server delivers signals and updates again. */
+/** Resets a run like `temporal workflow reset`: the server redelivers signals and updates. */
 export async function reset(
   { temporal: { client } }: Recoveries,
   run: Pick<Recovery, 'workflowId' | 'firstExecutionRunId' | 'fetchHistory'>,

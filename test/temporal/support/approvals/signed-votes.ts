@@ -14,14 +14,14 @@ import { type Recovery, refusalOf } from '../recoveries.ts';
 import type { Recoveries } from '../served-clusters.ts';
 import { castVote, votesNeeded } from './commands.ts';
 
-/** Real keys: those of anna and ben are allowed, benjamin is a second name for ben's key, eve's is revoked, mallory's is unknown. */
+/** Real keys: anna and ben are allowed, benjamin shares ben's key, eve's key is revoked, and mallory's is unknown. */
 export interface Approvers {
   keys: KeyRing;
   allowedSigners: string;
   revoked: string;
 }
 
-/** For the tests of the `describe` that calls it; the keys are removed after the last one. */
+/** Creates keys for the enclosing `describe`, and removes them after its last test. */
 export function makeApprovers(): Approvers {
   const keys = keyRing();
   after(() => keys.remove());
@@ -39,7 +39,7 @@ export function makeApprovers(): Approvers {
   };
 }
 
-/** A broken cluster whose votes must be signed; the product's own activity checks them. */
+/** Hosts a broken cluster that requires signed approvals, verified by the real activity. */
 export function hostSigned(
   recoveries: Recoveries,
   name: string,
@@ -58,9 +58,9 @@ export function hostSigned(
 export interface Signing {
   keys: KeyRing;
   by: string;
-  /** Whose private key, when not that of `by`. */
+  /** The owner of the signing key, if different from `by`. */
   key?: string;
-  /** Changed before signing: a valid signature of a wrong statement. */
+  /** Fields changed before signing, to get a valid signature on a wrong statement. */
   change?: Statement;
   /** How far the signer's clock is ahead, in milliseconds. */
   ahead?: number;
@@ -72,7 +72,7 @@ export function signed(state: RunState, saying: Intent, signing: Signing): State
   const at = (ms: number) => new Date(Date.now() + ahead + ms).toISOString();
   const said = { by, reason: 'read the plan', issued: at(0), expires: at(600_000) };
   const statement = statementFor(state, saying, said);
-  assert.ok(statement, `${saying.kind} is awaited`);
+  assert.ok(statement, `the run does not expect a ${saying.kind} message`);
   const whole = { ...statement, ...change };
   return { ...whole, signature: keys.sign(key, whole, namespace) };
 }
