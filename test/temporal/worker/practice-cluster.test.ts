@@ -27,7 +27,7 @@ describe('A practice cluster of the inventory', { timeout: 300_000 }, () => {
     await rm(directory, { recursive: true, force: true });
   });
 
-  /** The product's own worker, as `npm run worker` starts it. */
+  /** Starts the real worker, as `npm run worker` does. */
   async function startWorker(): Promise<WorkerProcess> {
     const config = join(directory, 'clusters.yaml');
     const { allowedSigners, revoked } = approvers;
@@ -44,7 +44,7 @@ describe('A practice cluster of the inventory', { timeout: 300_000 }, () => {
     return worker;
   }
 
-  it('is healed on a signed vote and on no other, and each act is done once although the worker is killed', async () => {
+  it('is recovered only with a signed approval, and each action runs once although the worker is killed', async () => {
     const first = await startWorker();
     const recovery = await startRecovery(temporal, { cluster });
     const state = await untilGate(recovery);
@@ -62,7 +62,7 @@ describe('A practice cluster of the inventory', { timeout: 300_000 }, () => {
     const { outcome, report } = await ended(recovery);
     assert.equal(outcome.status, 'healed');
     assert.match(report, /\| simulated GET nodes\/master-1 \|/);
-    assert.match(report, /Restarted the kubelet of master-1 \(simulated\)\./);
+    assert.match(report, /Restarted the kubelet on master-1 \(simulated\)\./);
     const file = { path: join(directory, 'practice.db'), name: cluster, scripts: {} };
     const effects = await onCluster(file, AbortSignal.timeout(10_000), async (kept) => kept.effects);
     assert.deepEqual(effects, [

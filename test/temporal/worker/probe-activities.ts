@@ -4,8 +4,8 @@ import { Context } from '@temporalio/activity';
 import type { Activities } from '../../../activities/contract.ts';
 
 /**
- * Activities for `Probe`. Each attempt of the act appends its number to `journal`, then heartbeats until the file
- * `release` exists: a test can kill the worker at a named instruction and not after a sleep.
+ * Activities for `Probe`. Each attempt of the action appends its number to `journal`, then heartbeats until the file
+ * `release` exists, so that a test can kill the worker at a known point instead of after a sleep.
  */
 export function probeActivities(files: { journal: string; release: string }): Activities {
   return {
@@ -19,5 +19,5 @@ export function probeActivities(files: { journal: string; release: string }): Ac
       }
       return { changed: true, sentence: `attempt ${info.attempt} did it`, startedAt: '' };
     },
-  } satisfies Partial<Activities> as unknown as Activities; // as many as the probes need
+  } satisfies Partial<Activities> as unknown as Activities; // only what the probes need
 }

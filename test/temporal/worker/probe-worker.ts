@@ -3,7 +3,7 @@ import { runWorker } from '../../../worker/process.ts';
 import { testInventory } from '../support/workers.ts';
 import { probeActivities } from './probe-activities.ts';
 
-/** The product's worker process with the probe's activities: `probe-worker.ts JOURNAL RELEASE`, bundle and all. */
+/** The real worker with the probe's activities: `probe-worker.ts JOURNAL RELEASE`. PROBE_BUNDLE sets the bundle. */
 const [journal = '', release = ''] = process.argv.slice(2);
 const stopping = new AbortController();
 process.once('SIGTERM', () => stopping.abort());

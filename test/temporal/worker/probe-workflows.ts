@@ -13,9 +13,9 @@ import { clusterQueue } from '../../../workflows/messages.ts';
 export const go = defineSignal('go');
 
 interface ProbeInput {
-  /** Whose queue is asked. */
+  /** The cluster whose queue is used. */
   queue: string;
-  /** Which cluster is named in the request. */
+  /** The cluster named in the request. */
   cluster: string;
   /** Wait for the signal `go` first. */
   wait?: boolean;
@@ -40,7 +40,7 @@ export async function Probe({ queue, cluster, wait = false }: ProbeInput): Promi
   return `${findings.length} findings; ${sentence}`;
 }
 
-/** Its signal handler never returns, as in a task that gets no processor time: the last line is left undone when the task is cut off. */
+/** The signal handler never returns, like a task starved of CPU, so the last line has not run when it times out. */
 export async function Spin(): Promise<void> {
   await new Promise<void>((wake) => {
     setHandler(go, () => {

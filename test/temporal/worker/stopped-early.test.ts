@@ -12,7 +12,7 @@ import { brokenCluster } from '../../simulator/state.ts';
 import { temporalActivities } from '../support/temporal-activities.ts';
 import { testInventory } from '../support/workers.ts';
 
-it('A worker ends also if it is asked to before it serves', { timeout: 60_000 }, async (t) => {
+it('A worker exits even if it is stopped before it starts serving', { timeout: 60_000 }, async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'cpr-early-'));
   t.after(() => rm(directory, { recursive: true, force: true }));
   const [grpc = 0, ui = 0] = await freePorts(2);
@@ -26,7 +26,7 @@ it('A worker ends also if it is asked to before it serves', { timeout: 60_000 },
     dbFile: join(directory, 'dev.db'),
     ports: { grpc, ui },
     signal: stopping.signal,
-    // The last moment before.
+    // The last moment before the worker starts serving.
     onReady: () => stopping.abort(),
   });
   assert.ok(stopping.signal.aborted);

@@ -66,7 +66,7 @@ describe(`Runs that the worker of release ${released} started`, { skip: await no
     ]);
   }
 
-  /** Keeps the practice cluster's file locked until the released worker is killed, so that its run cannot continue. */
+  /** Locks the practice cluster's file until the released worker is killed, so that its run cannot continue. */
   function holdAfterFirstChange(cluster: string): Promise<void> {
     const held = Promise.withResolvers<void>();
     const signal = AbortSignal.timeout(120_000);

@@ -58,14 +58,14 @@ describe('The worker', () => {
     });
   }
 
-  it('runs decisions on the queue of the workflows, and acts on the queue of the cluster', async () => {
+  it('runs decisions on the workflow queue and actions on the cluster queue', async () => {
     writeFileSync(release, '');
     const activities = probeActivities({ journal, release });
     const result = await withWorker(temporal, { activities, bundle }, async () => (await start()).result());
     assert.equal(result, '0 findings; attempt 1 did it');
   });
 
-  it('does not let one run go on with the unfinished workflow task of another', async () => {
+  it('does not let one run continue the unfinished workflow task of another', async () => {
     writeFileSync(release, '');
     const activities = probeActivities({ journal, release });
     await withWorker(temporal, { activities, bundle }, async () => {
@@ -75,7 +75,7 @@ describe('The worker', () => {
         workflowId: `spin-${count}`,
       });
       await spinning.signal(go);
-      // Until the task has been cut off and tried again; each time the neighbour is queried directly after it.
+      // Wait until the task has timed out and been retried, querying the other run after each attempt.
       await until(async () => {
         await assert.rejects(waiting.query('nothing'), /did not register a handler for nothing/);
         const { raw } = await spinning.describe();
@@ -99,11 +99,11 @@ describe('The worker', () => {
     assert.ok(error instanceof WorkflowFailedError);
     const cause = error.cause?.cause;
     assert.ok(cause instanceof ApplicationFailure);
-    assert.equal(cause.message, 'this queue serves lab, and was asked to act on other');
-    assert.ok(!existsSync(journal), 'the act was never begun');
+    assert.equal(cause.message, 'this queue serves lab, but the activity targets other');
+    assert.ok(!existsSync(journal), 'the action never started');
   });
 
-  it('can be killed with SIGKILL during an act: the next worker repeats the act, and the run goes on', async () => {
+  it('can be killed with SIGKILL during an action: the next worker retries the action, and the run continues', async () => {
     const first = await spawnProbe();
     const handle = await start();
     await until(() => attempts(journal) === 1);
@@ -115,11 +115,11 @@ describe('The worker', () => {
     assert.equal(await second.stop(), 0);
   });
 
-  it('can be killed with SIGKILL while a run waits for a person: the next worker goes on with the run', async () => {
+  it('can be killed with SIGKILL while a run waits for a person: the next worker continues the run', async () => {
     writeFileSync(release, '');
     const first = await spawnProbe();
     const handle = await start({ wait: true });
-    // After two workflow tasks the decision has arrived: from here on the run waits only for the signal.
+    // After two workflow tasks the decision has arrived, and the run is waiting only for the signal.
     await until(async () => (await handle.describe()).historyLength >= 11);
     await first.kill();
     const second = await spawnProbe();
@@ -128,7 +128,7 @@ describe('The worker', () => {
     await second.kill();
   });
 
-  it('hands a running act over to the next worker when it is asked to stop', async () => {
+  it('hands a running action over to the next worker on shutdown', async () => {
     const first = await spawnProbe();
     const handle = await start();
     await until(() => attempts(journal) === 1);
