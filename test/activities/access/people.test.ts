@@ -23,7 +23,7 @@ function write(name: string, text: string): string {
 
 const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB';
 
-describe('whether enough people can approve', () => {
+describe('checkApprovers', () => {
   const policy = { ...defaultPolicy, approvals: 'signed' as const };
   const signers = (lines: string) => checkSigned(write('allowed_signers', lines));
   async function checkSigned(allowedSigners: string) {
@@ -34,25 +34,25 @@ describe('whether enough people can approve', () => {
     return checks.find(({ name }) => name === 'approvers');
   }
 
-  const cases: [what: string, lines: string, state: string, says: RegExp][] = [
-    ['people once for each name', `anna,anna@work ${key}\nben ${key}\n`, 'good', /3 people/],
+  const cases: [what: string, lines: string, state: string, expected: RegExp][] = [
+    ['each name as one person', `anna,anna@work ${key}\nben ${key}\n`, 'good', /3 people/],
     [
-      'one person, where administrator credentials need two',
+      'one person, and warns that break-glass needs two',
       `anna ${key}\n`,
       'warning',
-      /1 person, but .*breakGlass` asks for 2/,
+      /1 person, but .*breakGlass` requires 2/,
     ],
     [
-      'only a pattern, which proves no name',
+      'no people for a wildcard pattern',
       `*@example.com ${key}\n`,
       'wrong',
-      /0 people, but .*reversible` asks for 1/,
+      /0 people, but .*reversible` requires 1/,
     ],
     [
-      'an authority, whose certificates name people',
+      'a CA as any number of people',
       `*@example.com cert-authority ${key}\n`,
       'good',
-      /certificate of your authority/,
+      /certificate from your CA/,
     ],
   ];
   for (const [what, lines, state, says] of cases) {
@@ -63,14 +63,17 @@ describe('whether enough people can approve', () => {
     });
   }
 
-  it('is wrong where others can write the file, or there is none', async () => {
+  it('fails if the file is world-writable or missing', async () => {
     const file = write('open', `anna ${key}\n`);
     chmodSync(file, 0o666);
-    assert.match((await checkSigned(file))?.sentence ?? '', /No signed vote counts: .*written by everybody/);
+    assert.match(
+      (await checkSigned(file))?.sentence ?? '',
+      /Signed approvals cannot be verified: .*world-writable/,
+    );
     assert.equal((await checkSigned(join(directory, 'none')))?.state, 'wrong');
   });
 
-  it('is told also where ssh itself is not installed', async (t) => {
+  it('works when ssh-keygen is installed but ssh is not', async (t) => {
     const bin = mkdtempSync(join(directory, 'bin-'));
     const keygen = execFileSync('sh', ['-c', 'command -v ssh-keygen'], { encoding: 'utf8' }).trim();
     symlinkSync(keygen, join(bin, 'ssh-keygen'));
@@ -91,7 +94,7 @@ describe('whether enough people can approve', () => {
     );
   });
 
-  it('warns where the cluster may not be changed at all', async () => {
+  it('warns if the policy allows no changes', async () => {
     const [found] = await checkApprovers({ policy: defaultPolicy }, AbortSignal.timeout(30_000));
     assert.equal(found?.state, 'warning');
   });
@@ -107,7 +110,7 @@ function checkUser(user: object) {
   return checkCredential(clusterWith('master-1', write('kubeconfig', stringify(kubeconfig))));
 }
 
-/** An account's token, made and ending so many hours from now. */
+/** A service account token, issued and expiring this many hours from now. */
 function tokenOf(from: number, until: number) {
   const at = Math.floor(Date.now() / 1000);
   return {
@@ -119,23 +122,23 @@ function tokenOf(from: number, until: number) {
   };
 }
 
-describe("the end of the worker's credential", () => {
+describe("the expiry of the worker's credential", () => {
   const cases: [what: string, user: object, state: string | undefined][] = [
-    ['a token that has just been made', tokenOf(0, 24), 'good'],
-    ['a token that nobody renews', tokenOf(-20, 4), 'warning'],
-    ['a token that has ended', tokenOf(-25, -1), 'wrong'],
-    ['a credential that a program renews', { exec: { command: 'x', apiVersion: 'v1' } }, undefined],
+    ['a new token', tokenOf(0, 24), 'good'],
+    ['a token that is not being renewed', tokenOf(-20, 4), 'warning'],
+    ['an expired token', tokenOf(-25, -1), 'wrong'],
+    ['an exec credential', { exec: { command: 'x', apiVersion: 'v1' } }, undefined],
   ];
   for (const [what, user, state] of cases)
-    it(`knows ${what}`, async () => assert.equal((await checkUser(user))[0]?.state, state));
+    it(`classifies ${what}`, async () => assert.equal((await checkUser(user))[0]?.state, state));
 
-  it('knows a client certificate', async () => {
+  it('reports an expired client certificate', async () => {
     const { pem, key: secret } = await certificate('CN=cpr', { notAfter: new Date(Date.now() - 60_000) });
     const [found] = await checkUser({
       'client-certificate-data': Buffer.from(pem).toString('base64'),
       'client-key-data': Buffer.from(secret).toString('base64'),
     });
-    assert.match(found?.sentence ?? '', /client certificate ended at/);
+    assert.match(found?.sentence ?? '', /client certificate expired at/);
   });
 });
 
@@ -143,15 +146,13 @@ function checkWebhook(text: string) {
   return checkNotifiers({ notify: ['oncall'] }, { oncall: { kind: 'slack', file: write('webhook', text) } });
 }
 
-describe('whether somebody can be told', () => {
-  it('is well with the address of a webhook, which is not shown', async () => {
+describe('checkNotifiers', () => {
+  it('passes with a webhook URL, and does not show the URL', async () => {
     const found = await checkWebhook('https://hooks.test/T0/secret\n');
-    assert.deepEqual(found, [
-      { name: 'notifiers', state: 'good', sentence: 'Told about recoveries: oncall' },
-    ]);
+    assert.deepEqual(found, [{ name: 'notifiers', state: 'good', sentence: 'Notifiers: oncall' }]);
   });
 
-  it('is wrong with anything else in the file', async () => {
+  it('fails if the file contains anything else', async () => {
     const [found] = await checkWebhook('T0/secret');
     assert.deepEqual([found?.name, found?.state], ['notifier/oncall', 'wrong']);
     assert.doesNotMatch(JSON.stringify(found), /T0/);

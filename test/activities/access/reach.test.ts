@@ -12,15 +12,15 @@ import { clusterWith, type FakeNode, fakeNode } from '../support/fakes/node.ts';
 interface Site {
   cluster: ClusterConnection;
   node: FakeNode;
-  /** What ssh does instead of running the script as root. */
+  /** Shell code that the fake ssh runs instead of the script. */
   ssh?: string;
-  /** May we? */
+  /** Decides each SelfSubjectAccessReview. */
   allows: (asked: Record<string, string>) => boolean;
   answer?: (call: FakeCall) => FakeAnswer | undefined;
   directory: string;
 }
 
-/** A cluster that has all that recoveries need, minus what `change` takes away. */
+/** Checks a fully configured cluster after `change` has modified it. */
 async function check(t: TestContext, change: (site: Site) => void = () => {}): Promise<Check[]> {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-access-'));
   t.after(() => rmSync(directory, { recursive: true }));
@@ -57,15 +57,15 @@ function answerTo({ allows }: Site, { path, body }: FakeCall): FakeAnswer {
 
 const notGood = (checks: Check[]) => checks.filter(({ state }) => state !== 'good');
 
-/** The one thing that is wrong. */
+/** Asserts that there is exactly one problem, and returns it. */
 function only(checks: Check[]): Check {
   const found = notGood(checks);
   assert.equal(found.length, 1, JSON.stringify(found, null, 2));
   return found[0]!;
 }
 
-describe('whether a worker reaches a cluster', { timeout: 300_000 }, () => {
-  it('is well where nothing is missing', async (t) => {
+describe('checkClusterAccess', { timeout: 300_000 }, () => {
+  it('passes when nothing is missing', async (t) => {
     const checks = await check(t);
     assert.deepEqual(notGood(checks), []);
     assert.deepEqual(
@@ -74,48 +74,48 @@ describe('whether a worker reaches a cluster', { timeout: 300_000 }, () => {
     );
   });
 
-  const hosts: [what: string, ssh: string, says: RegExp, remedy: RegExp][] = [
+  const hosts: [what: string, ssh: string, expected: RegExp, remedy: RegExp][] = [
     [
       'an unknown host key',
       `echo 'No ED25519 host key is known for 10.0.0.12 and you have requested strict checking.
 Host key verification failed.' >&2; exit 255`,
-      /host key is not known/,
+      /has no host key for this master/,
       /cpr setup fake/,
     ],
     [
-      'another host key than the known one',
+      'a changed host key',
       `echo '@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @
 Host key verification failed.' >&2; exit 255`,
-      /not the known one/,
+      /does not match the known host key/,
       /Find out why/,
     ],
     [
-      'a key that is not let in',
+      'a rejected SSH key',
       "echo 'core@10.0.0.12: Permission denied (publickey).' >&2; exit 255",
-      /does not let core in/,
+      /SSH login as core was denied/,
       /authorized keys of core/,
     ],
     [
-      'sudo that asks for a password',
+      'that sudo requires a password',
       "cat >/dev/null; echo 'sudo: a password is required' >&2; exit 1",
-      /may not run `sudo -n`: sudo: a password is required/,
+      /cannot run `sudo -n`: sudo: a password is required/,
       /NOPASSWD/,
     ],
     [
-      'nobody at the address',
+      'a refused connection',
       "echo 'ssh: connect to host 10.0.0.12 port 22: Connection refused' >&2; exit 255",
-      /does not reach 10\.0\.0\.12: .*Connection refused/,
+      /cannot connect to 10\.0\.0\.12: .*Connection refused/,
       /address in the inventory/,
     ],
     [
       'a missing command',
       'cat >/dev/null; echo cpr-user 0; echo cpr-missing jq; echo cpr-missing crictl; echo cpr-etcd 1',
-      /it has no jq, crictl/,
+      /missing commands: jq, crictl/,
       /Install/,
     ],
   ];
   for (const [what, ssh, says, remedy] of hosts) {
-    it(`names ${what}`, async (t) => {
+    it(`reports ${what}`, async (t) => {
       const found = only(await check(t, (site) => (site.ssh = ssh)));
       assert.deepEqual([found.name, found.state], ['node/master-1', 'wrong']);
       assert.match(found.sentence, says);
@@ -123,14 +123,14 @@ Host key verification failed.' >&2; exit 255`,
     });
   }
 
-  it('names a machine that calls itself something else', async (t) => {
+  it('reports a host with a different node name', async (t) => {
     const found = only(
       await check(t, ({ node }) => node.unit({ Environment: 'KUBELET_NODE_NAME=worker-7' })),
     );
     assert.match(found.sentence, /calls itself 'worker-7', not 'master-1'/);
   });
 
-  it('names the master on which no pod can run, and where to read what that needs', async (t) => {
+  it('reports a master that cannot run a pod, and points to the requirements', async (t) => {
     const checks = await check(t, (site) => (site.cluster.nodeAccess = 'pod'));
     assert.equal(checks[0]?.state, 'good');
     const broken = await check(t, ({ cluster, node }) => {
@@ -139,11 +139,11 @@ Host key verification failed.' >&2; exit 255`,
     });
     assert.deepEqual(
       [broken[0]?.sentence, broken[0]?.remedy],
-      ['master-1: no image', '`cpr explain node-access` says what a pod on a master needs.'],
+      ['master-1: no image', '`cpr explain node-access` lists the requirements for pods on masters.'],
     );
   });
 
-  it('names a right that is missing, the file that grants it, and what does not work without it', async (t) => {
+  it('reports a missing permission, the file that grants it, and the impact', async (t) => {
     const found = only(
       await check(
         t,
@@ -156,7 +156,7 @@ Host key verification failed.' >&2; exit 255`,
     assert.match(found.remedy ?? '', /cpr setup fake.*deploy\/rbac\/41-etcd-recovery\.yaml/);
   });
 
-  it('is wrong without a right that every recovery needs', async (t) => {
+  it('fails without a permission that every recovery needs', async (t) => {
     const found = only(
       await check(
         t,
@@ -166,7 +166,7 @@ Host key verification failed.' >&2; exit 255`,
     assert.deepEqual([found.name, found.state], ['rights/10-observe.yaml', 'wrong']);
   });
 
-  it('asks for no right to change a cluster that is only looked at', async (t) => {
+  it('requires no write permissions for a read-only cluster', async (t) => {
     const checks = await check(t, (site) => {
       site.cluster.policy = { ...site.cluster.policy, approvals: 'none' };
       site.allows = ({ verb = '', name }) => ['get', 'list'].includes(verb) || name === 'cpr';
@@ -174,37 +174,37 @@ Host key verification failed.' >&2; exit 255`,
     assert.deepEqual(notGood(checks), []);
   });
 
-  it('names a credential that the API does not take', async (t) => {
+  it('reports a credential that the API server rejects', async (t) => {
     const found = only(await check(t, (site) => (site.answer = () => refused(401, 'Unauthorized'))));
     assert.deepEqual([found.name, found.state], ['api', 'wrong']);
-    assert.match(found.remedy ?? '', /makes a new credential/);
+    assert.match(found.remedy ?? '', /creates a new credential/);
   });
 
-  it("warns of an administrator's kubeconfig", async (t) => {
+  it('warns about an admin kubeconfig', async (t) => {
     const userInfo = { username: 'system:admin', groups: ['system:masters'] };
     const answer = ({ path }: FakeCall) =>
       path.endsWith('/selfsubjectreviews') ? { body: { status: { userInfo } } } : undefined;
-    assert.match(only(await check(t, (site) => (site.answer = answer))).sentence, /an administrator's/);
+    assert.match(only(await check(t, (site) => (site.answer = answer))).sentence, /has admin credentials/);
   });
 
-  const places: [what: string, change: (site: Site) => void, state: string, says: RegExp][] = [
+  const places: [what: string, change: (site: Site) => void, state: string, expected: RegExp][] = [
     [
-      'no place for snapshots',
+      'missing snapshot storage',
       (site) => {
         const { snapshots: _, ...rest } = site.cluster;
         site.cluster = rest;
       },
       'warning',
-      /no place for them/,
+      /not configured in the inventory/,
     ],
     [
-      'a recipient that is no key',
+      'an invalid recipient',
       ({ cluster }) => void (cluster.snapshots!.recipient = 'age1typo'),
       'wrong',
-      /no key of age/,
+      /not a valid age public key/,
     ],
     [
-      'a directory that cannot be made',
+      'a directory that cannot be created',
       ({ cluster, directory }) => void (cluster.snapshots!.directory = join(directory, 'ssh/copies')),
       'wrong',
       /cannot write .*ssh\/copies \(ENOTDIR\)/,
@@ -213,11 +213,11 @@ Host key verification failed.' >&2; exit 255`,
       'a disk that is too small for the database',
       (site) => void (site.ssh = 'cat >/dev/null; echo cpr-user 0; echo cpr-etcd 900000000000000'),
       'wrong',
-      /are free in .*copies, and 1800000067 MB are needed/,
+      /free in .*copies, 1800000067 MB needed/,
     ],
   ];
   for (const [what, change, state, says] of places) {
-    it(`names ${what}`, async (t) => {
+    it(`reports ${what}`, async (t) => {
       const found = only(await check(t, change));
       assert.deepEqual([found.name, found.state], ['snapshots', state]);
       assert.match(found.sentence, says);

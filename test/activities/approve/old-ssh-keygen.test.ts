@@ -7,7 +7,7 @@ import { allow, annaAllowed, keys, refusedAs, verify, vote } from './signed-stat
 
 const { signal } = new AbortController();
 
-/** Runs `work` with an ssh-keygen that answers like that of an older release. */
+/** Runs `work` with a fake ssh-keygen that imitates an older release. */
 async function withKeygen<T>(script: string, work: () => Promise<T>): Promise<T> {
   const directory = keys.path('old-bin');
   mkdirSync(directory, { recursive: true });
@@ -25,29 +25,29 @@ async function withKeygen<T>(script: string, work: () => Promise<T>): Promise<T>
 const without = `cat >/dev/null; echo 'unknown option -- Y
 usage: ssh-keygen [-q] [-b bits]' >&2; exit 1`;
 
-/** OpenSSH 8.2 to 8.6: it stumbles over the line of the person. */
+/** OpenSSH 8.2 to 8.6, which rejects the valid-before option. */
 const withoutTimes = `for last; do :; done; cat >/dev/null
 case "$*" in
 *check-novalidate*) echo 'Good "control-plane-recovery" signature with ED25519 key SHA256:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA' ;;
 *) echo '/tmp/proving:1: bad options: unknown key option' >&2; exit 255 ;;
 esac`;
 
-describe('on a worker with an old ssh-keygen', () => {
-  it('a good signature is not called damaged: the refusal names what the worker lacks', async () => {
+describe('a worker with an old ssh-keygen', () => {
+  it('reports the old version instead of a bad signature', async () => {
     const signature = keys.sign('anna', vote());
     const verdict = await withKeygen(without, () => verify(annaAllowed(), vote(), signature));
-    refusedAs(verdict, 'SignersUnusable', /its ssh-keygen is too old.*install OpenSSH 8\.2 or newer/);
+    refusedAs(verdict, 'SignersUnusable', /ssh-keygen is too old.*install OpenSSH 8\.2 or newer/);
   });
 
-  it('the worker says so when it starts, and says nothing where signatures can be checked', async () => {
+  it('reports the old version at startup, and reports nothing for a current version', async () => {
     assert.match((await withKeygen(without, () => signatureCheckFault(signal))) ?? '', /is too old/);
     assert.equal(await signatureCheckFault(signal), undefined);
   });
 
-  it('a line with valid-before is refused with the release that knows it', async () => {
+  it('refuses a line with valid-before, and names the required version', async () => {
     const approvers = allow(`anna@example.com valid-before="20991231" ${keys.publicKey('anna')}`);
     const signature = keys.sign('anna', vote());
     const verdict = await withKeygen(withoutTimes, () => verify(approvers, vote(), signature));
-    refusedAs(verdict, 'SignersUnusable', /line 1: .*valid-before only from OpenSSH 8\.7 on/);
+    refusedAs(verdict, 'SignersUnusable', /line 1: .*valid-before only in OpenSSH 8\.7 or newer/);
   });
 });

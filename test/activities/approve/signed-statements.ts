@@ -7,7 +7,7 @@ import type { SignatureVerdict, Statement } from '../../../domain/approvals/sign
 import { keyRing } from '../../support/signing-keys.ts';
 import { clusterWith } from '../support/fakes/node.ts';
 
-/** Statements that people signed, and what the worker makes of them. */
+/** Helpers to sign statements and verify them as the worker does. */
 
 export const keys = keyRing();
 
@@ -36,7 +36,7 @@ export function verify(
   );
 }
 
-/** Allowed signers as they are written, and the verdict on one statement that one of them signed. */
+/** Writes an allowed-signers file with these lines. */
 export function allow(...lines: string[]): Approvers {
   return { allowedSigners: keys.write('allowed', `${lines.join('\n')}\n`) };
 }
@@ -45,8 +45,8 @@ export const anna = () => `anna@example.com ${keys.publicKey('anna')}\n`;
 export const annaAllowed = () => allow(anna().trim());
 
 export function refusedAs(verdict: SignatureVerdict, reason: string, sentence: RegExp): void {
-  assert.ok(!verdict.valid, 'it proves nothing');
+  assert.ok(!verdict.valid, 'the signature should be refused');
   assert.equal(verdict.refused, reason);
   assert.match(verdict.sentence, sentence);
-  assert.ok(!verdict.sentence.includes(keys.directory), 'no path of the host is shown');
+  assert.ok(!verdict.sentence.includes(keys.directory), 'the message must not contain a host path');
 }

@@ -7,9 +7,9 @@ import type { Approvers } from '../../../activities/connections/cluster.ts';
 import { softwareSecurityKey } from '../../support/security-key.ts';
 import { allow, anna, annaAllowed, keys, refusedAs, verify, vote } from './signed-statements.ts';
 
-describe('a signature that proves the name', () => {
+describe('a valid signature', () => {
   for (const name of ['anna', 'bob', 'carl']) {
-    it(`is accepted for each kind of key: that of ${name}`, async () => {
+    it(`is accepted for each key type: ${name}`, async () => {
       const approvers = allow('# approvers', '', `someone,${name}@example.com ${keys.publicKey(name)}`);
       const statement = vote(`${name}@example.com`);
       const verdict = await verify(approvers, statement, keys.sign(name, statement));
@@ -18,13 +18,13 @@ describe('a signature that proves the name', () => {
     });
   }
 
-  it('is one that an agent made, for a person whose private key is not on the disk', async () => {
+  it('is accepted from an SSH agent, without a private key on disk', async () => {
     const statement = vote();
     const verdict = await verify(annaAllowed(), statement, keys.signWithAgent('anna', statement));
     assert.ok(verdict.valid);
   });
 
-  it('is one of a hardware key', async () => {
+  it('is accepted from a hardware key', async () => {
     const key = softwareSecurityKey();
     const signature = key.sign(canonicalize(vote()) ?? '');
     const verdict = await verify(allow(`anna@example.com ${key.publicKey}`), vote(), signature);
@@ -32,7 +32,7 @@ describe('a signature that proves the name', () => {
     assert.match(verdict.proof.key, /^SHA256:/);
   });
 
-  it('is one of a certificate that names the person, by a listed authority', async () => {
+  it('is accepted with a certificate for that person from a listed CA', async () => {
     keys.keygen('-q', '-s', 'ca', '-I', 'anna-1', '-n', 'anna@example.com', '-V', '+1h', 'anna.pub');
     const approvers = allow(
       `*@example.com cert-authority,namespaces="control-plane-recovery" ${keys.publicKey('ca')}`,
@@ -50,7 +50,7 @@ describe('a signature that proves the name', () => {
     );
   });
 
-  it('is one of a person whose line was saved by an editor on Windows, or copied from a web page', async () => {
+  it('is accepted if the allowed-signers file has a BOM, CRLF, non-breaking spaces or UTF-16', async () => {
     const line = `\uFEFF# approvers\r\nanna@example.com\u00A0${keys.publicKey('anna')}\r\n`;
     for (const saved of [line, Buffer.from(line, 'utf16le')]) {
       const approvers = { allowedSigners: keys.write('saved', saved) };
@@ -69,7 +69,7 @@ describe('a signature that proves the name', () => {
 });
 
 describe('BadSignature', () => {
-  it('when it is one of a hardware key that nobody touched', async () => {
+  it('when the hardware key was not touched', async () => {
     const key = softwareSecurityKey();
     const signature = key.sign(canonicalize(vote()) ?? '', false);
     const verdict = await verify(allow(`anna@example.com ${key.publicKey}`), vote(), signature);
@@ -82,7 +82,7 @@ describe('BadSignature', () => {
     refusedAs(verdict, 'BadSignature', /does not match these fields/);
   });
 
-  it('when a field was added that was not signed', async () => {
+  it('when a field was added after signing', async () => {
     const verdict = await verify(
       annaAllowed(),
       { ...vote(), expires: '2030-01-01T00:00:00Z' },
@@ -91,18 +91,18 @@ describe('BadSignature', () => {
     refusedAs(verdict, 'BadSignature', /does not match these fields/);
   });
 
-  it('when it was made for another purpose, such as a commit', async () => {
+  it('when the signature is for a different namespace', async () => {
     const verdict = await verify(annaAllowed(), vote(), keys.sign('anna', vote(), 'git'));
     refusedAs(verdict, 'BadSignature', /-n control-plane-recovery/);
   });
 
-  const damaged: [string, (good: string) => string][] = [
+  const damaged: [string, (valid: string) => string][] = [
     ['is empty', () => ''],
-    ['is no signature', () => 'approved, Anna'],
+    ['is not a signature', () => 'approved, Anna'],
     ['lost its last line', (good) => good.trim().split('\n').slice(0, -1).join('\n')],
     ['lost a line in the middle', (good) => good.split('\n').toSpliced(2, 1).join('\n')],
     ['is a mebibyte long', (good) => good.replace('\n', `\n${'A'.repeat(1024 * 1024)}\n`)],
-    ['holds a NUL', (good) => good.replace('U1NIU0', 'U1\u0000IU0')],
+    ['contains a NUL', (good) => good.replace('U1NIU0', 'U1\u0000IU0')],
   ];
   for (const [what, damage] of damaged) {
     it(`when it ${what}`, async () => {
@@ -130,7 +130,7 @@ describe('UnknownKey', () => {
       /line 1: key is not yet valid/,
     ],
     [
-      'is for another purpose',
+      'is for a different namespace',
       () => `anna@example.com namespaces="git" ${keys.publicKey('anna')}`,
       /not permitted for use in signature namespace/,
     ],
@@ -153,13 +153,13 @@ describe('UnknownKey', () => {
 });
 
 describe('WrongSigner', () => {
-  it('when the key is somebody else’s', async () => {
+  it('when the key belongs to someone else', async () => {
     const approvers = allow(
       `anna@example.com ${keys.publicKey('anna')}`,
       `bob@example.com ${keys.publicKey('bob')}`,
     );
     const verdict = await verify(approvers, vote(), keys.sign('bob', vote()));
-    refusedAs(verdict, 'WrongSigner', /is that of "bob@example.com", not of "anna@example.com"/);
+    refusedAs(verdict, 'WrongSigner', /belongs to "bob@example.com", not to "anna@example.com"/);
   });
 
   for (const by of [
@@ -170,28 +170,28 @@ describe('WrongSigner', () => {
     'anna@example.com,bob@example.com',
   ]) {
     it(`when the name is not exactly the one in the file: '${by}'`, async () => {
-      refusedAs(await verify(annaAllowed(), vote(by), keys.sign('anna', vote(by))), 'WrongSigner', /not of/);
+      refusedAs(await verify(annaAllowed(), vote(by), keys.sign('anna', vote(by))), 'WrongSigner', /not to/);
     });
   }
 
-  it('when the file gives the key to a pattern: one person could vote under every name', async () => {
+  it('when the key is listed for a pattern, which would let one person approve under any name', async () => {
     const approvers = allow(`*@example.com ${keys.publicKey('anna')}`);
     refusedAs(
       await verify(approvers, vote(), keys.sign('anna', vote())),
       'WrongSigner',
-      /a pattern proves no name/,
+      /a pattern cannot verify a name/,
     );
   });
 
   for (const by of ['', 'anna\n', 'an\u0000na', 'x'.repeat(1000)]) {
-    it(`when there is no name that could stand in a file: ${JSON.stringify(by.slice(0, 10))}`, async () => {
-      refusedAs(await verify(annaAllowed(), vote(by), 'unused'), 'WrongSigner', /names nobody/);
+    it(`when the name is invalid: ${JSON.stringify(by.slice(0, 10))}`, async () => {
+      refusedAs(await verify(annaAllowed(), vote(by), 'unused'), 'WrongSigner', /has no valid signer/);
     });
   }
 });
 
 describe('RevokedKey', () => {
-  it('when the key stands in a list of revoked keys, or in a revocation list of ssh-keygen', async () => {
+  it('when the key is in a plain list of revoked keys or in an ssh-keygen revocation list', async () => {
     const signature = keys.sign('anna', vote());
     keys.keygen('-q', '-k', '-f', 'krl', 'anna.pub');
     const plain = keys.write(
@@ -200,11 +200,11 @@ describe('RevokedKey', () => {
     );
     for (const revoked of [keys.path('krl'), plain]) {
       const verdict = await verify({ ...annaAllowed(), revoked }, vote(), signature);
-      refusedAs(verdict, 'RevokedKey', /is revoked: sign with another/);
+      refusedAs(verdict, 'RevokedKey', /is revoked: sign with a different key/);
     }
   });
 
-  it('says nothing of a key that is not in the list', async () => {
+  it('does not apply to a key that is not in the list', async () => {
     const revoked = keys.write('plain', keys.publicKey('bob'));
     assert.ok((await verify({ ...annaAllowed(), revoked }, vote(), keys.sign('anna', vote()))).valid);
   });
@@ -212,29 +212,25 @@ describe('RevokedKey', () => {
 
 describe('SignersUnusable', () => {
   const states: [string, () => Approvers | undefined, RegExp][] = [
-    ['the inventory names no file', () => undefined, /names no approvers.allowedSigners for lab/],
+    ['the inventory sets no file', () => undefined, /does not set approvers.allowedSigners for lab/],
+    ['the file is missing', () => ({ allowedSigners: keys.path('nowhere') }), /cannot be read: no such file/],
+    ['the file is empty', () => ({ allowedSigners: keys.write('a', '') }), /lists no approvers/],
     [
-      'the file is missing',
-      () => ({ allowedSigners: keys.path('nowhere') }),
-      /cannot be read: it does not exist/,
-    ],
-    ['the file is empty', () => ({ allowedSigners: keys.write('a', '') }), /names nobody/],
-    [
-      'the file holds only comments',
+      'the file contains only comments',
       () => ({ allowedSigners: keys.write('a', `# ${anna()}\n  \n`) }),
-      /names nobody/,
+      /lists no approvers/,
     ],
     ['the file is a directory', () => ({ allowedSigners: keys.directory }), /is a directory/],
     ['the file is a device', () => ({ allowedSigners: '/dev/null' }), /is not a regular file/],
     [
-      'everybody may write the file',
+      'the file is world-writable',
       () => ({ allowedSigners: keys.write('a', anna(), 0o646) }),
-      /written by everybody.*chmod go-w/,
+      /world-writable.*chmod go-w/,
     ],
     [
-      'a group may write the file',
+      'the file is group-writable',
       () => ({ allowedSigners: keys.write('a', anna(), 0o664) }),
-      /written by its group.*chmod go-w/,
+      /group-writable.*chmod go-w/,
     ],
     [
       'the file is too large',
@@ -242,26 +238,26 @@ describe('SignersUnusable', () => {
       /is larger than/,
     ],
     [
-      'the line of the person is malformed',
+      "the signer's line is malformed",
       () => allow(`anna@example.com ssh-ed25519 AAAA`),
       /malformed: line 1: invalid key/,
     ],
     [
       'the list of revoked keys is missing',
       () => ({ ...annaAllowed(), revoked: keys.path('nowhere') }),
-      /list of revoked keys of lab .* does not exist/,
+      /revoked-keys file of lab .* no such file/,
     ],
     [
       'the list of revoked keys is malformed',
       () => ({ ...annaAllowed(), revoked: keys.write('r', 'bob left\n') }),
-      /is neither a revocation list/,
+      /is neither an ssh-keygen revocation list/,
     ],
   ];
   for (const [what, approvers, sentence] of states) {
     it(`when ${what}`, async () => {
       const verdict = await verify(approvers(), vote(), keys.sign('anna', vote()));
       refusedAs(verdict, 'SignersUnusable', sentence);
-      assert.match(verdict.valid ? '' : verdict.sentence, /No signature counts until that is put right/);
+      assert.match(verdict.valid ? '' : verdict.sentence, /No signature is accepted until this is fixed/);
     });
   }
 
@@ -274,14 +270,14 @@ describe('SignersUnusable', () => {
       refusedAs(
         await verify(approvers, vote(), signature),
         'SignersUnusable',
-        /no ssh-keygen; install OpenSSH/,
+        /ssh-keygen is not installed; install OpenSSH/,
       );
     } finally {
       process.env['PATH'] = PATH;
     }
   });
 
-  it('but not for a mistake in another person’s line', async () => {
+  it("does not apply to an error in another signer's line", async () => {
     const approvers = allow('bob@example.com ssh-ed25519 AAAA', anna().trim());
     assert.ok((await verify(approvers, vote(), keys.sign('anna', vote()))).valid);
   });

@@ -47,15 +47,15 @@ async function look(
   return { seen, calls: api.calls, asked, looks, findings: diagnose(seen, nothingOpen) };
 }
 
-describe('a look at a healthy cluster', { concurrency: 4 }, () => {
-  it('takes at most 15 calls, and finds nothing', async (t) => {
+describe('observing a healthy cluster', { concurrency: 4 }, () => {
+  it('makes at most 15 API calls and has no findings', async (t) => {
     const { seen, calls, findings } = await look(t);
     assert.deepEqual(findings, []);
     assert.ok(calls.length <= 15, calls.map(({ path }) => path).join('\n'));
     assert.equal(seen.cost.apiCalls, calls.length);
   });
 
-  it('takes no more when our own token runs out, and says when that ends', async (t) => {
+  it('warns about an expiring cpr token without additional calls', async (t) => {
     const usual = await look(t);
     const token = ownToken({ old: 25 });
     const { seen, calls, findings } = await look(t, undefined, true, {}, token);
@@ -68,7 +68,7 @@ describe('a look at a healthy cluster', { concurrency: 4 }, () => {
     assert.doesNotMatch(JSON.stringify([seen, findings]), /eyJ/);
   });
 
-  it('is no outage when our own token has ended', async (t) => {
+  it('does not report an outage when the cpr token has expired', async (t) => {
     const { findings } = await look(t, refuse, true, {}, ownToken({ old: 31 }));
     assert.deepEqual(
       findings.map(({ code }) => code),
@@ -76,7 +76,7 @@ describe('a look at a healthy cluster', { concurrency: 4 }, () => {
     );
   });
 
-  it('sees what the cluster consists of', async (t) => {
+  it('reports the nodes, version and pools', async (t) => {
     const { seen } = await look(t);
     const { version, pools, hosts } = seen.platform;
     const [nodes, waiting] = [valueIn(seen.workers), valueIn(seen.waitingRequests)];
@@ -93,7 +93,7 @@ describe('a look at a healthy cluster', { concurrency: 4 }, () => {
     assert.ok(seen.masters.every(({ node }) => valueIn(node).ready === 'True' && valueIn(node).isMaster));
   });
 
-  it('makes the API server read no list of pods from etcd', async (t) => {
+  it('lists pods from the API server cache, not from etcd', async (t) => {
     for (const briefIfWell of [true, false]) {
       const { calls } = await look(t, () => undefined, briefIfWell);
       const lists = calls.filter(({ path }) => path.endsWith('/pods'));
@@ -102,7 +102,7 @@ describe('a look at a healthy cluster', { concurrency: 4 }, () => {
     }
   });
 
-  it('reads everything from memory, so that it also works while etcd does not answer', async (t) => {
+  it('reads only from the cache, so that it works while etcd is unresponsive', async (t) => {
     const { calls } = await look(t, notReady);
     const exact = calls.filter(
       ({ method, query }) => method === 'GET' && query.get('resourceVersion') !== '0',
@@ -113,14 +113,14 @@ describe('a look at a healthy cluster', { concurrency: 4 }, () => {
     );
   });
 
-  it('reads Nodes and leases as they are now where a change may follow', async (t) => {
+  it('reads Nodes and Leases uncached when a change may follow', async (t) => {
     const { calls } = await look(t, () => undefined, false);
     const asked = calls.filter(({ path }) => /\/(nodes|leases)\/[^/]+$/.test(path));
     assert.ok(asked.length >= masters.length);
     assert.ok(asked.every(({ query }) => !query.has('resourceVersion')));
   });
 
-  it('asks nothing about what only a plan needs', async (t) => {
+  it('skips data that only a plan needs', async (t) => {
     const { seen, calls } = await look(t);
     for (const reading of [seen.powers, seen.bootstrapSecret, seen.csrs, seen.platform.operators])
       assert.equal(!reading.known && reading.cause, 'NotAsked');
@@ -128,7 +128,7 @@ describe('a look at a healthy cluster', { concurrency: 4 }, () => {
   });
 });
 
-it('two looks in a row share their connections, and a new kubeconfig counts at once', async (t) => {
+it('consecutive observations share connections, and a new kubeconfig takes effect immediately', async (t) => {
   const [api, other] = await Promise.all([fakeApi(t, openshift()), fakeApi(t, openshift())]);
   const { transport } = wellMasters();
   const { signal } = new AbortController();
@@ -143,8 +143,8 @@ it('two looks in a row share their connections, and a new kubeconfig counts at o
   assert.ok(other.connections() > 0);
 });
 
-describe('a look that finds something', { concurrency: 4 }, () => {
-  it('reads the rest, too', async (t) => {
+describe('an observation with a finding', { concurrency: 4 }, () => {
+  it('also reads the details', async (t) => {
     const { seen, findings } = await look(t, notReady);
     assert.deepEqual(
       findings.map(({ code, node }) => [code, node]),
@@ -154,7 +154,7 @@ describe('a look that finds something', { concurrency: 4 }, () => {
     assert.notEqual(!seen.powers.known && seen.powers.cause, 'NotAsked');
   });
 
-  it('asks nothing twice, and each master once', async (t) => {
+  it('repeats no API call, and checks each master once', async (t) => {
     const { asked, looks } = await look(t, notReady);
     assert.deepEqual(
       asked.filter((call, index) => asked.indexOf(call) !== index),
@@ -164,7 +164,7 @@ describe('a look that finds something', { concurrency: 4 }, () => {
   });
 });
 
-describe('requests that wait', { concurrency: 4 }, () => {
+describe('pending CSRs', { concurrency: 4 }, () => {
   const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
   const waiting = (count: number) => (call: FakeCall) => {
     if (call.path !== path) return undefined;
@@ -178,7 +178,7 @@ describe('requests that wait', { concurrency: 4 }, () => {
     return { body: { items: items.map((one) => ({ metadata: { name: one, creationTimestamp }, spec })) } };
   };
 
-  it('are seen with their node and their age', async (t) => {
+  it('are reported with their node and creation time', async (t) => {
     const { seen } = await look(t, waiting(1));
     assert.deepEqual(valueIn(seen.waitingRequests), [
       {
@@ -191,10 +191,10 @@ describe('requests that wait', { concurrency: 4 }, () => {
     ]);
   });
 
-  it('are counted when there are thousands, and ten are read whole', async (t) => {
+  it('are counted when there are thousands, and only ten are read in full', async (t) => {
     const { seen, calls } = await look(t, waiting(4000));
     assert.equal(valueIn(seen.waitingRequests).length + (seen.otherWaiting ?? 0), 4000);
-    assert.ok(JSON.stringify(seen).length < 200_000, 'it goes into Temporal’s history');
+    assert.ok(JSON.stringify(seen).length < 200_000, 'the result is stored in the workflow history');
     const whole = calls.filter(
       (call) => call.path === path && !call.asTable && /name=/.test(call.query.get('fieldSelector') ?? ''),
     );
@@ -202,7 +202,7 @@ describe('requests that wait', { concurrency: 4 }, () => {
   });
 });
 
-describe('the log of etcd’s operator', { concurrency: 4 }, () => {
+describe('the etcd operator log', { concurrency: 4 }, () => {
   const pods = '/api/v1/namespaces/openshift-etcd-operator/pods';
   const said = 'dial tcp 10.0.0.12:2379: connect: no route to host';
   const operator = ({ path }: FakeCall): FakeAnswer | undefined => {
@@ -211,7 +211,7 @@ describe('the log of etcd’s operator', { concurrency: 4 }, () => {
     return { body: { items: [{ metadata: { name: 'etcd-operator-7' }, status: { phase: 'Running' } }] } };
   };
 
-  it('is read while a member is not healthy, in few lines', async (t) => {
+  it('is read with a size limit while a member is unhealthy', async (t) => {
     const { seen, calls } = await look(t, operator, true, { 'health.etcd.code': '503' });
     assert.deepEqual(valueIn(seen.platform.unreached), [
       { address: '10.0.0.12', because: 'no route to host', times: 1 },
@@ -220,25 +220,25 @@ describe('the log of etcd’s operator', { concurrency: 4 }, () => {
     assert.ok(Number(read?.query.get('limitBytes')) <= 256 * 1024);
   });
 
-  it('is asked for once, if the master with its pod is gone', async (t) => {
+  it('is requested only once if the master that runs the operator is down', async (t) => {
     const { seen, calls } = await look(
       t,
       (call) => (call.path.endsWith('/log') ? 'hang' : operator(call)),
       true,
       { 'health.etcd.code': '503' },
     );
-    assert.match(seen.platform.unreached?.known === false ? seen.platform.unreached.why : '', /no answer/);
+    assert.match(seen.platform.unreached?.known === false ? seen.platform.unreached.why : '', /no response/);
     assert.equal(calls.filter(({ path }) => path.endsWith('/log')).length, 1);
   });
 
-  it('is left alone while all are', async (t) => {
+  it('is not read while all members are healthy', async (t) => {
     const { seen } = await look(t, (call) => operator(call) ?? notReady(call));
     assert.equal(seen.platform.unreached, undefined);
   });
 });
 
-describe('a look that is limited', { concurrency: 4 }, () => {
-  it('by a role of an earlier release sees what it saw before', async (t) => {
+describe('a limited observation', { concurrency: 4 }, () => {
+  it('still works with the RBAC role of an earlier release', async (t) => {
     const { seen, findings, calls } = await look(t, ({ path }) => {
       const isNew = /\/(nodes|leases|clusterversions\/version|machineconfigpools|baremetalhosts)$/.test(path);
       if (isNew) return refused(403, 'is forbidden');
@@ -257,21 +257,24 @@ describe('a look that is limited', { concurrency: 4 }, () => {
     assert.ok(calls.length < 25, `${calls.length} calls`);
   });
 
-  it('by one slow call is complete in all others', async (t) => {
+  it('completes all other calls when one times out', async (t) => {
     const { seen } = await look(t, ({ path }) => (path.endsWith('/machineconfigpools') ? 'hang' : undefined));
-    assert.match(seen.platform.pools?.known === false ? seen.platform.pools.why : '', /no answer within 8 s/);
+    assert.match(
+      seen.platform.pools?.known === false ? seen.platform.pools.why : '',
+      /no response within 8 s/,
+    );
     assert.equal(valueIn(seen.platform.version).version, '4.16.21');
     assert.ok(seen.masters.every(({ node }) => node.known));
   });
 
-  it('by its budget says so, and keeps what it has read', async (t) => {
+  it('reports an exhausted budget and keeps what it has read', async (t) => {
     const names = Array.from({ length: 40_000 }, (_, number) => `operator-${number}-${'x'.repeat(400)}`);
     const { seen } = await look(t, ({ path }) =>
       path.endsWith('/clusteroperators')
         ? table(operatorColumns, ...names.map((name) => [name, '4', 'True', 'False', 'False', '1d']))
         : undefined,
     );
-    assert.match(seen.cost.cutShort ?? '', /the limit of \d+ bytes is reached/);
+    assert.match(seen.cost.cutShort ?? '', /the limit of \d+ bytes was reached/);
     assert.match(
       seen.platform.clusterOperators.known ? '' : seen.platform.clusterOperators.why,
       /the limit of \d+ bytes/,
@@ -280,7 +283,7 @@ describe('a look that is limited', { concurrency: 4 }, () => {
   });
 });
 
-/** Master-1 says of itself that it is not ready. */
+/** Reports master-1 as NotReady. */
 function notReady({ path, asTable }: FakeCall): FakeAnswer | undefined {
   const status = { conditions: [{ type: 'Ready', status: 'False', reason: 'KubeletNotReady' }] };
   const node = { metadata: { name: 'master-1', labels: { 'node-role.kubernetes.io/master': '' } }, status };

@@ -14,8 +14,8 @@ async function valueOf(...looks: object[]) {
   return found.known ? found.value : 'unknown';
 }
 
-describe('the newest snapshot of etcd', { concurrency: 4 }, () => {
-  it('is found where the platform and where we keep them, and an empty file is none', async (t) => {
+describe('the newest etcd snapshot', { concurrency: 4 }, () => {
+  it('is found in the OpenShift and cpr backup directories, ignoring empty files', async (t) => {
     const node = fakeNode(t);
     const look = () => observeNode(node.transport, 'master-1', {});
     assert.equal((await look()).snapshot, 'none');
@@ -34,7 +34,7 @@ describe('the newest snapshot of etcd', { concurrency: 4 }, () => {
     });
   });
 
-  it('is the newest of all masters; that there is none, only all of them together can say', async () => {
+  it('is the newest across masters, and is `none` only if every master reports none', async () => {
     const [old, late] = ['2026-11-19', '2026-11-20'].map((takenAt) => ({ takenAt, where: takenAt }));
     const away = unknown('connection refused', 'ssh');
     assert.equal(await valueOf(on({ snapshot: old }) as never, on({ snapshot: late }) as never, away), late);

@@ -15,7 +15,7 @@ function ago(seconds: number): string {
   return new Date(Date.now() - seconds * 1000).toISOString();
 }
 
-/** A cluster that is well, minus what `change` answers. */
+/** A healthy cluster; `change` overrides individual responses. */
 function healthy(change: (call: FakeCall) => FakeAnswer | undefined = () => undefined) {
   return (call: FakeCall): FakeAnswer => {
     const { path } = call;
@@ -48,8 +48,8 @@ function healthy(change: (call: FakeCall) => FakeAnswer | undefined = () => unde
   };
 }
 
-describe('a look at the control plane', { concurrency: 4 }, () => {
-  it('keeps the requests in the name of a master, and counts the others', async (t) => {
+describe('observeControlPlane', { concurrency: 4 }, () => {
+  it('keeps the CSRs of masters and counts the others', async (t) => {
     const others = await Promise.all(
       Array.from({ length: 60 }, (_, number) =>
         kubeletRequest(`worker-${number}`, { subject: `O=system:nodes, CN=system:node:worker-${number}` }),
@@ -65,7 +65,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
     assert.equal(seen.otherCsrs, 60);
   });
 
-  it('finds everything within its budget, and contains no secret', async (t) => {
+  it('reads everything within its budget and returns no secrets', async (t) => {
     const api = await fakeApi(t, healthy());
     const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal);
     assert.ok(seen.api.known);
@@ -82,7 +82,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
     assert.doesNotMatch(JSON.stringify(seen), /c2VjcmV0|secret-of-the-cluster/);
   });
 
-  it('misses no API server on an arbiter, whose etcd is looked at like any other', async (t) => {
+  it('expects no API server on an arbiter, but still checks its etcd member', async (t) => {
     const labels = { 'node-role.kubernetes.io/arbiter': '' };
     const api = await fakeApi(
       t,
@@ -97,12 +97,12 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
     const [arbiter] = masters;
     assert.deepEqual(arbiter?.apiServer.known && arbiter.apiServer.value, {
       healthy: true,
-      detail: 'an arbiter has none',
+      detail: 'arbiters have no API server',
     });
     assert.equal(arbiter?.etcd.known && arbiter.etcd.value.healthy, false);
   });
 
-  it('gives a reason for everything when the cluster does not answer', async (t) => {
+  it('gives a reason for every unknown value when the API is unavailable', async (t) => {
     const api = await fakeApi(t, () => refused(503, 'starting'));
     const seen = await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal);
     for (const reading of [seen.api, seen.csrs, seen.signer, seen.bootstrapSecret, seen.masters[0]?.node]) {
@@ -111,16 +111,16 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
       assert.equal(reading && !reading.known && reading.cause, 'ApiUnreachable');
     }
     assert.equal(seen.masters[0]?.kubelet.known, true);
-    assert.equal(api.calls.length, 1, 'nobody knocks twelve more times at a closed door');
+    assert.equal(api.calls.length, 1, 'no further calls follow a failed first call');
   });
 
-  it('without a usable kubeconfig still sees the nodes', async () => {
+  it('still observes the nodes without a usable kubeconfig', async () => {
     const seen = await observeControlPlane(clusterWith('master-1', '/nonexistent'), transport, signal);
     assert.match(!seen.api.known ? seen.api.why : '', /kubeconfig \/nonexistent/);
     assert.equal(seen.masters[0]?.kubelet.known, true);
   });
 
-  it('says by name why a node was not seen', async (t) => {
+  it('reports the cause when a node is unreachable', async (t) => {
     const api = await fakeApi(t, healthy());
     const dead = stubLane(() => Promise.reject(failure('NodeUnreachable', 'connection refused')));
     const [master] = (await observeControlPlane(clusterWith('master-1', api.kubeconfig), dead, signal))
@@ -131,7 +131,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
     assert.equal(master?.node.known, true);
   });
 
-  it('uses nothing from a node that left something out', async (t) => {
+  it('discards incomplete or invalid output from a node', async (t) => {
     const api = await fakeApi(t, healthy());
     for (const change of [
       { admin: undefined },
@@ -149,7 +149,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
     }
   });
 
-  it('makes only one value unknown when one read is forbidden', async (t) => {
+  it('marks only one value as unknown when one read is forbidden', async (t) => {
     const api = await fakeApi(
       t,
       healthy(({ path }) => (path.includes('/secrets/') ? refused(403, 'secrets is forbidden') : undefined)),
@@ -161,13 +161,13 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
 
   const held = { holderIdentity: 'x', leaseDurationSeconds: 3600 };
   const leases: [string, () => object, boolean][] = [
-    ['renewed within its duration', () => ({ ...held, renewTime: ago(60) }), true],
-    ['renewed long before', () => ({ ...held, renewTime: ago(3 * 3600) }), false],
-    ['given back', () => ({ ...held, holderIdentity: '', renewTime: ago(1) }), false],
-    ['without a time', () => held, false],
+    ['was renewed within its duration', () => ({ ...held, renewTime: ago(60) }), true],
+    ['has expired', () => ({ ...held, renewTime: ago(3 * 3600) }), false],
+    ['was released', () => ({ ...held, holderIdentity: '', renewTime: ago(1) }), false],
+    ['has no renewal time', () => held, false],
   ];
   for (const [name, spec, alive] of leases) {
-    it(`a signer's lease ${name}: ${alive ? 'alive' : 'not alive'}`, async (t) => {
+    it(`reports the signer as ${alive ? 'alive' : 'not alive'} if its Lease ${name}`, async (t) => {
       const api = await fakeApi(
         t,
         healthy(({ path }) =>
@@ -183,7 +183,7 @@ describe('a look at the control plane', { concurrency: 4 }, () => {
     });
   }
 
-  it('ends when it is told to', async (t) => {
+  it('stops when aborted', async (t) => {
     const api = await fakeApi(t, () => 'hang');
     const abort = new AbortController();
     const looking = observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, abort.signal);

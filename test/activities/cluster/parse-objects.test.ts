@@ -30,16 +30,16 @@ const mirror = (change: object = {}) => ({
 });
 
 describe('mirror pods', () => {
-  it('are as recent as the kubelet’s last write, whatever the node controller has written since', () => {
+  it('take their status time from the kubelet, not from the node controller', () => {
     assert.equal(parseMirrorPods([mirror()])[0]?.statusTime, '2026-11-22T20:00:00.000Z');
   });
-  it('have no date when the kubelet has written nothing yet', () => {
+  it('have no status time until the kubelet writes one', () => {
     assert.equal(parseMirrorPods([mirror({ managedFields: [controller] })])[0]?.statusTime, undefined);
   });
-  it('are only those with a manifest’s hash', () => {
+  it('are identified by the mirror annotation', () => {
     assert.deepEqual(parseMirrorPods([mirror({ annotations: {} }), {}]), []);
   });
-  it('say when they are being deleted', () => {
+  it('are marked as terminating while being deleted', () => {
     assert.equal(
       parseMirrorPods([mirror({ deletionTimestamp: '2026-11-22T20:00:00Z' })])[0]?.terminating,
       true,
@@ -47,8 +47,8 @@ describe('mirror pods', () => {
   });
 });
 
-describe('empty objects', () => {
-  it('are not a master’s Node', () => {
+describe('an empty object', () => {
+  it('parses as a Node that is not a master', () => {
     assert.deepEqual(parseNode({}), {
       uid: '',
       isMaster: false,
@@ -57,27 +57,27 @@ describe('empty objects', () => {
       readyMessage: '',
     });
   });
-  it('are a request that nothing matches', () => {
+  it('parses as a CSR that matches nothing', () => {
     const { commonName, hasSubjectAlternativeNames, state, issued } = parseCsr({});
     assert.deepEqual([commonName, hasSubjectAlternativeNames, state, issued], ['', true, 'Pending', false]);
   });
-  it('are a secret without a token', () => {
+  it('parses as a Secret without a token', () => {
     assert.equal(parseBootstrapSecret({}).hasToken, false);
   });
 });
 
-describe('requests', () => {
+describe('CSRs', () => {
   it('contain every organization and every common name', async () => {
     const csr = parseCsr({ spec: { request: await certificateRequest('O=a, O=b, CN=x, CN=y') } });
     assert.deepEqual([csr.organizations, csr.commonName], [['a', 'b'], 'x+y']);
   });
-  it('count as denied even if they were approved, too', () => {
+  it('count as denied even if they were also approved', () => {
     const conditions = [{ type: 'Approved' }, { type: 'Denied' }];
     assert.equal(parseCsr({ status: { conditions, certificate: 'x' } }).state, 'Denied');
   });
 });
 
-it('a secret says since when Kubernetes has disabled its token', () => {
+it('parseBootstrapSecret reports when Kubernetes invalidated the token', () => {
   const labels = { 'kubernetes.io/legacy-token-invalid-since': '2026-01-01' };
   assert.equal(
     parseBootstrapSecret({ metadata: { labels }, data: { token: 'x' } }).invalidSince,

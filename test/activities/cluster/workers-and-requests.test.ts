@@ -11,8 +11,8 @@ const serving: CsrObject = {
   status: {},
 };
 
-describe('requests that wait for approval', () => {
-  it('of a master’s serving certificate are seen: without it `oc logs` and `oc exec` fail there', () => {
+describe('parsePendingCsrs', () => {
+  it('includes the serving CSR of a master, which `oc logs` and `oc exec` depend on', () => {
     assert.deepEqual(parsePendingCsrs([serving]), [
       {
         name: 'csr-mk586',
@@ -24,7 +24,7 @@ describe('requests that wait for approval', () => {
     ]);
   });
 
-  it('for a client certificate name their node in the subject alone', async () => {
+  it('takes the node of a client CSR only from its subject', async () => {
     const request = await certificateRequest('O=system:nodes, CN=system:node:worker-7');
     const spec = { signerName: clientSigner, username: bootstrapRequester, request };
     const [seen] = parsePendingCsrs([{ metadata: { name: 'csr-1' }, spec }]);
@@ -33,14 +33,14 @@ describe('requests that wait for approval', () => {
     assert.equal(unread && 'node' in unread, false, 'no node is guessed');
   });
 
-  it('are neither decided ones, nor those of other signers, nor empty objects', () => {
+  it('excludes approved CSRs, other signers and empty objects', () => {
     const approved = { ...serving, status: { conditions: [{ type: 'Approved' }] } };
     const other = { ...serving, spec: { signerName: 'example.com/own' } };
     assert.deepEqual(parsePendingCsrs([approved, other, {}]), []);
   });
 });
 
-it('workers are all Nodes that are no masters of the inventory', () => {
+it('parseWorkers returns all Nodes that are not masters in the inventory', () => {
   const conditions = [{ type: 'Ready', status: 'True' }];
   const nodes = ['master-0', 'worker-0'].map((name) => ({ metadata: { name }, status: { conditions } }));
   assert.deepEqual(parseWorkers([...nodes, { metadata: { name: 'worker-1' } }], ['master-0']), [

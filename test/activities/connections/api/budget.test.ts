@@ -3,18 +3,18 @@ import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createBudget } from '../../../../activities/connections/api/budget.ts';
 
-describe('the budget of a look', () => {
-  it('lets no call begin after its time, and says why', async () => {
+describe('an observation budget', () => {
+  it('refuses calls after its time limit, and reports why', async () => {
     const budget = createBudget({ apiCalls: 10, bytes: 10, milliseconds: 5 });
     budget.spendCall();
     assert.equal(budget.cost().cutShort, undefined);
     await sleep(10);
-    assert.throws(() => budget.spendCall(), /the limit of 0.005 s is reached/);
-    assert.equal(budget.cost().cutShort, 'the limit of 0.005 s is reached');
+    assert.throws(() => budget.spendCall(), /the limit of 0.005 s was reached/);
+    assert.equal(budget.cost().cutShort, 'the limit of 0.005 s was reached');
     assert.equal(budget.cost().apiCalls, 1);
   });
 
-  it('goes on with more: what was spent counts, and the time begins anew', async () => {
+  it('can be extended: earlier calls still count, and the timer restarts', async () => {
     const budget = createBudget({ apiCalls: 1, bytes: 10, milliseconds: 5 });
     budget.spendCall();
     assert.throws(() => budget.spendCall());

@@ -26,9 +26,9 @@ interface Cluster {
   endpoint: FakeApi;
   masters: FakeApi[];
   api: Kubernetes;
-  /** What each of them does with a call; may be changed in mid-test. Index 0 is the endpoint. */
+  /** How each server responds; tests may change it. Index 0 is the endpoint. */
   answers: ApiAnswer[];
-  /** Connections to masters that are open. */
+  /** Open connections to masters. */
   open: Set<Duplex>;
 }
 
@@ -44,7 +44,7 @@ const ready =
   ({ path }) =>
     path === '/readyz' ? { status, body: 'ok' } : { body: { path } };
 
-/** An endpoint and three masters, all of one cluster. */
+/** An API endpoint and three masters of one cluster. */
 async function clusterWith(
   t: TestContext,
   first: ApiAnswer,
@@ -72,7 +72,7 @@ async function clusterWith(
 }
 
 describe('the route to the API', { concurrency: 4 }, () => {
-  it('is the endpoint as long as that answers, and then no master is asked anything', async (t) => {
+  it('is the endpoint while it responds, and no master is contacted', async (t) => {
     const { api, masters } = await clusterWith(t, fine);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.deepEqual(await api.post('/x', {}), { path: '/x' });
@@ -83,7 +83,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     );
   });
 
-  it('is the first master when the endpoint does not answer, with the same credential, and says so', async (t) => {
+  it('fails over to the first master with the same credential, and reports why', async (t) => {
     const { api, masters } = await clusterWith(t, cut);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.equal(api.detour()?.master, 'master-0');
@@ -98,11 +98,11 @@ describe('the route to the API', { concurrency: 4 }, () => {
     ['409', refused(409, 'the object has been modified'), isConflict],
     ['422', refused(422, 'invalid'), (error) => isFailure(error, 'PreconditionFailed')],
     ['429', refused(429, 'too many requests'), (error) => isFailure(error, 'ApiUnreachable')],
-    ['503 of the API itself', refused(503, 'no leader'), (error) => isFailure(error, 'ApiUnreachable')],
-    ['a 403 page of a proxy', { status: 403, body: '<html>' }, (error) => isFailure(error, 'ApiForbidden')],
+    ['a 503 from the API server', refused(503, 'no leader'), (error) => isFailure(error, 'ApiUnreachable')],
+    ['a 403 page from a proxy', { status: 403, body: '<html>' }, (error) => isFailure(error, 'ApiForbidden')],
   ];
   for (const [what, answer, is] of refusals) {
-    it(`is kept after ${what}: that is an answer`, async (t) => {
+    it(`does not fail over after ${what}`, async (t) => {
       const { api, masters } = await clusterWith(t, () => answer);
       await assert.rejects(api.get('/x'), is);
       assert.deepEqual(
@@ -112,21 +112,21 @@ describe('the route to the API', { concurrency: 4 }, () => {
     });
   }
 
-  it('changes when a load balancer answers because it has no backends', async (t) => {
+  it('fails over when a load balancer has no backends', async (t) => {
     const page = { status: 503, body: '<html><h1>503 Service Unavailable</h1></html>' };
     const { api } = await clusterWith(t, () => page);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
-    assert.match(api.detour()?.because ?? '', /answered 503, not as an API does/);
+    assert.match(api.detour()?.because ?? '', /HTTP 503 is not a Kubernetes API response/);
   });
 
-  it('skips masters that are not ready, do not answer or do not accept us', async (t) => {
+  it('skips masters that are not ready or do not respond', async (t) => {
     const { api, masters } = await clusterWith(t, cut, [sick, cut, fine]);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.equal(api.detour()?.master, 'master-2');
     assert.deepEqual(masters.map(asked), [[], [], ['/x']]);
   });
 
-  it('skips a master that does not say that it is ready', async (t) => {
+  it('skips a master that does not report that it is ready', async (t) => {
     const { api } = await clusterWith(t, cut, [ready(403), ready(404), fine]);
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.equal(api.detour()?.master, 'master-2');
@@ -138,7 +138,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     assert.equal(api.detour()?.master, 'master-1');
   });
 
-  it('stays the same while it works, and is looked for once by many calls', async (t) => {
+  it('is kept while it works, and concurrent calls share one probe', async (t) => {
     const { api, answers, endpoint, masters } = await clusterWith(t, cut);
     await Promise.all(['/a', '/b', '/c', '/d'].map((path) => api.get(path)));
     const probes = masters[0]!.calls.filter(({ path }) => path === '/readyz').length;
@@ -151,7 +151,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     assert.deepEqual(asked(masters[0]!).toSorted(), ['/a', '/b', '/c', '/d', '/e', '/f']);
   });
 
-  it('is still the endpoint after a dropped connection', async (t) => {
+  it('stays on the endpoint after a dropped connection', async (t) => {
     let calls = 0;
     const { api, masters } = await clusterWith(t, (call) => (calls++ % 3 === 0 ? 'cut' : fine(call)));
     for (const path of ['/a', '/b', '/c', '/d']) assert.deepEqual(await api.get(path), { path });
@@ -171,7 +171,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     assert.equal(api.detour(), undefined);
   });
 
-  it('is not changed for a change whose answer was lost: it is sent only once', async (t) => {
+  it('does not resend a write whose response was lost', async (t) => {
     const { api, answers, endpoint, masters } = await clusterWith(t, losesPosts);
     await assert.rejects(api.post('/x', {}), fails('ApiUnreachable'));
     const posts = [endpoint, ...masters].flatMap(({ calls }) =>
@@ -179,11 +179,11 @@ describe('the route to the API', { concurrency: 4 }, () => {
     );
     assert.equal(posts.length, 1);
     answers[0] = cut;
-    assert.deepEqual(await api.get('/x'), { path: '/x' }, 'reading back finds its own way');
+    assert.deepEqual(await api.get('/x'), { path: '/x' }, 'the next read fails over');
     assert.equal(api.detour()?.master, 'master-0');
   });
 
-  it('is proved before the first change, which is sent only once', async (t) => {
+  it('is verified before the first write, which is sent only once', async (t) => {
     const { api, endpoint, masters } = await clusterWith(t, cut);
     assert.deepEqual(await api.post('/x', {}), { path: '/x' });
     assert.ok(endpoint.calls.every(({ method }) => method === 'GET'));
@@ -191,7 +191,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     assert.deepEqual(posts, [1, 0, 0]);
   });
 
-  it('is missing when nothing answers: the error gives the reason of each, and no secret', async (t) => {
+  it('fails with the reason for each master, and no secret, when nothing responds', async (t) => {
     const { api } = await clusterWith(t, cut, [cut, sick, cut]);
     await assert.rejects(api.get('/x'), (error: Error) => {
       for (const name of names) assert.match(error.message, new RegExp(`through ${name}: `));
@@ -201,7 +201,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     });
   });
 
-  it('is looked for again by the next call', async (t) => {
+  it('is probed again by the next call', async (t) => {
     const { api, answers } = await clusterWith(t, cut, [cut, cut, cut]);
     await assert.rejects(api.get('/x'), fails('ApiUnreachable'));
     answers[2] = fine;
@@ -209,11 +209,11 @@ describe('the route to the API', { concurrency: 4 }, () => {
     assert.equal(api.detour()?.master, 'master-1');
   });
 
-  it('is looked for within the budget of a look', async (t) => {
+  it('is probed within the observation budget', async (t) => {
     const budget = createBudget({ apiCalls: 6, bytes: 10_000 });
     const { api, masters } = await clusterWith(t, cut, [fine, fine, fine], { budget });
     await api.get('/x');
-    const spent = 'one that failed, two more for the endpoint, two for a master, one that was answered';
+    const spent = 'one failed call, two endpoint probes, two master probes, one successful call';
     assert.equal(budget.cost().apiCalls, 6, spent);
     await assert.rejects(api.get('/y'), /limit of 6 API calls/);
     assert.deepEqual(
@@ -222,7 +222,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     );
   });
 
-  it('ends with the look, without an open connection to a master', async (t) => {
+  it('closes its connections to masters when the client closes', async (t) => {
     const { api, open } = await clusterWith(t, cut);
     await api.get('/x');
     assert.ok(open.size > 0);
@@ -231,7 +231,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     await Promise.all(closed);
   });
 
-  it('never leads to a machine without a certificate of the kubeconfig’s authorities', async (t) => {
+  it('never uses a server whose certificate is not signed by a CA in the kubeconfig', async (t) => {
     const stranger = await fakeApi(t, fine, { serving: servingCertificate('stranger') });
     const { kubeconfig } = await fakeApi(t, cut);
     const api = await connectVia(t, kubeconfig, stranger);
@@ -239,7 +239,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
     assert.deepEqual(stranger.calls, []);
   });
 
-  it('accepts the certificate of ten years when the other one has expired', async (t) => {
+  it('accepts the ten-year recovery certificate when the regular one has expired', async (t) => {
     const serving = servingCertificate('localhost-recovery');
     const master = await fakeApi(t, fine, { serving });
     const { kubeconfig } = await fakeApi(t, cut);
@@ -249,7 +249,7 @@ describe('the route to the API', { concurrency: 4 }, () => {
   });
 });
 
-/** Paths of what was asked for, without the probes. */
+/** The requested paths, excluding probes. */
 function asked({ calls }: FakeApi): string[] {
   return calls
     .map(({ path }) => path)

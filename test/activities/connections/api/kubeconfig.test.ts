@@ -13,25 +13,25 @@ clusters: [{ name: prod, cluster: { server: 'https://api.prod.test:6443', certif
 users: [{ name: cpr, user: { token: abc } }]
 `;
 
-/** Where a kubeconfig may be written, beside its authority. */
+/** Returns a path for a kubeconfig, next to its CA file. */
 function place(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-kubeconfig-'));
   t.after(() => rmSync(directory, { recursive: true }));
-  writeFileSync(join(directory, 'ca.crt'), 'the authority');
+  writeFileSync(join(directory, 'ca.crt'), 'the CA');
   return join(directory, 'kubeconfig');
 }
 
-it('a kubeconfig that PowerShell has saved in UTF-16 is read, and its files are found beside it', async (t) => {
+it('reads a UTF-16 kubeconfig saved by PowerShell, and resolves paths relative to it', async (t) => {
   const file = place(t);
   for (const saved of [kubeconfig, Buffer.from(`\uFEFF${kubeconfig}`, 'utf16le')]) {
     writeFileSync(file, saved);
     const { server, tls } = await readKubeconfig(file);
     assert.equal(server, 'https://api.prod.test:6443');
-    assert.equal(String(tls.ca), 'the authority');
+    assert.equal(String(tls.ca), 'the CA');
   }
 });
 
-it('connections are kept for the next look while the kubeconfig says the same, but for its token', async (t) => {
+it('reuses connections while only the token in the kubeconfig changes', async (t) => {
   const file = place(t);
   const agentFor = async (text: string) => {
     writeFileSync(file, text);

@@ -24,7 +24,7 @@ describe('the Kubernetes connection', { concurrency: 4 }, () => {
     assert.ok(Math.abs(api.clockOffsetMs()) < 10_000);
   });
 
-  it('reads an answer that was compressed, and counts what came over the network', async (t) => {
+  it('reads a compressed response, and counts the compressed size', async (t) => {
     const items = Array.from({ length: 5000 }, (_, number) => ({ name: `pod-${number}` }));
     const fake = await fakeApi(t, () => ({ body: { items }, gzip: true }));
     const budget = createBudget({ apiCalls: 1, bytes: 50_000 });
@@ -35,17 +35,17 @@ describe('the Kubernetes connection', { concurrency: 4 }, () => {
   });
 
   const answers: { name: string; answer: FakeAnswer; type: ActivityErrorType }[] = [
-    { name: 'an answer that does not come is cut', answer: 'hang', type: 'ApiUnreachable' },
-    { name: 'a connection that is cut', answer: 'cut', type: 'ApiUnreachable' },
+    { name: 'a timeout', answer: 'hang', type: 'ApiUnreachable' },
+    { name: 'a dropped connection', answer: 'cut', type: 'ApiUnreachable' },
     { name: '403', answer: refused(403, 'nodes is forbidden'), type: 'ApiForbidden' },
     { name: '401', answer: refused(401, 'Unauthorized'), type: 'ApiForbidden' },
-    { name: '503 passes', answer: refused(503, 'etcdserver: leader changed'), type: 'ApiUnreachable' },
-    { name: '429 passes', answer: refused(429, 'too many requests'), type: 'ApiUnreachable' },
-    { name: '422 does not', answer: refused(422, 'invalid'), type: 'PreconditionFailed' },
-    { name: 'a page of some proxy', answer: { body: '<html>hello</html>' }, type: 'ApiUnreachable' },
+    { name: '503', answer: refused(503, 'etcdserver: leader changed'), type: 'ApiUnreachable' },
+    { name: '429', answer: refused(429, 'too many requests'), type: 'ApiUnreachable' },
+    { name: '422', answer: refused(422, 'invalid'), type: 'PreconditionFailed' },
+    { name: 'an HTML page from a proxy', answer: { body: '<html>hello</html>' }, type: 'ApiUnreachable' },
   ];
   for (const { name, answer, type } of answers) {
-    it(`${name}: ${type}`, async (t) => {
+    it(`reports ${name} as ${type}`, async (t) => {
       const api = await connect(t, await fakeApi(t, () => answer), answer === 'hang' ? 300 : 5000);
       await assert.rejects(api.get('/api/v1/nodes/x'), (error: Error) => {
         assert.doesNotMatch(error.message, new RegExp(apiToken));
@@ -54,7 +54,7 @@ describe('the Kubernetes connection', { concurrency: 4 }, () => {
     });
   }
 
-  it('makes two dozen calls at once over a few connections', async (t) => {
+  it('makes 24 concurrent calls over a few connections', async (t) => {
     const fake = await fakeApi(t, () => ({ body: {} }));
     const api = await connect(t, fake, 20_000);
     await Promise.all(Array.from({ length: 24 }, (_, number) => api.get(`/${number}`)));
@@ -62,14 +62,14 @@ describe('the Kubernetes connection', { concurrency: 4 }, () => {
     assert.ok(fake.connections() <= 8, `${fake.connections()} connections`);
   });
 
-  it('tells a missing and a changed object from failures', async (t) => {
+  it('distinguishes NotFound and Conflict from other failures', async (t) => {
     const fake = await fakeApi(t, ({ method }) => refused(method === 'GET' ? 404 : 409, 'no'));
     const api = await connect(t, fake);
     await assert.rejects(api.get('/x'), isNotFound);
     await assert.rejects(api.put('/x', {}), isConflict);
   });
 
-  it('repeats a read once over a connection that was cut, a change never', async (t) => {
+  it('retries a read once after a dropped connection, but never a write', async (t) => {
     let cut = 0;
     const fake = await fakeApi(t, () => (cut++ === 0 ? 'cut' : { body: { ok: true } }));
     const api = await connect(t, fake);
@@ -79,25 +79,25 @@ describe('the Kubernetes connection', { concurrency: 4 }, () => {
     assert.equal(fake.calls.filter(({ method }) => method === 'POST').length, 1);
   });
 
-  it('refuses a server without a certificate of its CA', async (t) => {
+  it('refuses a server whose certificate is not signed by its CA', async (t) => {
     const fake = await fakeApi(t, () => ({ body: {} }), { trusted: false });
     const api = await connect(t, fake);
     await assert.rejects(api.get('/x'), /certificate/);
     assert.equal(fake.calls.length, 0);
   });
 
-  it('says which kubeconfig is at fault', async () => {
+  it('names an unreadable kubeconfig', async () => {
     const options = { kubeconfig: '/nonexistent/kubeconfig', budget: createBudget() };
     await assert.rejects(connectKubernetes(options), /kubeconfig \/nonexistent\/kubeconfig/);
   });
 
-  it('says which context is missing', async (t) => {
+  it('names a missing context', async (t) => {
     const { kubeconfig } = await fakeApi(t, () => ({ body: {} }));
     const options = { kubeconfig, context: 'other', budget: createBudget() };
-    await assert.rejects(connectKubernetes(options), /no context other/);
+    await assert.rejects(connectKubernetes(options), /context other not found/);
   });
 
-  it('ends its calls when it is aborted', async (t) => {
+  it('cancels its calls when aborted', async (t) => {
     const { kubeconfig } = await fakeApi(t, () => 'hang');
     const abort = new AbortController();
     const api = await connectKubernetes({
@@ -122,7 +122,7 @@ describe('the Kubernetes connection', { concurrency: 4 }, () => {
     assert.equal(budget.cost().bytes, 2 * '{"some":"bytes"}'.length);
   });
 
-  it('stops reading an answer that is larger than the budget', async (t) => {
+  it('stops reading a response that exceeds the budget', async (t) => {
     const { kubeconfig } = await fakeApi(t, () => ({ body: { much: 'x'.repeat(500_000) } }));
     const api = await connectKubernetes({ kubeconfig, budget: createBudget({ apiCalls: 5, bytes: 10_000 }) });
     t.after(() => api.close());
