@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { makeDirectory } from '../../../activities/connections/make-directory.ts';
 
-test('a directory is made with its parents, for its owner alone', async (t) => {
+test('makeDirectory creates parents, with owner-only permissions', async (t) => {
   const base = mkdtempSync(join(tmpdir(), 'cpr-copies-'));
   t.after(() => rmSync(base, { recursive: true }));
   const path = join(base, 'one/two/three');
@@ -17,6 +17,6 @@ test('a directory is made with its parents, for its owner alone', async (t) => {
   await assert.rejects(makeDirectory(join(base, 'file/below')), { code: 'ENOTDIR' });
 });
 
-test('an error says at once that a directory cannot be made', { timeout: 20_000 }, async () => {
+test('makeDirectory fails immediately if the directory cannot be created', { timeout: 20_000 }, async () => {
   await assert.rejects(makeDirectory('/proc/control-plane-recovery/copies'), { code: 'ENOENT' });
 });

@@ -7,7 +7,7 @@ const fence = ['fence-etcd.sh', '1000'] as const;
 const start = ['start-etcd.sh', 'restored'] as const;
 const unfence = ['unfence-etcd.sh'] as const;
 
-/** The data in place, that in quarantine, and whether there is a manifest. */
+/** Summarizes the live data, the quarantined data and the manifest. */
 function stateOf(node: FakeNode) {
   const data = [member, `${aside}/member`].map((path) =>
     node.has(path) ? node.read(`${path}/snap/db`) : 'none',
@@ -15,13 +15,13 @@ function stateOf(node: FakeNode) {
   return `${data.join(' ')} ${node.has(manifest) ? 'manifest' : 'none'}`;
 }
 
-describe('fence, start and undo on a master', () => {
+describe('fencing, starting and unfencing etcd on a master', () => {
   for (const [before, script, end] of [
     [[], fence, 'none old none'],
     [[fence], start, 'restored old manifest'],
     [[fence], unfence, 'old none manifest'],
   ] as const)
-    it(`${script[0]} comes to the same end, wherever it was killed`, async (t) => {
+    it(`${script[0]} reaches the same state after being killed at any point`, async (t) => {
       for (let n = 1, isKilled = true; isKilled; n++) {
         const master = preparedMaster(t);
         for (const earlier of before) await master.run(earlier);
@@ -38,7 +38,7 @@ trap 'case $BASH_COMMAND in mv\\ *|rm\\ *|ln\\ *) moves=$((moves + 1)); [ $moves
       }
     });
 
-  it('starts nothing beside old data, or after an undo', async (t) => {
+  it('does not start etcd next to old data or after a rollback', async (t) => {
     const master = preparedMaster(t);
     await assert.rejects(master.run(start), /old data/);
     await master.run(unfence);
@@ -46,23 +46,23 @@ trap 'case $BASH_COMMAND in mv\\ *|rm\\ *|ln\\ *) moves=$((moves + 1)); [ $moves
     assert.equal(stateOf(master), 'old none manifest');
   });
 
-  it('neither undoes nor fences after the start', async (t) => {
+  it('neither unfences nor fences after the start', async (t) => {
     const master = preparedMaster(t);
     for (const script of [fence, start, fence]) await master.run(script);
     await assert.rejects(master.run(unfence), /second cluster/);
     assert.equal(stateOf(master), 'restored old manifest');
   });
 
-  it('moves nothing while its member has a leader, or another etcd listens', async (t) => {
+  it('moves nothing while the member has a leader or another etcd is listening', async (t) => {
     const master = preparedMaster(t);
     master.shell(`curl() { echo '{"leader":"7"}'; }`);
-    await assert.rejects(master.run(fence), /the quorum is back/);
+    await assert.rejects(master.run(fence), /quorum has recovered/);
     master.shell('ss() { echo LISTEN; }');
-    await assert.rejects(master.run(fence), /listens on port 2380/);
+    await assert.rejects(master.run(fence), /is listening on port 2380/);
     assert.equal(stateOf(master), 'old none manifest');
   });
 
-  it('as a guard leaves a member of the restored cluster alone, and fences another one even if it has a leader', async (t) => {
+  it('on a returning master, skips a member of the restored cluster and fences any other, even with a leader', async (t) => {
     const master = preparedMaster(t);
     master.shell(`curl() { echo '{"leader":"7"}'; }`);
     await master.run(['fence-etcd.sh', '0', 'a1']);
@@ -71,15 +71,15 @@ trap 'case $BASH_COMMAND in mv\\ *|rm\\ *|ln\\ *) moves=$((moves + 1)); [ $moves
     assert.equal(stateOf(master), 'none old none');
   });
 
-  it('gives no manifest to data that somebody has put back', async (t) => {
+  it('does not restore the manifest if data has appeared since fencing', async (t) => {
     const master = preparedMaster(t);
     await master.run(fence);
     master.write(`${member}/snap/db`, 'copied');
-    await assert.rejects(master.run(['release-etcd.sh']), /somebody has put data/);
+    await assert.rejects(master.run(['release-etcd.sh']), /data has appeared in/);
     assert.equal(stateOf(master), 'copied old none');
   });
 
-  it('starts a copy of a directory that was set aside, and keeps that and the one in its place', async (t) => {
+  it('starts from a copy of a backup directory, and keeps both the backup and the replaced data', async (t) => {
     const master = preparedMaster(t);
     master.write('var/lib/etcd-backup/member/snap/db', 'stopped');
     for (const _ of [1, 2]) await master.run(['start-etcd.sh', '/var/lib/etcd-backup/member']);

@@ -26,7 +26,7 @@ describe('a master that joins a restored cluster', { concurrency: 3 }, () => {
     ['3', '4', '4'],
     ['2', '3', '2'],
   ] as const) {
-    it(`has revision 4 labelled ${label} if the restored data has ${current} with target ${target}`, async (t) => {
+    it(`labels revision 4 as ${label} if the restored data has ${current} with target ${target}`, async (t) => {
       const master = preparedMaster(t);
       const pod = JSON.stringify({ kind: 'Pod', metadata: { labels: { revision: '4' } } });
       master.write(manifest, pod);
@@ -39,7 +39,7 @@ describe('a master that joins a restored cluster', { concurrency: 3 }, () => {
     });
   }
 
-  it('has its back-off ended and its last error reported, unless etcd is running', async (t) => {
+  it('resets the restart backoff and reports the last error, unless etcd is running', async (t) => {
     const master = preparedMaster(t);
     containersOf(master, { etcd: 'RUNNING', before: 1 });
     await master.run(['release-etcd.sh']);
@@ -50,7 +50,7 @@ describe('a master that joins a restored cluster', { concurrency: 3 }, () => {
     assert.deepEqual(master.calls(), ['crictl rm etcd-0', 'crictl rm etcd-1', 'crictl rm stranger']);
   });
 
-  it('waits for the operator until that has renewed its lease in the restored cluster', async (t) => {
+  it('waits until the operator has renewed its Lease in the restored cluster', async (t) => {
     const master = preparedMaster(t);
     const { raisedTo } = pins.restore!;
     for (const [renewedAt, inactive] of [
@@ -70,12 +70,12 @@ describe('a master that joins a restored cluster', { concurrency: 3 }, () => {
   });
 });
 
-it('the list of lost changes says so if the audit logs do not reach back to the restored data', async (t) => {
+it('the list of lost changes is marked incomplete if the audit logs start after the restored data', async (t) => {
   const master = preparedMaster(t);
   master.write('var/log/kube-apiserver/audit.log', '{"stageTimestamp":"2026-11-22T08:30:00.000000Z"}\n');
   assert.match(
     (await noteLoss(handsWith(master.transport))).sentence,
-    /incomplete: the audit logs begin on master-1 at 2026-11-22 08:30:00/,
+    /incomplete: the audit logs start on master-1 at 2026-11-22 08:30:00/,
   );
   master.write('var/log/kube-apiserver/audit-1.log', '{"stageTimestamp":"2026-11-22T07:00:00.000000Z"}\n');
   assert.doesNotMatch((await noteLoss(handsWith(master.transport))).sentence, /incomplete/);

@@ -8,7 +8,7 @@ export const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 export const member = 'var/lib/etcd/member';
 export const aside = 'var/lib/etcd-quarantine-run';
 
-/** A master with old data of cluster `a1`, and with restored data that the run has prepared. */
+/** A master with old data from cluster `a1` and restored data that the run has prepared. */
 export function preparedMaster(t: TestContext) {
   const node = fakeNode(t);
   const { transport } = node;

@@ -12,8 +12,8 @@ async function directoryWith(t: TestContext, ...logs: Buffer[]) {
   return (await master.survey()).directories[0]!;
 }
 
-describe('the survey of a master', () => {
-  it('reads ids to their last digit, and the last entry, also where a new leader has overwritten others', async (t) => {
+describe('inspecting a master', () => {
+  it('reads IDs without losing precision, and the last entry even if a new leader overwrote others', async (t) => {
     const records = [
       entry(2, 300, Buffer.alloc(20_000, 1)),
       committed(300),
@@ -43,7 +43,7 @@ describe('the survey of a master', () => {
     assert.equal(until, early);
   });
 
-  it('reads on in the file before one that was only just begun', async (t) => {
+  it('reads the previous WAL file if the newest one has no entries yet', async (t) => {
     const before = logOf('a1', entry(2, 7, heartbeat('master-1', early)), committed(7));
     const { log, until } = await directoryWith(t, before, logOf('a1', committed(7)));
     assert.deepEqual([log?.index, until], [7, early]);
@@ -74,7 +74,7 @@ describe('the survey of a master', () => {
     assert.equal((await master.survey()).directories[0]!.database?.revision, 77);
   });
 
-  it('takes nothing from files that are empty, overwritten or cut off', async (t) => {
+  it('reads nothing from empty, overwritten or truncated files', async (t) => {
     const master = preparedMaster(t);
     for (const bytes of [
       Buffer.alloc(0),
@@ -89,7 +89,7 @@ describe('the survey of a master', () => {
     }
   });
 
-  it('finds what a run that was terminated has fenced, and not what it has prepared', async (t) => {
+  it('finds data that a terminated run fenced, but not data that it prepared', async (t) => {
     const master = preparedMaster(t);
     await master.run(['fence-etcd.sh', '1000']);
     const { directories, restoredAt } = await master.survey();

@@ -11,7 +11,7 @@ const concurrency = 2;
 const pins = spacePins();
 const copy = 'var/lib/etcd/member/snap/db.tmp.1';
 
-/** What etcd itself was asked to do, by master. */
+/** The masters on which etcd received this command. */
 function asked(masters: FakeMasters, command: string): string[] {
   return names.filter((name) =>
     masters
@@ -21,43 +21,40 @@ function asked(masters: FakeMasters, command: string): string[] {
   );
 }
 
-describe('compacting', { concurrency }, () => {
-  it('is done once, through the executor, at the revision that the cluster has', async (t) => {
+describe('compaction', { concurrency }, () => {
+  it('runs once, on the executor, at the current revision', async (t) => {
     const { masters, reach } = fullEtcd(t);
     const first = await compactEtcd(reach, pins);
     assert.equal(first.changed, true);
-    assert.match(first.sentence, /up to revision 4711 was removed/);
+    assert.match(first.sentence, /up to revision 4711 was compacted/);
     assert.deepEqual(asked(masters, 'compaction 4711 --physical'), ['master-0']);
     const second = await compactEtcd(reach, pins);
     assert.equal(second.changed, false);
   });
 });
 
-describe('compacting what somebody has healed since the vote', { concurrency }, () => {
-  it('removes no history, unless a file is still almost full', async (t) => {
+describe('compaction after etcd has recovered since approval', { concurrency }, () => {
+  it('is skipped unless a database is still almost full', async (t) => {
     const { masters, reach } = fullEtcd(t);
     masters.of('master-0').remove('fake/etcd/alarm');
     hasInUse(masters, 300);
     for (const name of names) masters.of(name).write('fake/space/file', String(310 * mebibyte));
     const { changed, sentence } = await compactEtcd(reach, pins);
     assert.deepEqual([changed, asked(masters, 'compaction')], [false, []]);
-    assert.match(sentence, /takes writes again/);
+    assert.match(sentence, /accepts writes again/);
     masters.of('master-2').write('fake/space/file', String(2040 * mebibyte));
     assert.equal((await compactEtcd(reach, pins)).changed, true);
   });
 });
 
-describe('what is left without history', { concurrency }, () => {
-  it('fits if it leaves room below the quota', async (t) => {
+describe('live data after compaction', { concurrency }, () => {
+  it('fits if it is far enough below the quota', async (t) => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 900);
-    assert.match(
-      (await verifyObjectsFit(reach, pins)).sentence,
-      /900 MiB are in use, and the quota is 2.0 GiB/,
-    );
+    assert.match((await verifyObjectsFit(reach, pins)).sentence, /900 MiB of the 2.0 GiB quota is in use/);
   });
 
-  it('does not if objects alone fill it, and the largest kinds are named', async (t) => {
+  it('does not fit if it fills the quota, and the largest resource types are reported', async (t) => {
     const { masters, reach } = fullEtcd(t);
     const value = Buffer.alloc(3000).toString('base64');
     const kv = (key: string) => ({ key: Buffer.from(key).toString('base64'), value });
@@ -82,20 +79,26 @@ describe('what is left without history', { concurrency }, () => {
   });
 });
 
-describe('objects that fill it and cannot be weighed', { concurrency }, () => {
-  it('are for people to delete all the same', async (t) => {
+describe('live objects that fill the quota but cannot be measured', { concurrency }, () => {
+  it('still require manual deletion', async (t) => {
     const { reach } = fullEtcd(t);
     const run: typeof reach.transport.run = (call) =>
       call.args?.includes('objects')
-        ? Promise.reject(failure('OutcomeUnknown', 'its member does not list its objects'))
+        ? Promise.reject(failure('OutcomeUnknown', 'the local member could not list its objects'))
         : reach.transport.run(call);
     const proof = verifyObjectsFit({ ...reach, transport: { ...reach.transport, run } }, pins);
-    await assert.rejects(proof, fails('LiveObjectsFill', /could not be learnt: its member does not list/));
+    await assert.rejects(
+      proof,
+      fails(
+        'LiveObjectsFill',
+        /Could not determine the largest resource types: the local member could not list/,
+      ),
+    );
   });
 });
 
-describe('defragmenting', { concurrency }, () => {
-  it('takes one member after another, the leader last, and then none', async (t) => {
+describe('defragmentation', { concurrency }, () => {
+  it('processes one member at a time, the leader last', async (t) => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 300);
     const order: string[][] = [];
@@ -108,7 +111,7 @@ describe('defragmenting', { concurrency }, () => {
     assert.equal((await defragmentNext(reach, pins)).done, true);
   });
 
-  it('waits for a member that is defragmented when nobody waits any more', async (t) => {
+  it('waits for a member that is still defragmenting after etcdctl timed out', async (t) => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 300);
     masters.of('master-0').write('fake/space/slow', '');
@@ -122,31 +125,31 @@ describe('defragmenting', { concurrency }, () => {
     masters.of('master-0').write('fake/space/killed', '');
     await assert.rejects(
       defragmentNext(reach, pins),
-      fails('NodeScriptFailed', /restarted during its defragmentation/),
+      fails('NodeScriptFailed', /restarted during defragmentation/),
     );
     masters.of('master-0').remove('fake/space/killed');
-    assert.equal((await defragmentNext(reach, pins)).changed, true, 'a person can still retry');
+    assert.equal((await defragmentNext(reach, pins)).changed, true, 'a manual retry still works');
   });
 
-  it('is checked for room on every disk once the history is gone', async (t) => {
+  it('checks free space on every disk after compaction', async (t) => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 300);
     masters.of('master-2').write('fake/full', '');
     await assert.rejects(verifyObjectsFit(reach, pins), fails('PreconditionFailed', /master-2 has .* free/));
   });
 
-  it('begins with none while another member does not answer', async (t) => {
+  it('does not start while another member is unresponsive', async (t) => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 300);
     masters.of('master-2').write('fake/member-silent', '');
     await assert.rejects(
       defragmentNext(reach, pins),
-      fails('OutcomeUnknown', /master-2 answers no linearizable read/),
+      fails('OutcomeUnknown', /master-2 does not respond to a linearizable read/),
     );
     assert.deepEqual(asked(masters, ' defrag'), []);
   });
 
-  it('does not begin on a disk without room for the copy', async (t) => {
+  it('does not start on a disk without space for the copy', async (t) => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 300);
     masters.of('master-0').write('fake/full', '');
@@ -154,35 +157,35 @@ describe('defragmenting', { concurrency }, () => {
     assert.deepEqual(asked(masters, ' defrag'), []);
   });
 
-  it('stops all that would write once it has failed, until that member was restarted', async (t) => {
+  it('blocks all writes after a failure, until that member is restarted', async (t) => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 300);
     const on = masters.of('master-0');
     on.write('fake/space/fails', '');
     await assert.rejects(
       defragmentNext(reach, pins),
-      fails('NodeScriptFailed', /restart this member before/),
+      fails('NodeScriptFailed', /failed on this member: restart it before/),
     );
     on.remove('fake/space/fails');
-    const words = /3.5.16 on master-0 has failed.*restart that member before anything else is written/;
+    const words = /3.5.16 on master-0 failed.*restart that member before anything else is written/;
     for (const act of [defragmentNext, disarmNoSpace, compactEtcd])
       await assert.rejects(act(reach, pins), fails('PreconditionFailed', words));
-    // As etcd does when it starts.
+    // etcd deletes this file at startup.
     on.remove(copy);
     assert.equal((await defragmentNext(reach, pins)).changed, true);
   });
 });
 
-describe('disarming', { concurrency }, () => {
-  it('is refused while a file is over its quota', async (t) => {
+describe('disarming the alarm', { concurrency }, () => {
+  it('is refused while a database is over its quota', async (t) => {
     const { masters, reach } = fullEtcd(t);
     hasInUse(masters, 300);
     await defragmentNext(reach, pins);
-    await assert.rejects(disarmNoSpace(reach, pins), fails('PreconditionFailed', /soon be back/));
+    await assert.rejects(disarmNoSpace(reach, pins), fails('PreconditionFailed', /soon be raised again/));
     assert.ok(masters.of('master-0').has('fake/etcd/alarm'));
   });
 
-  it('ends the alarm once, and says so if it is gone already', async (t) => {
+  it('disarms once, and changes nothing if the alarm is already cleared', async (t) => {
     const { masters, reach } = fullEtcd(t);
     for (const name of names) masters.of(name).write('fake/space/file', String(300 * mebibyte));
     assert.equal((await disarmNoSpace(reach, pins)).changed, true);
@@ -190,10 +193,10 @@ describe('disarming', { concurrency }, () => {
     assert.equal((await disarmNoSpace(reach, pins)).changed, false);
   });
 
-  it('fails when the alarm is raised again at once', async (t) => {
+  it('fails when the alarm is raised again immediately', async (t) => {
     const { masters, reach } = fullEtcd(t);
     for (const name of names) masters.of(name).write('fake/space/file', String(300 * mebibyte));
     masters.tell('alarm-stays');
-    await assert.rejects(disarmNoSpace(reach, pins), fails('PreconditionFailed', /still raised/));
+    await assert.rejects(disarmNoSpace(reach, pins), fails('PreconditionFailed', /still active/));
   });
 });

@@ -4,7 +4,7 @@ import { measureEtcdSpace } from '../../../activities/etcd-space/measure.ts';
 import { valueOf } from '../../../domain/cluster/reading.ts';
 import { fullEtcd, mebibyte, names } from '../support/fakes/full-etcd.ts';
 
-/** One page with these objects, as etcd's gateway lists it. */
+/** One page of objects in the format of the etcd gRPC gateway. */
 function pageOf(sizes: Record<string, number>): string {
   const kvs = Object.entries(sizes).map(([key, bytes]) => ({
     key: Buffer.from(key).toString('base64'),
@@ -13,8 +13,8 @@ function pageOf(sizes: Record<string, number>): string {
   return JSON.stringify({ count: String(kvs.length), kvs });
 }
 
-describe('how full etcd is', { concurrency: 2 }, () => {
-  it('is what each member says of itself, and a follower of its objects', async (t) => {
+describe('measureEtcdSpace', { concurrency: 2 }, () => {
+  it('reports the size of each member, and reads object sizes from a follower', async (t) => {
     const { masters, reach } = fullEtcd(t);
     masters.of('master-0').write(
       'fake/space/pages/AA==',
@@ -44,7 +44,7 @@ describe('how full etcd is', { concurrency: 2 }, () => {
     assert.ok(Math.abs(kinds.value[1]!.bytes - 9000) < 100, 'keys and values of both ConfigMaps');
   });
 
-  it('is told again without reading all objects again, as long as etcd has the same revision', async (t) => {
+  it('reuses the object sizes while the revision is unchanged', async (t) => {
     const { masters, reach } = fullEtcd(t);
     const before: Parameters<typeof measureEtcdSpace>[1] = new Map();
     const holds = (bytes: number) => {
@@ -59,7 +59,7 @@ describe('how full etcd is', { concurrency: 2 }, () => {
     assert.notDeepEqual((await measureEtcdSpace(reach, before)).kinds, first.kinds);
   });
 
-  it('is not known of a member that does not say it, and never guessed', async (t) => {
+  it('reports unknown for a member with invalid metrics', async (t) => {
     const { masters, reach } = fullEtcd(t);
     for (const name of names) masters.of(name).write('fake/space/pages/AA==', pageOf({}));
     masters.of('master-2').write('fake/space/quota', 'NaN');

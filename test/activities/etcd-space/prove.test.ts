@@ -12,7 +12,7 @@ import { memberIds } from '../support/fakes/masters.ts';
 const pins = spacePins();
 const times = { soakMs: 0, timeoutMs: 0 };
 
-/** Members with room and without the alarm, which commit writes although no kubelet renews its lease. */
+/** Members with free space and no alarm, which commit writes although no kubelet renews its Lease. */
 async function roomyEtcd(
   t: TestContext,
   { writes = true, hashOf = () => '77' }: { writes?: boolean; hashOf?: (node: string) => string } = {},
@@ -39,8 +39,8 @@ async function roomyEtcd(
   return { masters, reach: { ...reach, cluster, transport: { ...masters.transport, run } } };
 }
 
-describe('the proof that etcd has space', { concurrency: 2 }, () => {
-  it('is a committed write, files below their quota, no alarm, and the same data everywhere', async (t) => {
+describe('verifySpace', { concurrency: 2 }, () => {
+  it('requires a committed write, databases below quota, no alarm and identical data', async (t) => {
     const { reach } = await roomyEtcd(t);
     const { proofs, outlook } = await verifySpace(reach, pins, times);
     assert.equal(proofs.length, 4);
@@ -49,25 +49,25 @@ describe('the proof that etcd has space', { concurrency: 2 }, () => {
     assert.match(outlook, /300 MiB of 2.0 GiB/);
   });
 
-  it('fails while nobody writes', async (t) => {
+  it('fails while no write is committed', async (t) => {
     const { reach } = await roomyEtcd(t, { writes: false });
     await assert.rejects(
       verifySpace(reach, pins, times),
-      fails('NotYetHealthy', /no write since revision 4711/),
+      fails('NotYetHealthy', /has not committed a write since revision 4711/),
     );
   });
 
-  it('fails while the alarm is back, or a file is over its quota', async (t) => {
+  it('fails while the alarm is active or a database is over its quota', async (t) => {
     const { masters, reach } = await roomyEtcd(t);
     masters.tell('alarm', decimalId(memberIds['master-2'] ?? ''));
     masters.of('master-2').write('fake/space/file', String(3000 * mebibyte));
     await assert.rejects(
       verifySpace(reach, pins, times),
-      fails('NotYetHealthy', /lists the alarm NOSPACE.*master-2 is over its quota/),
+      fails('NotYetHealthy', /reports the NOSPACE alarm.*master-2 is over its quota/),
     );
   });
 
-  it('fails when a member has other data', async (t) => {
+  it('fails when a member has different data', async (t) => {
     const { reach } = await roomyEtcd(t, { hashOf: (node) => (node === 'master-2' ? '78' : '77') });
     await assert.rejects(
       verifySpace(reach, pins, times),

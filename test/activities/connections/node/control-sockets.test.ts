@@ -15,7 +15,7 @@ function parentDirectory(t: TestContext): string {
   return parent;
 }
 
-/** An ssh, first on the PATH, that notes what it is asked. */
+/** Puts a fake ssh that records its arguments first on the PATH. */
 function recordSsh(t: TestContext): () => string[] {
   const directory = mkdtempSync(join(tmpdir(), 'x-'));
   const { PATH } = process.env;
@@ -23,9 +23,9 @@ function recordSsh(t: TestContext): () => string[] {
     process.env['PATH'] = PATH;
     rmSync(directory, { recursive: true });
   });
-  writeFileSync(join(directory, 'ssh'), `#!/bin/sh\necho "$*" >>'${directory}/said'\n`, { mode: 0o755 });
+  writeFileSync(join(directory, 'ssh'), `#!/bin/sh\necho "$*" >>'${directory}/calls'\n`, { mode: 0o755 });
   process.env['PATH'] = `${directory}:${PATH}`;
-  return () => readFileSync(join(directory, 'said'), 'utf8').trim().split('\n');
+  return () => readFileSync(join(directory, 'calls'), 'utf8').trim().split('\n');
 }
 
 const master1: SshDestination = {
@@ -36,8 +36,8 @@ const master1: SshDestination = {
 };
 const master2: SshDestination = { ...master1, node: 'master-2', address: '10.0.0.13' };
 
-describe('ssh control sockets', () => {
-  it('lie in a private directory with a path short enough for a socket', (t) => {
+describe('SSH control sockets', () => {
+  it('are in a private directory whose path is short enough for a socket', (t) => {
     const sockets = createControlSockets([parentDirectory(t)]);
     const path = sockets.pathFor(master1);
     assert.equal(statSync(dirname(path)).mode & 0o777, 0o700);
@@ -45,7 +45,7 @@ describe('ssh control sockets', () => {
     sockets.remove();
   });
 
-  it('are shared only by the same node of the same cluster, reached in the same way', (t) => {
+  it('are shared only for the same cluster, node, address, user and config', (t) => {
     const sockets = createControlSockets([parentDirectory(t)]);
     const others = [
       master2,
@@ -60,7 +60,7 @@ describe('ssh control sockets', () => {
     sockets.remove();
   });
 
-  it('are not used again after a call hung', (t) => {
+  it('are not reused after a call hangs', (t) => {
     const sockets = createControlSockets([parentDirectory(t)]);
     const [before, other] = [sockets.pathFor(master1), sockets.pathFor(master2)];
     sockets.discard(master1);
@@ -69,7 +69,7 @@ describe('ssh control sockets', () => {
     sockets.remove();
   });
 
-  it('remove what a killed process has left, and nothing else', (t) => {
+  it('remove the leftovers of a killed process, and nothing else', (t) => {
     const parent = parentDirectory(t);
     const dead = spawnSync('true').pid;
     for (const name of [`cpr-ssh-${dead}-abcdef`, `cpr-ssh-${process.pid}-abcdef`, 'cpr-ssh-other', 'x']) {
@@ -83,7 +83,7 @@ describe('ssh control sockets', () => {
     );
   });
 
-  it('end their connections as they go, and those of a killed process, by the socket of each and nothing else', (t) => {
+  it('close only their own connections and those of a killed process', (t) => {
     const parent = parentDirectory(t);
     const dead = join(parent, `cpr-ssh-${spawnSync('true').pid}-abcdef`);
     mkdirSync(dead);
@@ -101,13 +101,13 @@ describe('ssh control sockets', () => {
     assert.deepEqual(readdirSync(parent), []);
   });
 
-  it('say what to do when every path is too long', (t) => {
+  it('suggest a fix when every path is too long', (t) => {
     const parent = join(parentDirectory(t), 'long'.repeat(20));
     mkdirSync(parent);
     assert.throws(() => createControlSockets([parent]), /set XDG_RUNTIME_DIR/);
   });
 
-  it('are removed with the process by a single listener', (t) => {
+  it('use a single exit listener for cleanup', (t) => {
     const parent = parentDirectory(t);
     const before = process.listenerCount('exit');
     const all = Array.from({ length: 12 }, () => createControlSockets([parent]));

@@ -6,7 +6,7 @@ import { clusterWith, fakeNode } from '../../support/fakes/node.ts';
 
 const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl';
 
-test('a worker has a host key if ssh would find one: hashed, or by a certificate authority', async (t) => {
+test('withoutHostKey recognizes hashed host keys and host CAs, as ssh does', async (t) => {
   const files = fakeNode(t);
   files.write('known hosts', `worker-0 ${key}\n@cert-authority infra-* ${key}\n`);
   execFileSync('ssh-keygen', ['-H', '-f', `${files.root}/known hosts`], { stdio: 'ignore' });

@@ -26,14 +26,14 @@ const call: NodeScriptCall = {
 
 interface Network {
   transport: NodeTransport;
-  /** Every address that was dialled, in order. */
+  /** Every address that was dialed, in order. */
   dialled: () => string[];
-  /** What the machine at this address does from now on, as shell text. */
+  /** Sets the shell code that simulates the host at this address. */
   at: (address: string, shell: string) => void;
   asked: () => number;
 }
 
-/** Machines by their addresses; whoever is not there does not answer. */
+/** Simulates hosts by address; all other addresses are unreachable. */
 function network(t: TestContext, findAddresses: FindAddresses = () => Promise.resolve([OLD, NEW])): Network {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-moved-'));
   const file = (name: string) => join(directory, name);
@@ -76,15 +76,15 @@ const works = 'begin; echo "@@cpr-result run-1 restart-kubelet $nonce ok "; exit
 const wrongName = Buffer.from("error=the machine at this address calls itself 'master-2', not 'master-1'\0");
 const stranger = `begin; echo "@@cpr-result run-1 restart-kubelet $nonce precondition ${wrongName.toString('base64')}"; exit 0`;
 
-describe('a master that has moved', { concurrency: 4 }, () => {
-  it('is reached at the address in the cluster when the inventory’s does not answer', async (t) => {
+describe('a master whose address changed', { concurrency: 4 }, () => {
+  it('is reached at the address from the cluster when the inventory address is unreachable', async (t) => {
     const { transport, at, dialled } = network(t);
     at(NEW, works);
     await transport.run(call);
     assert.deepEqual(dialled(), [OLD, NEW]);
   });
 
-  it('is found even if another machine now has its old address', async (t) => {
+  it('is found even if another host now has its old address', async (t) => {
     const { transport, at, dialled } = network(t);
     at(OLD, 'echo "Host key verification failed." >&2; exit 255');
     at(NEW, works);
@@ -92,13 +92,13 @@ describe('a master that has moved', { concurrency: 4 }, () => {
     assert.deepEqual(dialled(), [OLD, NEW]);
   });
 
-  it('is reached there at once the next time, and found again after it has moved back', async (t) => {
+  it('is dialed at the new address next time, and found again after it moves back', async (t) => {
     const { transport, at, dialled, asked } = network(t);
     at(NEW, works);
     await transport.run(call);
     await transport.run(call);
     assert.deepEqual(dialled(), [OLD, NEW, NEW]);
-    assert.equal(asked(), 1, 'the cluster is asked only when it has to be');
+    assert.equal(asked(), 1, 'the address is looked up only when necessary');
     at(NEW, 'exit 255');
     at(OLD, works);
     await transport.run(call);
@@ -107,7 +107,7 @@ describe('a master that has moved', { concurrency: 4 }, () => {
     assert.equal(asked(), 1);
   });
 
-  it('is not mistaken for another machine that answers at its address', async (t) => {
+  it('is not confused with another host at its address', async (t) => {
     const { transport, at, dialled } = network(t);
     at(OLD, stranger);
     at(NEW, works);
@@ -119,7 +119,7 @@ describe('a master that has moved', { concurrency: 4 }, () => {
     assert.deepEqual(dialled(), [OLD, NEW, NEW, OLD, OLD, NEW]);
   });
 
-  it('is not tried elsewhere once a script has begun', async (t) => {
+  it('is not tried at another address once a script has started', async (t) => {
     const { transport, at, dialled } = network(t);
     at(OLD, 'begin; exit 255');
     at(NEW, works);
@@ -127,7 +127,7 @@ describe('a master that has moved', { concurrency: 4 }, () => {
     assert.deepEqual(dialled(), [OLD]);
   });
 
-  it('is not tried elsewhere when the right machine has refused', async (t) => {
+  it('is not tried at another address when the correct host refuses', async (t) => {
     const { transport, at, dialled } = network(t);
     at(OLD, 'echo "sudo: a password is required" >&2; exit 1');
     at(NEW, works);
@@ -135,7 +135,7 @@ describe('a master that has moved', { concurrency: 4 }, () => {
     assert.deepEqual(dialled(), [OLD]);
   });
 
-  it('is unreachable when it answers nowhere, with the error of each address', async (t) => {
+  it('is reported as unreachable with the error for each address', async (t) => {
     const { transport, at, dialled } = network(t);
     at(NEW, 'echo "Host key verification failed." >&2; exit 255');
     await assert.rejects(
@@ -162,7 +162,7 @@ describe('the addresses of a master in the cluster', () => {
     assert.deepEqual(addresses, [OLD, NEW]);
   });
 
-  it('come from its Node alone without a Machine API', async (t) => {
+  it('come only from its Node if there is no Machine API', async (t) => {
     const addresses = await ask(t, ({ path }) =>
       path.startsWith('/api/v1/nodes/master-1') ? node(internal(NEW)) : refused(404, 'not found'),
     );
@@ -178,7 +178,7 @@ describe('the addresses of a master in the cluster', () => {
     assert.deepEqual(addresses, [NEW]);
   });
 
-  it('are empty while the API does not answer', async (t) => {
+  it('are empty while the API is unavailable', async (t) => {
     assert.deepEqual(await ask(t, () => refused(500, 'etcd leader changed')), []);
   });
 });

@@ -7,14 +7,14 @@ import { fails } from '../../support/failures.ts';
 import { laneBy } from '../../support/fakes/node.ts';
 import { begin, call, result } from '../../support/script-output.ts';
 
-/** Shell text: what the script would have said, with the nonce that it was sent. */
+/** Shell code that extracts the nonce from the script on stdin. */
 const nonce = `nonce=$(sed -n "s/^CPR_NONCE='\\(.*\\)'$/\\1/p" <<<"$(cat)")`;
 /** `key=value`, as the prelude sends it. */
 const values = (...pairs: string[]) =>
   Buffer.from(pairs.map((pair) => `${pair}\0`).join('')).toString('base64');
 
-describe('the ssh lane', { concurrency: 4 }, () => {
-  it('returns what the script has sent, and ignores all other output', async (t) => {
+describe('the SSH transport', { concurrency: 4 }, () => {
+  it('returns the script result and ignores all other output', async (t) => {
     const transport = laneBy(
       t,
       'master-1',
@@ -25,67 +25,67 @@ describe('the ssh lane', { concurrency: 4 }, () => {
 
   const failures: { name: string; ssh: string[]; type: ActivityErrorType; says: RegExp }[] = [
     {
-      name: 'exit 255 is unreachable',
+      name: 'reports exit code 255 as unreachable',
       ssh: ['echo "ssh: connect to host 10.0.0.12 port 22: Connection refused" >&2', 'exit 255'],
       type: 'NodeUnreachable',
       says: /Connection refused/,
     },
     {
-      name: 'exit 255 in mid-script is unreachable, never failed',
+      name: 'reports exit code 255 during a script as unreachable, not as failed',
       ssh: [nonce, begin, 'exit 255'],
       type: 'NodeUnreachable',
       says: /connection lost/,
     },
     {
-      name: 'an end without a result is an unknown outcome',
+      name: 'reports an exit without a result as an unknown outcome',
       ssh: [nonce, begin, 'exit 0'],
       type: 'OutcomeUnknown',
-      says: /without its result/,
+      says: /without a result line/,
     },
     {
-      name: 'a refused sudo is an unknown outcome, with its words',
+      name: 'reports a sudo failure as an unknown outcome, with its message',
       ssh: ['echo "sudo: a password is required" >&2', 'exit 1'],
       type: 'OutcomeUnknown',
       says: /password is required/,
     },
     {
-      name: 'a killed script is an unknown outcome',
+      name: 'reports a killed script as an unknown outcome',
       ssh: [nonce, begin, 'kill -9 $$'],
       type: 'OutcomeUnknown',
       says: /killed by a signal/,
     },
     {
-      name: 'the result of another call does not count',
+      name: 'ignores the result of another call',
       ssh: [nonce, begin, 'nonce=0000', result('ok')],
       type: 'OutcomeUnknown',
-      says: /without its result/,
+      says: /without a result line/,
     },
     {
-      name: 'two results are none',
+      name: 'rejects two results',
       ssh: [nonce, begin, result('ok'), result('ok')],
       type: 'OutcomeUnknown',
-      says: /without its result/,
+      says: /without a result line/,
     },
     {
-      name: 'a result in another form is none',
+      name: 'rejects a malformed result',
       ssh: [nonce, begin, result('fine')],
       type: 'OutcomeUnknown',
-      says: /without its result/,
+      says: /without a result line/,
     },
     {
-      name: 'a script that says it failed has failed, in its words',
+      name: 'reports a failed script with its error message',
       ssh: [nonce, begin, result(`failed ${values('error=No space left on device')}`)],
       type: 'NodeScriptFailed',
       says: /master-1: back-up-kubelet: No space left/,
     },
     {
-      name: 'a precondition that does not hold',
+      name: 'reports a failed precondition',
       ssh: [nonce, begin, result(`precondition ${values('error=it changed')}`)],
       type: 'PreconditionFailed',
       says: /it changed/,
     },
     {
-      name: 'a held lock is an unknown outcome',
+      name: 'reports a held lock as an unknown outcome',
       ssh: [nonce, begin, result(`busy ${values('error=lock')}`)],
       type: 'OutcomeUnknown',
       says: /lock/,
@@ -98,22 +98,22 @@ describe('the ssh lane', { concurrency: 4 }, () => {
     });
   }
 
-  it('ends a call that hangs before the script begins: unreachable', async (t) => {
+  it('reports a hang before the script starts as unreachable', async (t) => {
     const transport = laneBy(t, 'master-1', 'exec sleep 60');
     await assert.rejects(transport.run({ ...call, timeoutMs: 200 }), fails('NodeUnreachable'));
   });
 
-  it('ends a script that hangs, with ssh’s child processes: unknown', async (t) => {
+  it('kills a hung script with its child processes, and reports an unknown outcome', async (t) => {
     const transport = laneBy(t, 'master-1', [nonce, begin, 'sleep 60 & wait'].join('\n'));
     await assert.rejects(transport.run({ ...call, timeoutMs: 700 }), fails('OutcomeUnknown'));
   });
 
-  it('ends a script that never stops printing', async (t) => {
+  it('kills a script that never stops printing', async (t) => {
     const transport = laneBy(t, 'master-1', [nonce, begin, 'exec yes'].join('\n'));
     await assert.rejects(transport.run(call), /more than \d+ bytes/);
   });
 
-  it('ends at once when it is aborted', async (t) => {
+  it('stops immediately when aborted', async (t) => {
     const transport = laneBy(t, 'master-1', 'exec sleep 60');
     const abort = new AbortController();
     const running = transport.run({ ...call, signal: abort.signal });
@@ -121,7 +121,7 @@ describe('the ssh lane', { concurrency: 4 }, () => {
     await assert.rejects(running, /cancelled/);
   });
 
-  it('dials the address of the inventory under the name of the node, with host keys checked', async (t) => {
+  it('dials the inventory address under the node name, with strict host key checking', async (t) => {
     const transport = laneBy(
       t,
       'master-1',
@@ -144,7 +144,7 @@ describe('the ssh lane', { concurrency: 4 }, () => {
     assert.deepEqual(said.slice(-5), ['-l', 'core', '--', 'master-1', 'sudo -n -- /bin/bash -s']);
   });
 
-  it('sends a secret on standard input only', async (t) => {
+  it('sends a secret only on stdin', async (t) => {
     const transport = laneBy(
       t,
       'master-1',
@@ -159,7 +159,7 @@ describe('the ssh lane', { concurrency: 4 }, () => {
   });
 
   for (const runId of ['../up', 'a/b', '', '-rf', 'x y', 'a\nb']) {
-    it(`refuses a run id that is not a plain name: ${JSON.stringify(runId)}`, async (t) => {
+    it(`refuses a run ID that is not a plain name: ${JSON.stringify(runId)}`, async (t) => {
       await assert.rejects(
         laneBy(t, 'master-1', 'exit 0').run({ ...call, runId }),
         fails('PreconditionFailed'),
@@ -174,13 +174,13 @@ describe('the ssh lane', { concurrency: 4 }, () => {
     for (const approved of [{}, { ...scriptHashes(), 'back-up-kubelet.sh': 'f'.repeat(64) }]) {
       await assert.rejects(
         approvedOnly(transport, approved).run(call),
-        fails('PreconditionFailed', /does not have the back-up-kubelet.sh that was approved/),
+        fails('PreconditionFailed', /does not have the approved version of back-up-kubelet.sh/),
       );
     }
     await approvedOnly(transport, undefined).run(call);
   });
 
-  it('knows only the masters of the inventory', async (t) => {
+  it('accepts only masters in the inventory', async (t) => {
     for (const node of ['master-2', '', 'master', '__proto__', 'constructor']) {
       await assert.rejects(laneBy(t, 'master-1', 'exit 0').run({ ...call, node }), fails('UnknownNode'));
     }
@@ -207,7 +207,7 @@ describe('the text of a node script', () => {
     assert.equal(line, `set -- 'it'\\''s' '$(reboot)' '\`x\`'`);
   });
 
-  it('has the hash that a vote covers', () => {
+  it('has a SHA-256 hash for approvals to bind to', () => {
     for (const [name, hash] of Object.entries(scriptHashes())) assert.match(hash, /^[0-9a-f]{64}$/, name);
   });
 });

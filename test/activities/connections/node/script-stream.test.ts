@@ -16,7 +16,7 @@ async function part(output: Buffer, size: number, most = 1_000_000) {
   return { body: Buffer.concat(body), text: parts.text(), whole: parts.isComplete() };
 }
 
-describe('the parts of a streamed answer', () => {
+describe('a streamed response', () => {
   const file = Buffer.concat([
     Buffer.from([0, 255, 10, 13, 0]),
     Buffer.from(`\n@@cpr-result er-1 stream-snapshot abc failed \n${header(7)}`),
@@ -24,7 +24,7 @@ describe('the parts of a streamed answer', () => {
   const output = Buffer.concat([Buffer.from(begin + header(file.length)), file, Buffer.from(result)]);
 
   for (const size of [1, 2, 7, 64, 100_000]) {
-    it(`are told apart in pieces of ${size}, whatever the file looks like`, async () => {
+    it(`is split correctly from chunks of ${size} bytes, even if the file contains markers`, async () => {
       const { body, text, whole } = await part(output, size);
       assert.deepEqual(body, file);
       assert.equal(text, begin + header(file.length) + result);
@@ -32,23 +32,23 @@ describe('the parts of a streamed answer', () => {
     });
   }
 
-  it('are not whole when the end is missing', async () => {
+  it('is incomplete when the end is missing', async () => {
     assert.equal((await part(output.subarray(0, -80), 16)).whole, false);
     assert.equal((await part(Buffer.from(begin), 16)).whole, false);
   });
 
-  it('are refused when there is more than was allowed, or no size', async () => {
-    await assert.rejects(part(output, 16, file.length - 1), /more than/);
-    await assert.rejects(part(Buffer.from(begin + header('many')), 16), /no size/);
+  it('is rejected if its size is over the limit or invalid', async () => {
+    await assert.rejects(part(output, 16, file.length - 1), /over the limit of/);
+    await assert.rejects(part(Buffer.from(begin + header('many')), 16), /no valid file size/);
   });
 
-  it('ignore the header of another call', async () => {
+  it('ignores the header of another call', async () => {
     const other = begin + header(3).replace('abc', 'xyz') + 'foo';
     assert.equal((await part(Buffer.from(other), 16)).body.length, 0);
   });
 });
 
-/** Speaks as a script would, with the nonce of the call. */
+/** A transport that imitates a script, using the nonce of the call. */
 const says = (t: TestContext, what: string) => {
   const read = `text=$(cat); nonce=$(sed -n "s/^CPR_NONCE='\\(.*\\)'/\\1/p" <<<"$text" | head -n1)`;
   return laneBy(
@@ -69,8 +69,8 @@ const call = (body: (bytes: Buffer) => Promise<void>, maxBytes = 1000) => ({
 
 const fullDisk = async () => Promise.reject(new Error('the disk is full'));
 
-describe('a lane that streams', () => {
-  it('passes on every byte, one piece after the other', async (t) => {
+describe('a streaming transport', () => {
+  it('delivers every byte, one chunk at a time', async (t) => {
     const transport = says(
       t,
       `say begin; say stream ' 500000'; head -c 500000 /dev/zero; echo; say result ' ok '`,
@@ -79,7 +79,7 @@ describe('a lane that streams', () => {
     let busy = 0;
     await transport.stream(
       call(async (bytes) => {
-        assert.equal(++busy, 1, 'the piece before is done with');
+        assert.equal(++busy, 1, 'the previous chunk must be finished first');
         await new Promise((resolve) => setTimeout(resolve, 1));
         came += bytes.length;
         busy -= 1;
@@ -88,17 +88,17 @@ describe('a lane that streams', () => {
     assert.equal(came, 500_000);
   });
 
-  it('fails when only half of the file has come', async (t) => {
+  it('fails when the file is truncated', async (t) => {
     const transport = says(t, `say begin; say stream ' 500'; head -c 100 /dev/zero; exit 0`);
     await assert.rejects(transport.stream(call(async () => {})), fails('OutcomeUnknown'));
   });
 
-  it('ends the script when what it sends cannot be taken', async (t) => {
+  it('kills the script when its output cannot be written', async (t) => {
     const transport = says(t, `say begin; say stream ' 500'; head -c 500 /dev/zero; exec sleep 600`);
     await assert.rejects(transport.stream(call(fullDisk)), /the disk is full/);
   });
 
-  it('passes on the script’s refusal', async (t) => {
+  it('reports a failed precondition from the script', async (t) => {
     const refusal = Buffer.from('error=there is none\0').toString('base64');
     const transport = says(t, `say begin; say result ' precondition ${refusal}'`);
     await assert.rejects(transport.stream(call(async () => {})), fails('PreconditionFailed'));

@@ -19,11 +19,11 @@ import { clusterWith } from '../../support/fakes/node.ts';
 interface StubSsh {
   transport: NodeTransport;
   command: string;
-  /** A file in a directory of this test, for what the stub writes. */
+  /** A path in the test directory, for files that the stub writes. */
   file: (name: string) => string;
 }
 
-/** An ssh that is this shell text. */
+/** A fake ssh that runs this shell code. */
 function stubSsh(t: TestContext, shell: (file: StubSsh['file']) => string): StubSsh {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-dial-'));
   const file = (name: string) => join(directory, name);
@@ -39,16 +39,16 @@ function stubSsh(t: TestContext, shell: (file: StubSsh['file']) => string): Stub
 
 const never = new AbortController().signal;
 
-/** As `ssh -W` does: both directions to a port of this machine. */
+/** Imitates `ssh -W`: forwards both directions to a local port. */
 const toPort = (server: string) =>
   `exec 3<>/dev/tcp/127.0.0.1/${new URL(server).port}\ncat <&3 &\ncat >&3\nexec 3>&-\nwait`;
 
-describe('a connection through ssh', { concurrency: 4 }, () => {
-  it('uses the same ssh options as a script, and leaves no shared connection behind', async (t) => {
+describe('an SSH tunnel', { concurrency: 4 }, () => {
+  it('uses the same ssh options as a script, and leaves no shared connection open', async (t) => {
     const { transport, file } = stubSsh(t, (at) => `printf '%s\\n' "$@" > '${at('arguments')}'; exec cat`);
     const stream = transport.dial!('master-1', 6443);
     stream.end('hello');
-    assert.equal(await text(stream), 'hello', 'what goes in and out passes through unchanged');
+    assert.equal(await text(stream), 'hello', 'data passes through unchanged');
     const given = readFileSync(file('arguments'), 'utf8').trim().split('\n');
     for (const option of [
       'BatchMode=yes',
@@ -60,17 +60,17 @@ describe('a connection through ssh', { concurrency: 4 }, () => {
       assert.ok(given.includes(option), option);
     assert.equal(given[given.indexOf('-W') + 1], '127.0.0.1:6443');
     assert.equal(given[given.indexOf('-F') + 1], '/etc/cpr/ssh_config');
-    assert.equal(given.at(-1), 'master-1', 'and no command');
+    assert.equal(given.at(-1), 'master-1', 'there is no remote command');
   });
 
-  it('reports ssh’s own error when it fails', async (t) => {
+  it('reports the error from ssh', async (t) => {
     const { transport } = stubSsh(t, () => 'echo "Host key verification failed." >&2; exit 255');
     const stream = transport.dial!('master-1', 6443);
     const [error] = (await once(stream, 'error')) as [Error];
     assert.equal(error.message, 'master-1: Host key verification failed.');
   });
 
-  it('ends ssh and everything that ssh has started when it is closed', async (t) => {
+  it('kills ssh and its child processes when closed', async (t) => {
     const { transport, file } = stubSsh(t, (at) => `sleep 1000 & echo $! > '${at('child')}'; wait`);
     const stream = transport.dial!('master-1', 6443);
     await until(() => existsSync(file('child')) && readFileSync(file('child'), 'utf8').endsWith('\n'));
@@ -78,7 +78,7 @@ describe('a connection through ssh', { concurrency: 4 }, () => {
     await until(() => !isAlive(pidIn(file('pid'))) && !isAlive(pidIn(file('child'))));
   });
 
-  it('ends by itself when the worker is killed', async (t) => {
+  it('exits when the worker is killed', async (t) => {
     const { command, file } = stubSsh(t, () => 'exec cat');
     const module = new URL('../../../../activities/connections/node/ssh-dial.ts', import.meta.url).pathname;
     const code = `import { dialBySsh } from '${module}'; dialBySsh(['${command}'], 'master-1'); setInterval(() => {}, 1000);`;
@@ -89,7 +89,7 @@ describe('a connection through ssh', { concurrency: 4 }, () => {
     await until(() => !isAlive(pidIn(file('pid'))));
   });
 
-  it('carries TLS to the API server of that master, where the endpoint does not answer', async (t) => {
+  it('carries TLS to the API server on a master when the endpoint is unreachable', async (t) => {
     const master = await fakeApi(t, ({ path }) => ({ body: { path } }));
     const endpoint = await fakeApi(t, () => 'cut');
     const { transport } = stubSsh(t, () => toPort(master.server));
@@ -106,11 +106,11 @@ describe('a connection through ssh', { concurrency: 4 }, () => {
     const next = await connectTo(cluster, transport, { budget: createBudget(), signal: never });
     t.after(() => next.close());
     assert.deepEqual(await next.get('/c'), { path: '/c' });
-    assert.equal(endpoint.calls.length, soFar, 'the next activity begins with the way that was found');
-    assert.match(next.detour()?.because ?? '', /hang up|ECONNRESET/, 'and still knows why');
+    assert.equal(endpoint.calls.length, soFar, 'the next activity reuses the route');
+    assert.match(next.detour()?.because ?? '', /hang up|ECONNRESET/, 'the reason is kept');
   });
 
-  it('is not used when the lane cannot dial', async (t) => {
+  it('is not used when the transport cannot dial', async (t) => {
     const endpoint = await fakeApi(t, () => 'cut');
     const cluster = clusterWith('master-1', endpoint.kubeconfig);
     const api = await connectTo(cluster, {}, { budget: createBudget(), signal: never });
@@ -123,7 +123,7 @@ function pidIn(file: string): number {
   return Number(readFileSync(file, 'utf8'));
 }
 
-/** A process that has ended and was not waited for yet has ended. */
+/** A zombie process counts as dead. */
 function isAlive(pid: number): boolean {
   try {
     return !/^State:\s+Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));

@@ -27,7 +27,7 @@ const whole = (name: string) => ({
 });
 
 describe('a brief list', { concurrency: 4 }, () => {
-  it('takes one call when every object is as it should be', async (t) => {
+  it('makes one call when every object is healthy', async (t) => {
     const { api, calls } = await connect(t, () => table(operators, well('dns'), well('etcd')));
     const [dns, etcd] = await listClusterOperators(api);
     assert.deepEqual([dns?.metadata?.name, etcd?.metadata?.name], ['dns', 'etcd']);
@@ -35,7 +35,7 @@ describe('a brief list', { concurrency: 4 }, () => {
     assert.equal(calls[0]?.query.get('includeObject'), 'None');
   });
 
-  it('reads the object whole that is not, and no other', async (t) => {
+  it('reads only unhealthy objects in full', async (t) => {
     const { api, calls } = await connect(t, ({ asTable }) =>
       asTable ? table(operators, well('dns'), bad('etcd')) : { body: { items: [whole('etcd')] } },
     );
@@ -47,14 +47,14 @@ describe('a brief list', { concurrency: 4 }, () => {
     );
   });
 
-  it('leaves out an object that is gone meanwhile', async (t) => {
+  it('omits an object that was deleted in the meantime', async (t) => {
     const { api } = await connect(t, ({ asTable }) =>
       asTable ? table(operators, well('dns'), bad('etcd')) : { body: { items: [] } },
     );
     assert.equal((await listClusterOperators(api)).length, 1);
   });
 
-  it('reads no more than ten of them whole, and knows the others by their rows', async (t) => {
+  it('reads at most ten objects in full, and uses table rows for the rest', async (t) => {
     const names = Array.from({ length: 30 }, (_, number) => `operator-${number}`);
     const { api, calls } = await connect(t, ({ asTable, query }) =>
       asTable
@@ -67,27 +67,27 @@ describe('a brief list', { concurrency: 4 }, () => {
     assert.ok(seen.every(({ status }) => status?.conditions?.some(({ type }) => type === 'Degraded')));
   });
 
-  it('is whole when the kind has no such columns', async (t) => {
+  it('falls back to the full list when the columns are missing', async (t) => {
     const { api } = await connect(t, ({ asTable }) =>
       asTable ? table('Name Age', ['etcd', '5d']) : { body: { items: [whole('etcd')] } },
     );
     assert.equal((await listClusterOperators(api))[0]?.status?.conditions?.length, 1);
   });
 
-  it('is whole when the server has no tables', async (t) => {
+  it('falls back to the full list when the server does not support tables', async (t) => {
     const { api, calls } = await connect(t, () => ({ body: { items: [whole('etcd')] } }));
     assert.equal((await listClusterOperators(api))[0]?.status?.conditions?.length, 1);
     assert.equal(calls.length, 1);
   });
 
-  it('is an error, not an empty list, when the server does not answer it', async (t) => {
+  it('fails, instead of returning an empty list, when the server is unavailable', async (t) => {
     const { api } = await connect(t, () => refused(503, 'starting'));
     await assert.rejects(listClusterOperators(api), /starting/);
   });
 });
 
-describe('what a row shows', { concurrency: 4 }, () => {
-  it('of a node: whether it is ready, its role, and whether it is cordoned', async (t) => {
+describe('a table row', { concurrency: 4 }, () => {
+  it('shows whether a node is ready or cordoned, and its role', async (t) => {
     const rows = [
       ['master-0', 'Ready', 'control-plane,master'],
       ['worker-0', 'Ready,SchedulingDisabled', 'worker'],
@@ -112,7 +112,7 @@ describe('what a row shows', { concurrency: 4 }, () => {
     assert.ok(nodes[0]?.metadata?.labels && 'node-role.kubernetes.io/master' in nodes[0].metadata.labels);
   });
 
-  it('of a pool and of the release: enough, unless one is being changed', async (t) => {
+  it('is enough for a pool or the cluster version, unless it is updating', async (t) => {
     const { api, calls } = await connect(t, ({ path, asTable }) => {
       if (!asTable) return { body: { status: { history: [{ state: 'Partial', version: '4.17.1' }] } } };
       return path.endsWith('/version')

@@ -16,7 +16,7 @@ import * as output from '../../support/script-output.ts';
 const digest = `sha256:${'0a'.repeat(32)}`;
 const image = `quay.io/release/etcd@${digest}`;
 const pods = '/api/v1/namespaces/control-plane-recovery-nodes/pods';
-const secret = 'a-token-that-must-not-stand-in-a-pod';
+const secret = 'a-token-that-must-not-appear-in-a-pod';
 const call = { ...output.call, input: secret };
 const nonce = `nonce=$(sed -n "/^CPR_NONCE=/{s/^CPR_NONCE='\\(.*\\)'$/\\1/p;q}")`;
 const { begin, result } = output;
@@ -47,14 +47,14 @@ const sends = (bytes: number) =>
 interface Kubelet {
   transport: NodeTransport;
   api: FakeApi;
-  /** Names of the pods that there are. */
+  /** Names of the existing pods. */
   there: () => string[];
   connection: ClusterConnection;
-  /** Their whole specs, as they were asked for. */
+  /** The full specs of all pods that were created. */
   made: () => Record<string, unknown>[];
 }
 
-/** An API with a kubelet behind it that starts every pod at once; `shell` is what an exec in one runs. */
+/** A fake API server whose pods start immediately; `upgrade` handles an exec. */
 async function kubelet(
   t: TestContext,
   upgrade: string | ((request: IncomingMessage, socket: Duplex) => void),
@@ -88,7 +88,7 @@ async function kubelet(
   const api = await fakeApi(t, answer, {
     upgrade: typeof upgrade === 'string' ? execInShell(upgrade) : upgrade,
   });
-  // No other test has this address: pods are shared by all lanes to one master.
+  // Each test needs its own address, because all transports to a master share pods.
   const connection = { ...clusterWith('master-1', api.kubeconfig), nodeAccess: 'pod' as const };
   return {
     transport: createPodTransport(connection, 50),
@@ -119,15 +119,15 @@ async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await sleep(20, undefined, { signal: deadline });
 }
 
-describe('the pod lane', { concurrency: 4 }, () => {
-  it('returns what the script has sent, and removes the pod afterwards', async (t) => {
+describe('the pod transport', { concurrency: 4 }, () => {
+  it('returns the script result, then deletes the pod', async (t) => {
     const said = [nonce, 'echo hello', begin, result(`ok ${base64('a=x\0')}`)].join('\n');
     const { transport, there } = await kubelet(t, said);
     assert.deepEqual({ ...(await transport.run(call)) }, { a: 'x' });
     await until(() => there().length === 0);
   });
 
-  it('runs the real script, to its end, on input that never ends', async (t) => {
+  it('runs a real script to completion although stdin stays open', async (t) => {
     const node = fakeNode(t);
     node.write('var/lib/kubelet/pki/kubelet-client-current.pem', 'not a certificate');
     const { transport } = await kubelet(
@@ -139,10 +139,10 @@ describe('the pod lane', { concurrency: 4 }, () => {
     assert.match(node.read('var/lib/kubelet-recovery/run-1/manifest.sha256'), /kubeconfig/);
   });
 
-  it('binds the pod to that master, with an image of the cluster pinned by its digest, and nothing secret in it', async (t) => {
+  it('binds the pod to the master, uses a cluster image pinned by digest, and includes no secrets', async (t) => {
     const { transport, made } = await kubelet(t, [nonce, begin, result('ok')].join('\n'));
     await transport.run(call);
-    // What the transport has sent, in the fields that are looked at here.
+    // Only the fields that this test checks.
     const [pod] = made() as unknown as {
       spec: Record<string, unknown> & { containers: Record<string, unknown>[] };
     }[];
@@ -154,14 +154,14 @@ describe('the pod lane', { concurrency: 4 }, () => {
     assert.ok(!text.includes(secret) && !text.includes(base64(secret)) && !text.includes('kubelet-recovery'));
   });
 
-  it('uses the image of the inventory if there is one', async (t) => {
+  it('uses the image from the inventory if one is set', async (t) => {
     const { connection, made } = await kubelet(t, [nonce, begin, result('ok')].join('\n'));
     const own = `registry.example/tools@${digest}`;
     await createPodTransport({ ...connection, nodePod: { image: own } }, 50).run(call);
     assert.match(JSON.stringify(made()), new RegExp(own));
   });
 
-  it('uses one pod for several scripts at once', async (t) => {
+  it('uses one pod for concurrent scripts', async (t) => {
     const { transport, made } = await kubelet(t, [nonce, begin, result('ok')].join('\n'));
     await Promise.all([transport.run(call), transport.run(call), transport.run(call)]);
     assert.equal(made().length, 1);
@@ -173,14 +173,14 @@ describe('the pod lane', { concurrency: 4 }, () => {
     assert.deepEqual(made(), []);
   });
 
-  it('leaves no pod behind when the answer to its creation was lost', async (t) => {
+  it('leaves no pod behind when the response to its creation was lost', async (t) => {
     const { transport, there, made } = await kubelet(t, 'exit 1', { losesPost: true });
     await assert.rejects(transport.run(call), fails('ApiUnreachable'));
     assert.equal(made().length, 1);
     await until(() => there().length === 0);
   });
 
-  it('leaves no pod behind that did not start in time', async (t) => {
+  it('deletes a pod that did not start', async (t) => {
     const giveUp = new AbortController();
     const looks: [(call: FakeCall) => FakeAnswer, AbortSignal | undefined][] = [
       [() => refused(403, 'pods is forbidden'), undefined],
@@ -199,7 +199,7 @@ describe('the pod lane', { concurrency: 4 }, () => {
     }
   });
 
-  it('removes what killed workers have left on this master, and leaves alone what may be in use', async (t) => {
+  it('deletes pods left by killed workers, but not pods that may be in use', async (t) => {
     const left = [podOf('ended', 'Failed', 20), podOf('stuck', 'Running', 30), podOf('in-use', 'Running', 5)];
     const { transport, there, api } = await kubelet(t, [nonce, begin, result('ok')].join('\n'), { left });
     await transport.run(call);
@@ -215,29 +215,29 @@ describe('the pod lane', { concurrency: 4 }, () => {
     what: string,
     upgrade: Parameters<typeof kubelet>[1],
     type: ActivityErrorType,
-    says: RegExp,
+    expected: RegExp,
   ][] = [
-    ['a kubelet that does not let the API in is unreachable', refuseExec(500), 'NodeUnreachable', /500/],
+    ['reports a rejected exec as unreachable', refuseExec(500), 'NodeUnreachable', /500/],
     [
-      'a command that cannot be begun is no failed script',
+      'does not report a command that cannot start as a failed script',
       'echo "chroot: no such file" >&2; exit 127',
       'OutcomeUnknown',
       /chroot: no such file/,
     ],
     [
-      'an end without a result is an unknown outcome',
+      'reports an exit without a result as an unknown outcome',
       [nonce, begin, 'exit 0'].join('\n'),
       'OutcomeUnknown',
-      /without its result/,
+      /without a result line/,
     ],
     [
-      'the result of another call does not count',
+      'ignores the result of another call',
       [nonce, begin, 'nonce=0000', result('ok')].join('\n'),
       'OutcomeUnknown',
-      /without its result/,
+      /without a result line/,
     ],
     [
-      'a script that says it failed has failed',
+      'reports a failed script',
       [nonce, begin, result(`failed ${base64('error=No space left\0')}`)].join('\n'),
       'NodeScriptFailed',
       /No space left/,
@@ -251,7 +251,7 @@ describe('the pod lane', { concurrency: 4 }, () => {
     });
   }
 
-  it('a connection that is lost during a script is unreachable, and no pod stays', async (t) => {
+  it('reports a lost connection as unreachable, and deletes the pod', async (t) => {
     const { transport, there } = await kubelet(t, (request, socket) => {
       execInShell([nonce, begin, 'sleep 60'].join('\n'))(request, socket);
       setTimeout(() => socket.destroy(), 300);
@@ -260,13 +260,13 @@ describe('the pod lane', { concurrency: 4 }, () => {
     await until(() => there().length === 0);
   });
 
-  it('a script that hangs is ended: unknown', async (t) => {
+  it('kills a hung script and reports an unknown outcome', async (t) => {
     const { transport } = await kubelet(t, [nonce, begin, 'exec sleep 60'].join('\n'));
-    // Long enough for a busy machine to have come to the script: before that it is a pod that was not reached.
+    // Long enough for the script to start on a busy machine; an earlier timeout counts as unreachable.
     await assert.rejects(transport.run({ ...call, timeoutMs: 4_000 }), fails('OutcomeUnknown'));
   });
 
-  it('names the missing right to create pods', async (t) => {
+  it('reports a missing permission to create pods', async (t) => {
     const { transport } = await kubelet(t, 'exit 0', { change: noPods });
     await assert.rejects(transport.run(call), fails('ApiForbidden'));
   });
@@ -278,7 +278,7 @@ describe('the pod lane', { concurrency: 4 }, () => {
     assert.deepEqual(made(), []);
   });
 
-  it('passes a file on piece by piece, and fails unless it is complete', async (t) => {
+  it('streams a file in chunks, and fails if it is incomplete', async (t) => {
     const { transport } = await kubelet(t, sends(300_000));
     let came = 0;
     const body = async (bytes: Buffer) => {
