@@ -5,7 +5,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import { heartbeating, pause } from '../../activities/heartbeat.ts';
 
-/** Temporal's own warning about the failure that is wanted here would only frighten the reader. */
+/** Suppresses the warning that Temporal logs for the expected failures. */
 function quiet(): MockActivityEnvironment {
   return new MockActivityEnvironment({}, { logger: new DefaultLogger('ERROR') });
 }
@@ -19,20 +19,20 @@ describe('heartbeating', () => {
     assert.ok(beats >= 1);
   });
 
-  it('turns an AbortError after a cancellation into Temporal’s own failure', async () => {
+  it('turns an AbortError after cancellation into CancelledFailure', async () => {
     const env = quiet();
     const running = env.run(() => heartbeating((signal) => pause(60_000, signal)));
     setImmediate(() => env.cancel());
     await assert.rejects(running, (error) => error instanceof CancelledFailure);
   });
 
-  it('leaves the work’s own failure alone', async () => {
+  it('passes other failures through', async () => {
     const env = quiet();
     const failing = env.run(() =>
       heartbeating(async () => {
-        throw new Error('of its own');
+        throw new Error('work failed');
       }),
     );
-    await assert.rejects(failing, /of its own/);
+    await assert.rejects(failing, /work failed/);
   });
 });

@@ -21,12 +21,12 @@ function nodeObject(name: string, ready: string, address = '10.0.0.31') {
   };
 }
 
-/** A cluster with these Nodes; `answer` is what a script says, and nobody can be looked at without it. */
+/** A cluster with these Nodes. `answer` provides script output; by default every node is unreachable. */
 async function clusterOf(
   t: TestContext,
   nodes: object[] | 'silent',
   answer: (call: NodeScriptCall) => Promise<Record<string, string>> = (call) =>
-    Promise.reject(failure('NodeUnreachable', `${call.node} cannot be reached by ssh`)),
+    Promise.reject(failure('NodeUnreachable', `${call.node} is unreachable via ssh`)),
 ) {
   const api = await fakeApi(t, ({ path }) => {
     if (nodes === 'silent') return refused(503, 'the server is currently unable to handle the request');
@@ -45,7 +45,7 @@ async function clusterOf(
   return { access, reach: { cluster, transport, signal }, called };
 }
 
-describe('a look at kubelets', () => {
+describe('examineKubelets', () => {
   const nodes = [
     nodeObject('master-0', 'True'),
     nodeObject('master-1', 'Unknown'),
@@ -54,7 +54,7 @@ describe('a look at kubelets', () => {
     nodeObject('worker-2', 'False', 'not an address'),
   ];
 
-  it('is made at every master, and at workers that are not Ready', async (t) => {
+  it('examines every master, and worker nodes that are not Ready', async (t) => {
     const { access, reach, called } = await clusterOf(t, nodes);
     const { nodes: seen, notExamined } = await examineKubelets(access, reach, { cluster: 'fake' });
     assert.deepEqual(
@@ -72,14 +72,14 @@ describe('a look at kubelets', () => {
     assert.match(last?.known === false ? last.why : '', /no valid InternalIP/);
   });
 
-  it('counts the workers that are too many for it', async (t) => {
+  it('counts the worker nodes over its limit', async (t) => {
     const workers = Array.from({ length: 11 }, (_, index) => nodeObject(`worker-${index}`, 'Unknown'));
     const { access, reach } = await clusterOf(t, workers);
     const seen = await examineKubelets(access, reach, { cluster: 'fake' });
     assert.deepEqual([seen.nodes.length, seen.notExamined], [2 + 8, 3]);
   });
 
-  it('knows nothing of any kubelet while the API does not list the Nodes', async (t) => {
+  it('reports every kubelet as unknown while the API cannot list Nodes', async (t) => {
     const { access, reach, called } = await clusterOf(t, 'silent');
     const { nodes: seen } = await examineKubelets(access, reach, { cluster: 'fake' });
     assert.deepEqual(
@@ -92,7 +92,7 @@ describe('a look at kubelets', () => {
     assert.deepEqual(called, []);
   });
 
-  it('is made only at a node that is named, Ready or not', async (t) => {
+  it('examines only the named node, Ready or not', async (t) => {
     const { access, reach, called } = await clusterOf(t, nodes);
     await examineKubelets(access, reach, { cluster: 'fake', node: 'worker-0' });
     assert.deepEqual(
@@ -106,24 +106,24 @@ describe('restarting a master’s kubelet', () => {
   const run = { cluster: 'fake', node: 'master-0', runId: 'kr-1', attempt: 1 };
   const restarted = { changed: 'yes', stacks: 'yes', started: 'Sun 2026-11-22 20:45:00 UTC' };
 
-  /** What the script is told of the other master, if that says so. */
+  /** The health argument that the restart script receives when the other master reports `output`. */
   async function toldOf(t: TestContext, words: Record<string, string> | Error): Promise<string | undefined> {
     const { reach, called } = await clusterOf(t, [], ({ script }) => {
       if (script === 'restart-stalled-kubelet.sh') return Promise.resolve(restarted);
       return words instanceof Error ? Promise.reject(words) : Promise.resolve(healthyWords(words));
     });
     const { sentence } = await restartStalledKubelet(reach, run);
-    assert.match(sentence, /the stacks of the one that hung are in its journal/);
+    assert.match(sentence, /stack traces of the hung kubelet are in the journal/);
     return called.find(({ script }) => script === 'restart-stalled-kubelet.sh')?.args?.[2];
   }
 
-  it('tells the script how the others are', async (t) => {
+  it('passes the health of the other masters to the script', async (t) => {
     assert.equal(await toldOf(t, {}), 'well');
     const down = await toldOf(t, { 'health.etcd.code': '000 exit 28' });
-    assert.equal(down, 'the etcd member on master-1 is not healthy: no answer within 3 s');
+    assert.equal(down, 'the etcd member on master-1 is not healthy: no response within 3 s');
     const api = await toldOf(t, { 'health.api.code': '500', 'health.api.body': 'etcd failed' });
     assert.match(api ?? '', /the API server on master-1 is not healthy: HTTP 500/);
     const gone = await toldOf(t, failure('NodeUnreachable', 'no route'));
-    assert.equal(gone, 'how master-1 is could not be learnt: no route');
+    assert.equal(gone, 'could not check the health of master-1: no route');
   });
 });

@@ -21,7 +21,7 @@ const inKernel = (on: StalledNode) => {
   );
 };
 
-/** `curl` fails so when the API server is asked. */
+/** Makes `curl` fail with this error for API server requests. */
 function apiFails(on: StalledNode, code: number, message: string): void {
   const real = on.read('bin/curl').replace('#!/bin/bash\n', '');
   const first = `#!/bin/bash\ncase $* in *:6443/*) echo 'curl: (${code}) ${message}' >&2; exit ${code} ;; esac\n`;
@@ -32,14 +32,14 @@ function apiFails(on: StalledNode, code: number, message: string): void {
 const crioIs = (LoadState: string) => (on: StalledNode) =>
   on.set('crio', { LoadState, ActiveState: 'inactive' });
 
-/** Both runtimes are there, and the kubelet starts after these units. */
+/** Both runtimes are installed, and the kubelet starts after these units. */
 const twoRuntimes = (after: string) => (on: StalledNode) => {
   on.set('containerd', { LoadState: 'loaded', ActiveState: 'active' });
   on.set('kubelet', { After: after });
 };
 
 describe('examine-kubelet.sh', { concurrency: 4 }, () => {
-  it('says of a healthy node that all of it answers, and changes nothing', async (t) => {
+  it('reports a healthy node as responsive, and changes nothing', async (t) => {
     const on = await stalledNode(t);
     const seen = parseExamined(await on.run('examine-kubelet.sh'), node);
     assert.equal(seen.healthz, 'answers');
@@ -54,35 +54,35 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
   });
 
   for (const [what, change, expected] of [
-    ['one that does not answer twice is silent', hung, 'silent'],
+    ['reports a kubelet that times out twice as unresponsive', hung, 'silent'],
     [
-      'one that answers the second time was only busy',
+      'reports a kubelet that responds on the second try as responsive',
       (on) => {
         hung(on);
         on.meanwhile('rm "$CPR_ROOT/fake/hangs-10248"');
       },
       'answers',
     ],
-    ['one that is stopped refuses', stopped, 'refused'],
+    ['reports a refused connection for a stopped kubelet', stopped, 'refused'],
   ] as [string, (on: StalledNode) => void, string][])
     it(what, async (t) => {
       assert.equal((await examined(t, change)).healthz, expected);
     });
 
-  it('says nothing of a kubelet that was started between the two looks', async (t) => {
+  it('gives no result for a kubelet that started between the two probes', async (t) => {
     const look = examined(t, (on) => {
       hung(on);
       on.meanwhile('sed -i s/MainPID=77/MainPID=78/ "$CPR_ROOT/fake/units/kubelet"');
     });
-    await assert.rejects(look, /port 10248: it was started only just now/);
+    await assert.rejects(look, /port 10248: it has only just started/);
   });
 
-  it('tells a runtime that is stopped from one that somebody has masked', async (t) => {
+  it('distinguishes a stopped runtime from a masked one', async (t) => {
     assert.equal((await examined(t, crioIs('loaded'))).runtime.state, 'stopped');
     await assert.rejects(examined(t, crioIs('masked')), /the container runtime: crio.service is masked/);
   });
 
-  it('names where threads hang in the kernel, if they still do ten seconds later', async (t) => {
+  it('reports where threads are blocked in the kernel, if they still are ten seconds later', async (t) => {
     const stuck = await examined(t, (on) => {
       hung(on);
       inKernel(on);
@@ -96,7 +96,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     assert.deepEqual(gone.process?.stuckIn, []);
   });
 
-  it('tells a container runtime that hangs from one that is stopped', async (t) => {
+  it('distinguishes a hung container runtime from a stopped one', async (t) => {
     assert.equal((await examined(t, runtimeHung)).runtime.state, 'silent');
     const off = await examined(t, (on) => {
       on.set('crio', { ActiveState: 'inactive' });
@@ -105,7 +105,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     assert.deepEqual(off.runtime, { unit: 'crio', state: 'stopped' });
   });
 
-  it('takes the container runtime after which the kubelet starts, if there are two', async (t) => {
+  it('picks the runtime that the kubelet starts after, if there are two', async (t) => {
     const one = await examined(t, twoRuntimes('basic.target containerd.service system.slice'));
     assert.equal(one.runtime.unit, 'containerd');
     const both = await examined(t, twoRuntimes('containerd.service crio.service'));
@@ -120,30 +120,30 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     [28, 'Connection timed out after 4000 milliseconds', 'timedOut'],
     [60, 'SSL certificate problem: self-signed certificate', 'certificate'],
   ] as const)
-    it(`names what is between it and the API server: ${message}`, async (t) => {
+    it(`classifies an API connection error: ${message}`, async (t) => {
       const { api } = await examined(t, (on) => apiFails(on, code, message));
       assert.deepEqual(api, { accepted: 'unknown', fault, detail: `curl: (${code}) ${message}` });
     });
 
-  it('says that the API server rejects its certificate, and what is wrong with it', async (t) => {
+  it('reports a rejected or missing client certificate', async (t) => {
     const { api } = await examined(t, (on) => on.write('fake/accepted-certificates', ''));
     assert.deepEqual(api, { accepted: 'rejected' });
     const none = await examined(t, (on) => on.remove('var/lib/kubelet/pki/kubelet-client-current.pem'));
     assert.equal(none.certificateFault, 'it is missing');
-    assert.deepEqual(none.api, { accepted: 'unknown', detail: 'it has no client certificate' });
+    assert.deepEqual(none.api, { accepted: 'unknown', detail: 'the kubelet has no client certificate' });
   });
 
-  it('never speaks as cluster-admin', async (t) => {
+  it('never authenticates as cluster-admin', async (t) => {
     const { pem, key } = await certificate('O=system:masters, CN=system:admin');
     const on = await stalledNode(t, (each) =>
       each.write('var/lib/kubelet/pki/kubelet-client-1.pem', pem + key),
     );
     const { api } = parseExamined(await on.run('examine-kubelet.sh'), node);
-    assert.match(api.accepted === 'unknown' ? api.detail : '', /no look asks with that/);
+    assert.match(api.accepted === 'unknown' ? api.detail : '', /which is never used for checks/);
     assert.doesNotMatch(on.read('fake/arguments'), /6443/);
   });
 
-  it('names the disk that takes nothing, before the one with the least room', async (t) => {
+  it('reports an unwritable disk in preference to the fullest one', async (t) => {
     const { disk } = await examined(t, (on) => {
       const lines = ['var/lib/kubelet 9 4096 5 9', 'var/log 100 4096 0 9', 'run 1 4096 5 9'];
       const text = lines.map((line) => `echo "$CPR_ROOT/${line}"`).join('\n');
@@ -153,7 +153,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     assert.deepEqual(disk, { path: '/var/log', freeBytes: 409_600, writable: false });
   });
 
-  it('does not look at a machine with another name', async (t) => {
+  it('refuses a host with a different node name', async (t) => {
     const on = await stalledNode(t, (each) =>
       each.set('kubelet', { Environment: 'KUBELET_NODE_NAME=master-2' }),
     );

@@ -48,8 +48,8 @@ async function stage(t: TestContext, ages: { secrets?: Age[]; inAll?: Age } = {}
   };
 }
 
-describe('taking one key out of etcd-all-certs', { concurrency: 4 }, () => {
-  it('takes out exactly that key, once', async (t) => {
+describe('removing one key from etcd-all-certs', { concurrency: 4 }, () => {
+  it('removes only that key, once', async (t) => {
     const { api, reach } = await stage(t);
     const before = api.objects.get(all)?.['data'] as Record<string, string>;
     assert.equal((await renewCertificates(reach, pins('drop-from-all-certs'))).changed, true);
@@ -60,13 +60,13 @@ describe('taking one key out of etcd-all-certs', { concurrency: 4 }, () => {
     assert.equal(api.writes().length, 1);
   });
 
-  it('leaves certificates alone that have become valid', async (t) => {
+  it('keeps certificates that have become valid', async (t) => {
     const { api, reach } = await stage(t, { secrets: ['fresh', 'fresh', 'fresh'], inAll: 'fresh' });
     assert.equal((await renewCertificates(reach, pins('drop-from-all-certs'))).changed, false);
     assert.deepEqual(api.writes(), []);
   });
 
-  it('checks again when the operator has written meanwhile', async (t) => {
+  it('rechecks when the operator wrote in the meantime', async (t) => {
     const { api, reach } = await stage(t);
     api.interfere = ({ method }) => {
       if (method !== 'PATCH') return undefined;
@@ -83,7 +83,7 @@ describe('taking one key out of etcd-all-certs', { concurrency: 4 }, () => {
     assert.equal((api.objects.get(all)?.['data'] as Record<string, string> | undefined)?.[key], 'bmV3');
   });
 
-  it('is not repeated when its answer was lost', async (t) => {
+  it('is not repeated when the response was lost', async (t) => {
     const { api, reach } = await stage(t);
     api.interfere = ({ method }) => (method === 'PATCH' ? 'after' : undefined);
     assert.equal((await renewCertificates(reach, pins('drop-from-all-certs'))).changed, true);
@@ -92,7 +92,7 @@ describe('taking one key out of etcd-all-certs', { concurrency: 4 }, () => {
 });
 
 describe('deleting stale certificates', { concurrency: 4 }, () => {
-  it('deletes exactly the stale ones of the plan, by uid and version', async (t) => {
+  it('deletes only the stale Secrets in the plan, by UID and resource version', async (t) => {
     const { api, reach } = await stage(t, { secrets: ['stale', 'fresh', 'stale'] });
     const { sentence } = await renewCertificates(reach, pins('delete-secrets', [peer, serving]));
     assert.match(sentence, new RegExp(`^deleted ${peer}:`));
@@ -107,13 +107,13 @@ describe('deleting stale certificates', { concurrency: 4 }, () => {
     ]);
   });
 
-  it('accepts that one is gone already', async (t) => {
+  it('accepts a Secret that is already deleted', async (t) => {
     const { api, reach } = await stage(t);
     api.objects.delete(`${root}/${peer}`);
     assert.equal((await renewCertificates(reach, pins('delete-secrets', [peer]))).changed, false);
   });
 
-  it('never deletes the new one that the operator makes in between', async (t) => {
+  it('never deletes a Secret that the operator recreated in the meantime', async (t) => {
     const { api, reach } = await stage(t);
     api.interfere = ({ method, path }) => {
       if (method === 'DELETE') api.put(path, { data: { 'tls.crt': pems.fresh, 'tls.key': 'bmV3' } });
@@ -123,7 +123,7 @@ describe('deleting stale certificates', { concurrency: 4 }, () => {
     assert.ok(api.objects.has(`${root}/${peer}`));
   });
 
-  it('deletes nothing that is not of this master', async (t) => {
+  it('deletes nothing that belongs to another master', async (t) => {
     const { api, reach } = await stage(t);
     const foreign = pins('delete-secrets', ['etcd-peer-master-1']);
     await assert.rejects(renewCertificates(reach, foreign), fails('PreconditionFailed'));

@@ -28,7 +28,7 @@ function removals(masters: FakeMasters): string[] {
     .filter((call) => / member remove /.test(call) && call.startsWith('exec'));
 }
 
-/** The script runs, and what it says never arrives. */
+/** Runs the script but loses its result. */
 function losingReplies(transport: NodeTransport): NodeTransport {
   return {
     ...transport,
@@ -43,7 +43,7 @@ function losingReplies(transport: NodeTransport): NodeTransport {
 const ids = (masters: FakeMasters) => masters.members().map((line) => line.split(' ')[0]);
 
 describe('removing a member', { concurrency }, () => {
-  it('removes exactly the approved one by its id, and waits until no survivor lists it', async (t) => {
+  it('removes only the approved member by ID, and waits until no survivor lists it', async (t) => {
     const masters = fakeMasters(t);
     const { changed } = await removeMember(masters.transport, pins(), signal);
     assert.equal(changed, true);
@@ -58,7 +58,7 @@ describe('removing a member', { concurrency }, () => {
     assert.equal(removals(masters).length, 1);
   });
 
-  it('never removes the healthy successor of the same name', async (t) => {
+  it('never removes a healthy replacement with the same name', async (t) => {
     const masters = fakeMasters(t);
     const [one = '', two = ''] = masters.members();
     masters.setMembers([one, two, `${another} master-2 ${peerOf('master-2')}`]);
@@ -67,7 +67,7 @@ describe('removing a member', { concurrency }, () => {
     assert.deepEqual(removals(masters), []);
   });
 
-  it('does nothing to a member of that id at another peer URL', async (t) => {
+  it('refuses if the member has a different peer URL', async (t) => {
     const masters = fakeMasters(t);
     const [one = '', two = ''] = masters.members();
     masters.setMembers([one, two, `${broken} master-2 https://10.0.0.99:2380`]);
@@ -78,7 +78,7 @@ describe('removing a member', { concurrency }, () => {
     assert.deepEqual(removals(masters), []);
   });
 
-  it('does nothing when another cluster, or another member, answers', async (t) => {
+  it('refuses if a different cluster or member responds', async (t) => {
     const masters = fakeMasters(t);
     const foreign = pins({ clusterId: 'abc' });
     await assert.rejects(
@@ -90,12 +90,12 @@ describe('removing a member', { concurrency }, () => {
     const moved = pins({ executor: { ...executor, memberId: another } });
     await assert.rejects(
       removeMember(masters.transport, moved, signal),
-      fails('PreconditionFailed', /member here/),
+      fails('PreconditionFailed', /the local member is/),
     );
     assert.deepEqual(removals(masters), []);
   });
 
-  it('is not deceived by a member whose name looks like a line of the list', async (t) => {
+  it('is not confused by a member name that imitates list output', async (t) => {
     const masters = fakeMasters(t);
     const [one = '', , three = ''] = masters.members();
     const hostile = `${memberIds['master-1']} master-1","ID":${BigInt(`0x${broken}`)} ${peerOf('master-1')}`;
@@ -104,20 +104,20 @@ describe('removing a member', { concurrency }, () => {
     assert.deepEqual(ids(masters), [memberIds['master-0'], memberIds['master-1']]);
   });
 
-  it('is not repeated when the script’s answer was lost', async (t) => {
+  it('is not repeated when the script result was lost', async (t) => {
     const masters = fakeMasters(t);
     const { changed } = await removeMember(losingReplies(masters.transport), pins(), signal);
     assert.equal(changed, true);
     assert.equal(removals(masters).length, 1);
   });
 
-  it('is not repeated when etcd’s answer was lost', async (t) => {
+  it('is not repeated when the response from etcd was lost', async (t) => {
     const masters = fakeMasters(t);
     masters.tell('loses-reply');
     assert.equal((await removeMember(masters.transport, pins(), signal)).changed, true);
   });
 
-  it('that etcd refuses leaves the member listed, and is an error to be tried again', async (t) => {
+  it('fails with a retryable error and keeps the member when etcd refuses', async (t) => {
     const masters = fakeMasters(t);
     masters.tell('refuses', 'Error: etcdserver: re-configuration failed due to not enough started members');
     await assert.rejects(
@@ -127,7 +127,7 @@ describe('removing a member', { concurrency }, () => {
     assert.equal(masters.members().length, 3);
   });
 
-  it('is unclear while a survivor still lists the member', async (t) => {
+  it('has an unclear outcome while a survivor still lists the member', async (t) => {
     const masters = fakeMasters(t);
     const before = masters.members();
     masters.of('master-1').write(
@@ -143,16 +143,16 @@ describe('removing a member', { concurrency }, () => {
     );
   });
 
-  it('is unclear while a survivor does not answer', async (t) => {
+  it('has an unclear outcome while a survivor is unresponsive', async (t) => {
     const masters = fakeMasters(t);
     masters.of('master-1').write('fake/member-silent', '');
     await assert.rejects(
       removeMember(masters.transport, pins(), signal),
-      fails('MembershipUnclear', /master-1 does not answer/),
+      fails('MembershipUnclear', /master-1 does not respond/),
     );
   });
 
-  it('is never done through the member itself', async (t) => {
+  it('never runs on the member that is being removed', async (t) => {
     const masters = fakeMasters(t);
     const { target } = pins();
     const itself = pins({
@@ -166,14 +166,14 @@ describe('removing a member', { concurrency }, () => {
   });
 });
 
-describe('telling a member its new address', { concurrency }, () => {
+describe('updating a peer URL', { concurrency }, () => {
   const to = ['https://10.0.0.22:2380'];
   const inPlace = () => {
     const { target } = pins();
     return pins({ strategy: 'in-place', target: { ...target, newPeerUrl: to[0] ?? '' } });
   };
 
-  it('changes the peer URL of the approved one once, and can be undone', async (t: TestContext) => {
+  it('updates the approved member once, and can be rolled back', async (t: TestContext) => {
     const masters = fakeMasters(t);
     assert.equal((await updateMember(masters.transport, inPlace(), to, signal)).changed, true);
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.22/);
@@ -185,11 +185,11 @@ describe('telling a member its new address', { concurrency }, () => {
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.12/);
   });
 
-  it('does nothing after it was undone, even if it had not been done yet', async (t) => {
+  it('refuses a late update after a rollback', async (t) => {
     const masters = fakeMasters(t);
     const back = await updateMember(masters.transport, inPlace(), [peerOf('master-2')], signal);
     assert.equal(back.changed, false);
-    // An attempt that was cut off from its worker, and had waited on the node.
+    // Simulates an attempt that lost its worker and was still waiting on the node.
     await assert.rejects(
       updateMember(masters.transport, inPlace(), to, signal),
       fails('PreconditionFailed', /aborted on this node/),
@@ -198,7 +198,7 @@ describe('telling a member its new address', { concurrency }, () => {
     assert.equal(
       (await updateMember(masters.transport, inPlace(), [peerOf('master-2')], signal)).changed,
       false,
-      'taking it back again is no harm',
+      'a second rollback changes nothing',
     );
   });
 
@@ -212,7 +212,7 @@ describe('telling a member its new address', { concurrency }, () => {
     assert.match(masters.members()[2] ?? '', /10\.0\.0\.12/);
   });
 
-  it('does nothing to one that has been removed', async (t) => {
+  it('refuses if the member was removed', async (t) => {
     const masters = fakeMasters(t);
     masters.setMembers(masters.members().slice(0, 2));
     await assert.rejects(updateMember(masters.transport, inPlace(), to, signal), fails('PreconditionFailed'));
@@ -220,7 +220,7 @@ describe('telling a member its new address', { concurrency }, () => {
 });
 
 describe('data of a removed member', () => {
-  it('is not restored, nor while it is unclear whether the member was removed', async (t) => {
+  it('is not restored, even if the removal is unconfirmed', async (t) => {
     const masters = fakeMasters(t);
     const all = masters.members();
     masters.of('master-1').write('fake/member-silent', '');
@@ -237,12 +237,12 @@ describe('data of a removed member', () => {
     const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
     const before = on.read(manifest);
     await quarantineEtcd(masters.transport, pins(), signal);
-    // As a script leaves it that was killed while the manifest was out.
+    // Simulates a script that was killed while the manifest was removed.
     rmSync(join(on.root, manifest));
     masters.setMembers(masters.members().slice(0, 2));
     await assert.rejects(
       restoreEtcd(masters.transport, pins(), signal),
-      fails('MemberRemoved', /its data is not put back; its manifest is in place/),
+      fails('MemberRemoved', /its data was not restored; the manifest is in place/),
     );
     assert.equal(on.read(manifest), before);
     assert.equal(on.has('var/lib/etcd/member'), false);

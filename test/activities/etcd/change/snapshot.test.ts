@@ -35,7 +35,7 @@ function sha256(content: Uint8Array): string {
 }
 
 describe('a snapshot', { concurrency }, () => {
-  it('is taken through the executor, for root alone, and nothing is left beside the data', async (t) => {
+  it('is taken on the executor, is readable only by root, and leaves nothing in the data directory', async (t) => {
     const masters = fakeMasters(t);
     const on = masters.of('master-0');
     const taken = await takeSnapshot(masters.transport, pins(), signal);
@@ -49,7 +49,7 @@ describe('a snapshot', { concurrency }, () => {
     assert.deepEqual(readdirSync(join(on.root, 'var/lib/etcd')), ['member']);
   });
 
-  it('is taken only once by a run, even if the cluster has new revisions', async (t) => {
+  it('is taken only once per run, even if the cluster has new revisions', async (t) => {
     const masters = fakeMasters(t);
     const first = await takeSnapshot(masters.transport, pins(), signal);
     masters.tell('revision', '9999');
@@ -58,7 +58,7 @@ describe('a snapshot', { concurrency }, () => {
     assert.equal(second.changed, false);
   });
 
-  it('that is older than an hour is taken again, and the old one stays beside it', async (t) => {
+  it('is retaken after an hour, and the old one is kept', async (t) => {
     const masters = fakeMasters(t);
     const on = masters.of('master-0');
     const first = await takeSnapshot(masters.transport, pins(), signal);
@@ -82,7 +82,7 @@ describe('a snapshot', { concurrency }, () => {
     assert.equal((await takeSnapshot(masters.transport, pins(), signal)).changed, false);
   });
 
-  it('is taken, and where it is large also sent, at the lowest priority, so that the member there comes first', async (t) => {
+  it('is taken, and sent if large, at the lowest priority to protect the local member', async (t) => {
     const masters = fakeMasters(t);
     const on = masters.of('master-0');
     on.write(
@@ -112,19 +112,24 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
       return niceness('fake/niceness-head');
     };
     assert.notDeepEqual(await sentAt(), ['19']);
-    // As large as that, and without anything in it.
+    // A large sparse file.
     truncateSync(join(on.root, onNode), 2 ** 28);
     on.write('fake/large', '');
     assert.deepEqual(await sentAt(), ['19']);
   });
 
   const faults: [string, string, string, RegExp][] = [
-    ['whose trailer does not match', 'fake/bad-trailer', '', /trailer/],
-    ['in which a page fails its check', 'fake/bad-pages', '', /page/],
-    ['older than what another member has', 'fake/snapshot-revision', '4710', /4710 is older than 4711/],
+    ['its trailer does not match', 'fake/bad-trailer', '', /trailer/],
+    ['a page fails its integrity check', 'fake/bad-pages', '', /page/],
+    [
+      'it is older than the data on another member',
+      'fake/snapshot-revision',
+      '4710',
+      /4710 is older than 4711/,
+    ],
   ];
   for (const [what, file, content, words] of faults) {
-    it(`${what} is not one to rely on, and gets no name`, async (t) => {
+    it(`fails verification and is not kept if ${what}`, async (t) => {
       const masters = fakeMasters(t);
       masters.of('master-0').write(file, content);
       await assert.rejects(
@@ -145,7 +150,7 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     );
   });
 
-  it('is not taken when there is no room for it', async (t) => {
+  it('is not taken without enough free space', async (t) => {
     const masters = fakeMasters(t);
     masters.of('master-0').write('fake/full', '');
     await assert.rejects(
@@ -161,13 +166,13 @@ head() { nice >>"$CPR_ROOT/fake/niceness-head"; [ -e "$CPR_ROOT/fake/large" ] ||
     );
   });
 
-  it('is refused when it was changed afterwards', async (t) => {
+  it('is refused if it was modified afterward', async (t) => {
     const masters = fakeMasters(t);
     await takeSnapshot(masters.transport, pins(), signal);
     masters.of('master-0').write(onNode, 'something else');
     await assert.rejects(
       takeSnapshot(masters.transport, pins(), signal),
-      fails('NodeScriptFailed', /not what its record says/),
+      fails('NodeScriptFailed', /does not match its record/),
     );
   });
 
@@ -205,8 +210,8 @@ async function stage(t: TestContext): Promise<Stage> {
   };
 }
 
-describe('a copy of it', { concurrency }, () => {
-  it('is what was verified, and only the private key opens it', async (t) => {
+describe('a snapshot copy', { concurrency }, () => {
+  it('contains the verified bytes, and needs the private key to decrypt', async (t) => {
     const { masters, directory, copy } = await stage(t);
     const { path, changed } = await copy();
     assert.equal(changed, true);
@@ -227,14 +232,14 @@ describe('a copy of it', { concurrency }, () => {
     assert.equal(readdirSync(directory).length, 2);
   });
 
-  it('of each of two snapshots of a run is found again', async (t) => {
+  it('is found again for each of two snapshots in one run', async (t) => {
     const { masters, directory, copy } = await stage(t);
     const { path: first } = await copy();
     const on = masters.of('master-0');
     const then = statSync(join(on.root, onNode)).mtimeMs / 1000 - 7_200;
     utimesSync(join(on.root, onNode), then, then);
     const later = await takeSnapshot(masters.transport, pins(), signal);
-    // The name of a copy has the second in which it was begun.
+    // Copy names have a resolution of one second.
     await sleep(1_100);
     const snapshots = { directory, recipient, keep: { copies: 5 } };
     const cluster = { ...clusterWith('master-0'), snapshots };
@@ -254,7 +259,7 @@ describe('a copy of it', { concurrency }, () => {
     assert.equal((await copy()).changed, true);
   });
 
-  it('is refused when its bytes are not those that were verified', async (t) => {
+  it('is refused if its bytes differ from the verified snapshot', async (t) => {
     const { masters, directory, copy } = await stage(t);
     const file = join(masters.of('master-0').root, onNode);
     const bytes = readFileSync(file);
@@ -281,21 +286,24 @@ describe('a copy of it', { concurrency }, () => {
   it('is encrypted only for the approved key', async (t) => {
     const { copy } = await stage(t);
     const other = await identityToRecipient(await generateX25519Identity());
-    await assert.rejects(copy({ recipient: other }), fails('PreconditionFailed', /another key/));
+    await assert.rejects(
+      copy({ recipient: other }),
+      fails('PreconditionFailed', /differs from the approved key/),
+    );
   });
 
-  it('says where it could not be written', async (t) => {
+  it('reports a directory that cannot be written', async (t) => {
     const { directory, copy } = await stage(t);
     writeFileSync(directory, 'a file where a directory should be');
-    await assert.rejects(copy(), fails('PreconditionFailed', /cannot be written to .*copies/));
+    await assert.rejects(copy(), fails('PreconditionFailed', /cannot write snapshot copies to .*copies/));
   });
 
-  it('makes room by removing the oldest of ours, and never a file that is not', async (t) => {
+  it('prunes the oldest cpr copy, and never other files', async (t) => {
     const { masters, directory, copy } = await stage(t);
     const { path: first } = await copy();
     const foreign = ['notes.txt', 'etcd_fake_20200101T000000Z_x.age', 'etcd_other_20200101T000000Z_x.age'];
-    for (const name of foreign) writeFileSync(join(directory, name), 'somebody’s');
-    // The snapshot of another run, which is the same file here.
+    for (const name of foreign) writeFileSync(join(directory, name), 'not ours');
+    // Reuse the same file as the snapshot of another run.
     const on = masters.of('master-0');
     for (const file of ['snapshot.db', 'snapshot.record'])
       on.write(`var/lib/etcd-recovery/er-later/${file}`, on.read(`var/lib/etcd-recovery/${runId}/${file}`));

@@ -21,7 +21,7 @@ const memberIds: Record<string, string> = {
   'master-2': '8761453617033895868',
 };
 
-/** As if the member of master-2 had been replaced: the one that was there is listed by nobody. */
+/** The member on master-2 has been replaced: no member lists the old ID. */
 const pins: EtcdParameters = {
   runId: 'run-1',
   scripts: {},
@@ -64,7 +64,7 @@ async function waiting(
   };
 }
 
-/** The operator says this, from the `from`th time on that it is asked. */
+/** Applies `change` to the operator object, starting with read number `from`. */
 function operatorSaying(change: (object: ReturnType<typeof operatorObject>) => void, from = 1) {
   let asked = 0;
   return ({ path }: FakeCall): FakeAnswer | undefined => {
@@ -77,7 +77,7 @@ function operatorSaying(change: (object: ReturnType<typeof operatorObject>) => v
 }
 
 const newRevision = operatorSaying(({ status = {} }) => (status.latestAvailableRevision = 3), 2);
-/** As master-1 says it when it alone does not reach master-2. */
+/** The output on master-1 when only master-1 cannot reach master-2. */
 function unreached(node: string): string {
   const reached = '"health":true,"took":"17.806476ms"';
   return lookWords(node)['member']?.replace(reached, '"health":false,"error":"refused"') ?? '';
@@ -99,56 +99,59 @@ async function slowHash({ node, script, args = [] }: NodeScriptCall): Promise<Re
   return { hash: hashWords(memberIds[node] ?? '', args[1] ?? '') };
 }
 
-/** What a look on a busy machine may take, twice. */
+/** A timeout that expires after the first check. */
 const short = 1;
 
 describe('waiting for etcd', { concurrency: 2 }, () => {
-  it('ends when the revision is there', async (t) => {
+  it('returns when the revision is available', async (t) => {
     const { waited } = await waiting(t, { goal: 'revision', after: 2 }, { api: newRevision });
-    assert.deepEqual((await waited).proofs, ['revision 3 is there']);
+    assert.deepEqual((await waited).proofs, ['revision 3 is available']);
   });
 
-  it('names the current revision when time is up', async (t) => {
+  it('reports the current revision on timeout', async (t) => {
     const { waited } = await waiting(t, { goal: 'revision', after: 2, timeoutMs: short });
     await assert.rejects(
       waited,
       fails(
         'NotYetHealthy',
-        /^etcd on master-2: there is no new revision .*: the newest revision of the etcd operator is 2/,
+        /^etcd on master-2: there is no new revision .*: the etcd operator's latest revision is 2/,
       ),
     );
   });
 
-  it('asks only the API for what only the API knows', async (t) => {
+  it('runs no node scripts while waiting for a rollout', async (t) => {
     const { fake, waited } = await waiting(t, { goal: 'rolled-out' });
     await waited;
     assert.deepEqual(fake.ran, []);
   });
 
-  it('is not satisfied with a pod of the newest revision that names another address', async (t) => {
+  it('does not accept a pod at the latest revision with a different address', async (t) => {
     const pods = names.map((name) => podObject(name, ['10.79.0.99']));
     const api = ({ path }: FakeCall) => (path.endsWith('/pods') ? { body: { items: pods } } : undefined);
     const { waited } = await waiting(t, { goal: 'rolled-out', timeoutMs: short }, { api });
     await assert.rejects(waited, /NODE_master_2_IP=10.79.0.99/);
   });
 
-  it('ends when every survivor reaches the voter', async (t) => {
+  it('returns when every survivor reaches the voting member', async (t) => {
     const { waited } = await waiting(t, { goal: 'voter' });
-    assert.match((await waited).proofs.join(), /every survivor reaches a voter at 10.79.0.13/);
+    assert.match(
+      (await waited).proofs.join(),
+      /every surviving member reaches a voting member at 10.79.0.13/,
+    );
   });
 
-  it('asks the survivors only for their members’ answers', async (t) => {
-    const asked: string[] = [];
+  it('queries only the surviving members', async (t) => {
+    const queried: string[] = [];
     const node = ({ args = [] }: NodeScriptCall) => {
-      asked.push(args.join(' '));
+      queried.push(args.join(' '));
       return undefined;
     };
     const { waited } = await waiting(t, { goal: 'voter' }, { node });
     await waited;
-    assert.deepEqual(asked.toSorted(), ['master-0 member', 'master-1 member']);
+    assert.deepEqual(queried.toSorted(), ['master-0 member', 'master-1 member']);
   });
 
-  it('goes on waiting while a survivor does not reach the voter, and names it', async (t) => {
+  it('keeps waiting while a survivor cannot reach the voting member, and names the survivor', async (t) => {
     const { waited } = await waiting(
       t,
       { goal: 'voter', timeoutMs: short },
@@ -156,10 +159,10 @@ describe('waiting for etcd', { concurrency: 2 }, () => {
         node: ({ node }) => (node === 'master-1' ? lookWords(node, { member: unreached(node) }) : undefined),
       },
     );
-    await assert.rejects(waited, fails('NotYetHealthy', /: master-1 does not reach .* \(refused\)$/));
+    await assert.rejects(waited, fails('NotYetHealthy', /: master-1 cannot reach .* \(refused\)$/));
   });
 
-  it('names the Machine with the old address when that is why there is no voter', async (t) => {
+  it('names the Machine whose old address blocks the new member', async (t) => {
     const moved = { ...pins, target: { ...pins.target, addresses: ['10.79.0.23'] } };
     for (const goal of ['voter', 'recovered'] as const) {
       const { waited } = await waiting(t, { goal, pins: moved, timeoutMs: short }, { api: oldMachine });
@@ -170,14 +173,14 @@ describe('waiting for etcd', { concurrency: 2 }, () => {
     }
   });
 
-  it('compares the data of all members at one revision before it calls them recovered', async (t) => {
+  it('compares the data of all members at one revision before reporting recovery', async (t) => {
     const { fake, waited } = await waiting(t, {});
     const { proofs } = await waited;
-    assert.ok(proofs.includes('all members hold the same data at one revision'));
+    assert.ok(proofs.includes('all members have the same data at the same revision'));
     assert.equal(fake.ran.filter((one) => one.endsWith('hash-etcd.sh')).length, 3);
   });
 
-  it('looks once more at the end of the soak, however long it took to read the data', async (t) => {
+  it('rechecks at the end of the soak time, however long hashing took', async (t) => {
     const { fake, waited } = await waiting(t, { soakMs: 100 }, { node: slowHash });
     await waited;
     assert.deepEqual(
@@ -190,22 +193,22 @@ describe('waiting for etcd', { concurrency: 2 }, () => {
     );
   });
 
-  it('calls nothing recovered whose data differ', async (t) => {
+  it('does not report recovery while the data differs', async (t) => {
     const { waited } = await waiting(t, { timeoutMs: short }, { node: otherHash });
     await assert.rejects(
       waited,
-      /all members hold the same data at one revision: they differ: 77 at .*; 78 at/,
+      /all members have the same data at the same revision: the hashes differ: 77 at .*; 78 at/,
     );
   });
 
-  it('does not compare the data while something else is missing', async (t) => {
+  it('does not compare the data while another criterion fails', async (t) => {
     const api = operatorSaying(({ status = {} }) => (status.latestAvailableRevision = 3));
     const { fake, waited } = await waiting(t, { timeoutMs: short }, { api });
-    await assert.rejects(waited, /the operator has settled: not at its newest revision/);
+    await assert.rejects(waited, /the operator has settled: not at the latest revision/);
     assert.ok(!fake.ran.some((one) => one.endsWith('hash-etcd.sh')));
   });
 
-  it('starts the soak again, and compares the data again, when something breaks', async (t) => {
+  it('restarts the soak time and compares the data again when a criterion fails', async (t) => {
     let broken = false;
     let seen = 0;
     const api = ({ path }: FakeCall): FakeAnswer | undefined => {
@@ -218,23 +221,23 @@ describe('waiting for etcd', { concurrency: 2 }, () => {
     };
     const { fake, waited } = await waiting(t, { soakMs: 20 }, { api });
     await waited;
-    // One more than there were whole looks: after the one that saw it broken the operator was asked alone first.
+    // One more than the full checks: after the failed check, only the operator was read at first.
     assert.equal(seen, 5);
     assert.equal(fake.ran.filter((one) => one.endsWith('hash-etcd.sh')).length, 6);
   });
 
-  it('asks the masters less often after a while, unless the goal holds already', () => {
+  it('polls the masters less often after a while, unless the goal is already met', () => {
     const long = 10 * 60_000;
     for (const goal of ['voter', 'recovered'] as const) {
       assert.ok(pollDelayMs(goal, 0, false) <= 1_500);
       assert.ok(pollDelayMs(goal, long, false) >= 5_000);
       assert.equal(pollDelayMs(goal, long, true), pollDelayMs(goal, 0, true));
     }
-    // While it waits for this the override stands.
+    // The override is active during this wait, so polling stays fast.
     assert.equal(pollDelayMs('revision', long, false), 1_000);
   });
 
-  it('asks only the API until the operator has settled, then looks at everything', async (t) => {
+  it('polls only the API until the operator has settled, then checks everything', async (t) => {
     const api = operatorSaying(({ status = {} }) => (status.latestAvailableRevision = 3));
     let asked = 0;
     const { fake, waited } = await waiting(
@@ -247,12 +250,12 @@ describe('waiting for etcd', { concurrency: 2 }, () => {
         },
       },
     );
-    assert.ok((await waited).proofs.includes('everything was read'));
+    assert.ok((await waited).proofs.includes('all required data was read'));
     assert.equal(asked, 5);
-    assert.equal(fake.ran.filter((one) => one.endsWith('observe-etcd.sh')).length, 6, 'two whole looks');
+    assert.equal(fake.ran.filter((one) => one.endsWith('observe-etcd.sh')).length, 6, 'two full checks');
   });
 
-  it('names everything that is missing when time is up', async (t) => {
+  it('reports every failed criterion on timeout', async (t) => {
     const api = operatorSaying(({ status = {} }) => (status.latestAvailableRevision = 3));
     const { waited } = await waiting(
       t,
@@ -263,13 +266,13 @@ describe('waiting for etcd', { concurrency: 2 }, () => {
       },
     );
     await assert.rejects(waited, (error: Error) => {
-      assert.match(error.message, /the operator has settled: not at its newest revision/);
-      assert.match(error.message, /every member is healthy as every other reaches it: /);
+      assert.match(error.message, /the operator has settled: not at the latest revision/);
+      assert.match(error.message, /every member is healthy and reachable from all the others: /);
       return isFailure(error, 'NotYetHealthy');
     });
   });
 
-  it('looks again after a look that failed', async (t) => {
+  it('retries after a failed check', async (t) => {
     let asked = 0;
     const api = ({ path }: FakeCall) => {
       asked += path.endsWith('/pods') ? 1 : 0;
@@ -280,17 +283,17 @@ describe('waiting for etcd', { concurrency: 2 }, () => {
     assert.equal(asked, 2);
   });
 
-  it('ends at once when it is aborted', async (t) => {
+  it('stops immediately when aborted', async (t) => {
     const { waited } = await waiting(t, { goal: 'voter', soakMs: -1 });
     await assert.rejects(waited, { name: 'AbortError' });
   });
 });
 
-describe('the operator’s gate', { concurrency: 2 }, () => {
+describe('the quorum guard', { concurrency: 2 }, () => {
   const message =
     'CheckSafeToScaleCluster found 2 healthy member(s) out of the 3 required by the HAScalingStrategy';
 
-  it('is shut when the operator says so, in its own words', async (t) => {
+  it('is shut when the operator reports it, with the operator message', async (t) => {
     const api = operatorSaying(({ status = {} }) => {
       status.conditions = [
         { type: 'RevisionControllerDegraded', status: 'True', reason: 'SyncError', message },
@@ -304,7 +307,7 @@ describe('the operator’s gate', { concurrency: 2 }, () => {
     });
   });
 
-  it('is open when the operator is well', async (t) => {
+  it('is open when the operator is healthy', async (t) => {
     const { cluster, transport } = await fakeEtcd(t);
     assert.equal((await readQuorumGuard(cluster, transport, signal)).gate, 'open');
   });

@@ -38,8 +38,8 @@ function whyOf(reading: Reading<unknown> | undefined): string {
   return reading && !reading.known ? reading.why : '';
 }
 
-describe('a look at etcd', { concurrency: 2 }, () => {
-  it('reads everything that a decision needs, and a healthy cluster is one', async (t) => {
+describe('observeEtcd', { concurrency: 2 }, () => {
+  it('reads everything that a decision needs, and recognizes a healthy cluster', async (t) => {
     const fake = await fakeEtcd(t);
     const seen = await look(fake);
     const verdict = decide(seen);
@@ -71,7 +71,7 @@ describe('a look at etcd', { concurrency: 2 }, () => {
     assert.ok(fake.api.calls.every(({ method }) => method === 'GET'));
   });
 
-  it('takes only facts about certificates from the secrets', async (t) => {
+  it('takes only certificate metadata from the Secrets', async (t) => {
     const seen = await lookAt(t);
     const [master] = seen.masters;
     const facts = valueOf(master?.certificates ?? assert.fail());
@@ -86,7 +86,7 @@ describe('a look at etcd', { concurrency: 2 }, () => {
     assert.doesNotMatch(text, /BEGIN CERTIFICATE/);
   });
 
-  it('tells a missing secret from one that it may not read', async (t) => {
+  it('distinguishes a missing Secret from a forbidden one', async (t) => {
     const name = 'etcd-serving-master-1';
     const seen = await lookAt(t, {
       api: ({ path }) => {
@@ -106,7 +106,7 @@ describe('a look at etcd', { concurrency: 2 }, () => {
     assert.match(whyOf(hidden), /not allowed/);
   });
 
-  it('finds out at once that a cluster has no OpenShift', async (t) => {
+  it('detects a cluster that is not OpenShift', async (t) => {
     const fake = await fakeEtcd(t, {
       api: ({ path }) =>
         path.includes('.openshift.io/') || path.includes('medik8s')
@@ -122,7 +122,7 @@ describe('a look at etcd', { concurrency: 2 }, () => {
     assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EvidenceIncomplete');
   });
 
-  it('asks every member even without an API, which it tries only once', async (t) => {
+  it('queries every member without the API, which it tries only once', async (t) => {
     const fake = await fakeEtcd(t, { api: () => refused(503, 'starting') });
     const seen = await look(fake);
     assert.equal(fake.api.calls.length, 1);
@@ -132,7 +132,7 @@ describe('a look at etcd', { concurrency: 2 }, () => {
     assert.equal(verdict.kind === 'refuse' && verdict.reason, 'ApiUnreachable');
   });
 
-  it('does not ask what has just not answered', async (t) => {
+  it('skips the API and masters that just failed to respond', async (t) => {
     const { cluster, transport, api, ran } = await fakeEtcd(t);
     const silent = {
       api: unknown('no route', 'GET /version', 'ApiUnreachable'),
@@ -146,7 +146,7 @@ describe('a look at etcd', { concurrency: 2 }, () => {
     assert.equal(seen.masters[2]?.view.members.known, true);
   });
 
-  it('gives the reason for an unreachable master, and looks at the others', async (t) => {
+  it('reports why a master is unreachable, and still observes the others', async (t) => {
     const seen = await lookAt(t, {
       node: ({ node }) =>
         node === 'master-1' ? Promise.reject(failure('NodeUnreachable', 'connection refused')) : undefined,
@@ -158,7 +158,7 @@ describe('a look at etcd', { concurrency: 2 }, () => {
     assert.equal(seen.masters[0]?.host.known, true);
   });
 
-  it('uses no invalid values of a disk, but still the member’s answers', async (t) => {
+  it('discards invalid disk values but keeps the responses of the member', async (t) => {
     const seen = await lookAt(t, { node: ({ node }) => lookWords(node, { 'data.state': 'fine' }) });
     assert.match(whyOf(seen.masters[0]?.host), /data.state/);
     assert.equal(seen.masters[0]?.view.status.known, true);
@@ -179,14 +179,14 @@ describe('a look at etcd', { concurrency: 2 }, () => {
     assert.match(whyOf(seen.masters[0]?.machine), /no/);
   });
 
-  it('keeps the conclusion of the look before it', async (t) => {
+  it('keeps the conclusion of the previous observation', async (t) => {
     const { cluster, transport } = await fakeEtcd(t);
     const before = { fault: 'x', since: 'a', rollOut: 'r', rollOutSince: 'a', last: 'a' };
     assert.deepEqual((await observeEtcd(cluster, transport, { before, signal })).before, before);
     assert.equal(sightingOf(await observeEtcd(cluster, transport, { signal })), undefined);
   });
 
-  it('reports the room for copies, also in a directory that does not exist yet', async (t) => {
+  it('reports free space for copies, even if the directory does not exist yet', async (t) => {
     const fake = await fakeEtcd(t);
     assert.deepEqual(valueOf((await look(fake)).copies), { recipient: '', freeBytes: 0 });
     const directory = '/tmp/not-made-yet/copies/of/snapshots';
@@ -196,12 +196,12 @@ describe('a look at etcd', { concurrency: 2 }, () => {
     assert.ok((place?.freeBytes ?? 0) > 0);
   });
 
-  it('ends when it is aborted', async (t) => {
+  it('stops when aborted', async (t) => {
     const stop = new AbortController();
     const { cluster, transport } = await fakeEtcd(t, {
       node: () => {
         stop.abort(new Error('stopped'));
-        throw new Error('whatever a cut connection says');
+        throw new Error('connection closed');
       },
     });
     await assert.rejects(observeEtcd(cluster, transport, { signal: stop.signal }), /stopped/);

@@ -12,13 +12,13 @@ import { parseResponses } from '../../../../activities/etcd/parse/responses.ts';
 import { isMemberId } from '../../../../domain/cluster/etcd/member-id.ts';
 import { alarms, members, memberWords, reach, status } from '../../support/etcd-words.ts';
 
-/** `endpoint health` in which every endpoint is called unhealthy for this reason. */
+/** `endpoint health` output in which every endpoint is unhealthy with this error. */
 function allSay(error: string): string {
   return reach.replaceAll('"health":true', `"health":false,"error":${JSON.stringify(error)}`);
 }
 
-describe('what etcdctl prints', () => {
-  it('keeps every digit of two ids that are one number to JavaScript', () => {
+describe('parsing etcdctl output', () => {
+  it('distinguishes two IDs that are equal as JavaScript numbers', () => {
     const text = members.replace('"ID":8452567673654210949', '"ID":8761453617033895869');
     const ids = parseMembers(text).members.map(({ id }) => id);
     assert.deepEqual(ids.slice(1), [8761453617033895869n.toString(16), 8761453617033895868n.toString(16)]);
@@ -26,7 +26,7 @@ describe('what etcdctl prints', () => {
     assert.ok(ids.every(isMemberId));
   });
 
-  it('has quota and errors from 3.6 on, and neither in 3.5', () => {
+  it('reads the quota and errors in 3.6, which 3.5 omits', () => {
     const old = parseStatus(status).status;
     assert.equal(old.dbQuotaBytes, undefined);
     assert.deepEqual(old.errors, []);
@@ -38,11 +38,11 @@ describe('what etcdctl prints', () => {
     assert.deepEqual(young.errors, ['etcdserver: no leader']);
   });
 
-  it('has the leader 0 when there is none', () => {
+  it('reports leader 0 when there is no leader', () => {
     assert.equal(parseStatus(status.replace('"leader":4989362199670072499,', '')).status.leader, '0');
   });
 
-  it('tells a learner, and a member that has not started', () => {
+  it('recognizes a learner that has not started', () => {
     const joined = '{"ID":77,"peerURLs":["https://10.79.0.23:2380"],"isLearner":true}';
     const [, , , learner] = parseMembers(members.replace(/\]\}$/, `,${joined}]}`)).members;
     assert.deepEqual(learner, {
@@ -54,7 +54,7 @@ describe('what etcdctl prints', () => {
     });
   });
 
-  it('calls an unknown alarm OTHER', () => {
+  it('reports an unknown alarm as OTHER', () => {
     const raised = alarms.replace(
       '}}',
       '},"alarms":[{"memberID":5,"alarm":1},{"memberID":5,"alarm":2},{"memberID":5,"alarm":7}]}',
@@ -66,7 +66,7 @@ describe('what etcdctl prints', () => {
     assert.deepEqual(parseAlarms(alarms), []);
   });
 
-  it('about health is told by the member, not by the URL', () => {
+  it('reports health by member, not by URL', () => {
     const list = parseMembers(members).members;
     const dead = reach.replace(
       '"health":true,"took":"17.806476ms"',
@@ -80,10 +80,10 @@ describe('what etcdctl prints', () => {
         [false, 'context deadline exceeded'],
       ],
     );
-    assert.throws(() => parseReachability(dead, list.slice(0, 2)), /changed meanwhile/);
+    assert.throws(() => parseReachability(dead, list.slice(0, 2)), /membership changed during the check/);
   });
 
-  it('counts a member as healthy that only reports an alarm', () => {
+  it('counts a member as healthy if it only reports an alarm', () => {
     const list = parseMembers(members).members;
     const under = parseReachability(allSay('Active Alarm(s): NOSPACE '), list);
     assert.deepEqual(
@@ -98,7 +98,7 @@ describe('what etcdctl prints', () => {
     }
   });
 
-  it('counts a member as reached that answers at one of two addresses', () => {
+  it('counts a member as reachable if one of its two addresses responds', () => {
     const [first, ...rest] = parseMembers(members).members;
     assert.ok(first);
     const both = { ...first, clientUrls: [...first.clientUrls, 'https://[fd00::11]:2379'] };
@@ -109,7 +109,7 @@ describe('what etcdctl prints', () => {
     assert.equal(parseReachability(text, [both, ...rest])[0]?.healthy, true);
   });
 
-  it('accepts a hash only of the requested revision', () => {
+  it('accepts a hash only for the requested revision', () => {
     const text =
       '[{"Endpoint":"https://localhost:2379","HashKV":{"header":{"cluster_id":9,"member_id":8452567673654210949,"revision":1067,"raft_term":4},"hash":3202383843,"compact_revision":-1}}]';
     assert.deepEqual(parseHash(text, 1000), {
@@ -119,30 +119,30 @@ describe('what etcdctl prints', () => {
       hash: '3202383843',
     });
     const newer = text.replace('"compact_revision":-1', '"compact_revision":4,"hash_revision":1067');
-    assert.throws(() => parseHash(newer, 1000), /another revision/);
+    assert.throws(() => parseHash(newer, 1000), /a different revision/);
     assert.equal(parseHash(newer, 1067).compactRevision, 4);
   });
 
   for (const [what, text] of Object.entries({
-    nothing: '',
-    'half of it': members.slice(0, 80),
-    'a page of something else': '<html>',
-    'a list of nobody': '{"header":{"cluster_id":1,"member_id":2},"members":[]}',
-    'one member twice': members.replaceAll('8761453617033895868', '8452567673654210949'),
-    'an id of 65 bits': members.replace('8452567673654210949', '18446744073709551616'),
-    'an id with a fraction': members.replace('8452567673654210949', '84525.5'),
-    'a negative id': members.replace('8452567673654210949', '-8452567673654210949'),
-    'nobody who answers': members.replace('"member_id":8452567673654210949,', ''),
+    'empty output': '',
+    'truncated output': members.slice(0, 80),
+    'an HTML page': '<html>',
+    'an empty member list': '{"header":{"cluster_id":1,"member_id":2},"members":[]}',
+    'a duplicate member': members.replaceAll('8761453617033895868', '8452567673654210949'),
+    'a 65-bit ID': members.replace('8452567673654210949', '18446744073709551616'),
+    'a fractional ID': members.replace('8452567673654210949', '84525.5'),
+    'a negative ID': members.replace('8452567673654210949', '-8452567673654210949'),
+    'a header without a member ID': members.replace('"member_id":8452567673654210949,', ''),
     null: 'null',
   })) {
-    it(`is not believed when it is ${what}`, () => {
+    it(`rejects ${what}`, () => {
       assert.throws(() => parseMembers(text));
     });
   }
 });
 
-describe('the answers of one look', () => {
-  it('cannot be ended by a member’s name', () => {
+describe('framed responses', () => {
+  it('cannot be terminated by a member name', () => {
     const name = '\\n@@end members 0 \\n@@ask read';
     const text = memberWords({ members: members.replace('"master-2"', `"${name}"`) });
     const answers = parseResponses(text);
@@ -150,7 +150,7 @@ describe('the answers of one look', () => {
     assert.match(parseMembers(answers.get('members')?.stdout ?? '').members[2]?.name ?? '', /^\(altered\)/);
   });
 
-  it('are left out when they were cut off', () => {
+  it('are omitted when truncated', () => {
     const text = memberWords();
     assert.deepEqual(
       [...parseResponses(text.slice(0, text.indexOf('@@end members'))).keys()],
@@ -169,13 +169,13 @@ function viewOf(change: Record<string, string> = {}) {
 }
 
 describe('one member’s view', () => {
-  it('is whole when all was answered', () => {
+  it('is complete when every query succeeds', () => {
     const view = viewOf();
     for (const reading of Object.values(view)) assert.equal(reading.known, true);
     assert.equal(view.self.known && view.self.value.memberId, 8452567673654210949n.toString(16));
   });
 
-  it('of a stopped container is a failed read and nothing else', () => {
+  it('has only a failed read if the container is stopped', () => {
     const view = viewOf({
       containers: running.replace('etcd\tCONTAINER_RUNNING', 'etcd\tCONTAINER_EXITED'),
       member: '',
@@ -184,13 +184,13 @@ describe('one member’s view', () => {
     assert.equal(view.members.known, false);
   });
 
-  it('of a node whose container runtime does not answer is unknown, the read too', () => {
+  it('is unknown, including the read, if the container runtime is unresponsive', () => {
     const view = viewOf({ containers: '', runtimeError: 'connection refused' });
     for (const reading of Object.values(view))
       assert.match(reading.known ? '' : reading.why, /crictl: connection refused/);
   });
 
-  it('of a member without quorum is a failed read, without a list', () => {
+  it('has a failed read and no member list without quorum', () => {
     const lonely = viewOf({
       member: memberWords({ read: undefined }, { read: 'Error: context deadline exceeded' }),
     });
@@ -203,7 +203,7 @@ describe('one member’s view', () => {
     assert.equal(lonely.reach.known, false);
   });
 
-  it('still names the member when only its status took too long', () => {
+  it('still identifies the member when only the status query timed out', () => {
     const late = viewOf({
       member: memberWords({ status: undefined }, { status: 'context deadline exceeded' }),
     });
@@ -212,28 +212,28 @@ describe('one member’s view', () => {
     assert.equal(late.reach.known, true);
   });
 
-  it('does not blame the member for a key of ours that does not fit', () => {
+  it('does not blame the member for a mismatched client key', () => {
     const why = 'Error: tls: private key does not match public key';
     const view = viewOf({ member: memberWords({ read: undefined }, { read: why }) });
     assert.equal(view.read.known, false);
     assert.match(view.read.known ? '' : view.read.why, /private key/);
   });
 
-  it('is unknown when list and status came from two members', () => {
+  it('is unknown when the list and the status came from different members', () => {
     const other = members.replace('"member_id":8452567673654210949', '"member_id":8761453617033895868');
     const view = viewOf({ member: memberWords({ members: other }) });
     assert.equal(view.members.known, false);
-    assert.match(view.members.known ? '' : view.members.why, /list of members from/);
+    assert.match(view.members.known ? '' : view.members.why, /member list from/);
     assert.equal(view.reach.known, false);
   });
 
-  it('contains the reached members although etcdctl exits with an error', () => {
+  it('contains the reachable members although etcdctl exits with an error', () => {
     const dead = reach.replace('"health":true,"took":"17.806476ms"', '"health":false,"error":"no"');
     const view = viewOf({ member: memberWords({ reach: dead }, { reach: 'Error: unhealthy cluster' }) });
     assert.equal(view.reach.known && view.reach.value.filter(({ healthy }) => healthy).length, 2);
   });
 
-  it('without an answer of the container is unknown, with the reason', () => {
+  it('is unknown, with the reason, when exec in the container fails', () => {
     const view = viewOf({ member: '', memberError: 'exec failed: no such container' });
     for (const reading of Object.values(view))
       assert.match(reading.known ? '' : reading.why, /no such container/);

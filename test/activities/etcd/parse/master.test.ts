@@ -8,8 +8,8 @@ import {
 } from '../../../../activities/etcd/parse/master.ts';
 import { machineObject, nodeObject, podObject } from '../../support/etcd-platform.ts';
 
-describe('a master’s objects', () => {
-  it('give every internal address and no other', () => {
+describe('parsing the objects of a master', () => {
+  it('returns only internal addresses', () => {
     const node = nodeObject('master-1', '10.78.0.12');
     node.status?.addresses?.push(
       { type: 'InternalIP', address: 'fd00::12' },
@@ -19,7 +19,7 @@ describe('a master’s objects', () => {
     assert.equal(parseNode({}).ready, 'Unknown');
   });
 
-  it('find the Machine by its nodeRef or the node’s annotation, never by its name', () => {
+  it('finds the Machine by nodeRef or the Node annotation, never by name', () => {
     const [own, other] = [machineObject('master-1', '10.78.0.12'), machineObject('master-10', '10.78.0.20')];
     const found = parseMachine([other, own], { name: 'master-1' });
     assert.deepEqual(found, {
@@ -40,21 +40,21 @@ describe('a master’s objects', () => {
     );
   });
 
-  it('tell the etcd operator’s hook from others', () => {
+  it('distinguishes the etcd operator hook from other hooks', () => {
     const machine = machineObject('master-1', '10.78.0.12');
     machine.spec = { lifecycleHooks: { preDrain: [{ name: 'EtcdQuorumOperator', owner: 'somebody' }] } };
     const found = parseMachine([machine], { name: 'master-1' });
     assert.equal(found.state === 'present' && found.quorumHook, false);
   });
 
-  it('find the pod by its whole name', () => {
+  it('finds the pod by its full name', () => {
     const pods = [podObject('master-10', ['10.78.0.20']), podObject('master-1', ['10.78.0.12'])];
     const pod = parseEtcdPod(pods, 'master-1');
     assert.equal(pod.state === 'present' && pod.uid, 'uid-pod-master-1');
     assert.deepEqual(parseEtcdPod(pods, 'master'), { state: 'absent' });
   });
 
-  it('take only addresses from the pod’s environment', () => {
+  it('takes only addresses from the pod environment', () => {
     const pod = parseEtcdPod([podObject('a.b-c', ['10.78.0.12'])], 'a.b-c');
     assert.deepEqual(pod.state === 'present' && pod.env, {
       ALL_ETCD_ENDPOINTS: 'https://10.78.0.12:2379',
@@ -63,7 +63,7 @@ describe('a master’s objects', () => {
     });
   });
 
-  it('say why a container ended, init containers too, and how often', () => {
+  it('reports exit reasons and restart counts, including for init containers', () => {
     const object = podObject('master-1', ['10.78.0.12']);
     const ended = {
       exitCode: 1,
@@ -97,7 +97,7 @@ describe('a master’s objects', () => {
     assert.deepEqual([etcd?.state, etcd?.lastTermination], ['waiting', undefined]);
   });
 
-  it('count a kubelet as authenticated while its lease is valid by the API’s clock', () => {
+  it('counts a kubelet as authenticated while its Lease is valid by the API server clock', () => {
     const lease = { spec: { renewTime: '2026-11-22T12:00:00.123456Z', leaseDurationSeconds: 40 } };
     const after = (seconds: number) =>
       parseKubeletLease(lease, Date.parse('2026-11-22T12:00:00Z') + seconds * 1000);
