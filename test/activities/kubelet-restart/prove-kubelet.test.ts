@@ -8,7 +8,7 @@ import { hung, node, runDirectory, stalledNode, type StalledNode } from './stall
 
 const manifest = 'etc/kubernetes/manifests/etcd-pod.yaml';
 
-/** The node as a worker, or as the master that its inventory names. */
+/** Verifies the node as a worker node, or as a master if `master` names it. */
 async function proved(
   t: TestContext,
   { master = 'master-0', renewedAt = new Date(), ready = 'True' },
@@ -27,15 +27,15 @@ async function proved(
   return { on, result: proveKubeletServes(reach, input) };
 }
 
-describe('the proof that a kubelet serves', { concurrency: 2 }, () => {
-  it('needs no control plane on a worker, and notes there that the run is over', async (t) => {
+describe('verifying a restarted kubelet', { concurrency: 2 }, () => {
+  it('needs no control plane on a worker node, and marks the run as finished there', async (t) => {
     const { on, result } = await proved(t, {}, (each) => each.remove(manifest));
     assert.deepEqual((await result).proofs, [
-      'the kubelet runs',
-      'it renews its lease',
-      'its Node is Ready',
-      'it answers on port 10248',
-      'its container runtime answers',
+      'the kubelet is running',
+      'the kubelet is renewing its Lease',
+      'the Node is Ready',
+      'the kubelet responds on port 10248',
+      'the container runtime responds',
     ]);
     assert.equal(on.read(`${runDirectory}/concluded`), 'healed\n');
   });
@@ -47,11 +47,11 @@ describe('the proof that a kubelet serves', { concurrency: 2 }, () => {
   });
 
   for (const [what, seen, change, message] of [
-    ['its lease is older than its start', { renewedAt: new Date(0) }, undefined, /renews its lease/],
-    ['its Node is not Ready', { ready: 'Unknown' }, undefined, /its Node is Ready: Unknown/],
-    ['it hangs again', {}, hung, /answers on port 10248: it is silent/],
+    ['the Lease predates the restart', { renewedAt: new Date(0) }, undefined, /is renewing its Lease/],
+    ['the Node is not Ready', { ready: 'Unknown' }, undefined, /the Node is Ready: Unknown/],
+    ['the kubelet hangs again', {}, hung, /responds on port 10248: probe result: no response/],
   ] as [string, object, ((on: StalledNode) => void) | undefined, RegExp][])
-    it(`is missing while ${what}`, async (t) => {
+    it(`fails while ${what}`, async (t) => {
       const { result } = await proved(t, seen, (on) => {
         on.remove(manifest);
         change?.(on);

@@ -17,14 +17,14 @@ const restart = (on: StalledNode, attempt = '1', others = 'well') =>
 const restartRuntime = (on: StalledNode, attempt = '1', others = 'well') =>
   on.run('restart-runtime.sh', attempt, others);
 
-/** Refused, with nothing done by this or an earlier attempt. */
+/** Asserts that the script refuses, and that no attempt has changed anything. */
 async function refuses(
   on: StalledNode,
   message: RegExp,
   act: (on: StalledNode) => Promise<unknown> = restart,
 ): Promise<void> {
   const error = await act(on).then(
-    () => assert.fail('it was done'),
+    () => assert.fail('the script should have refused'),
     (reason: unknown) => reason as ApplicationFailure,
   );
   fails('PreconditionFailed', message)(error);
@@ -36,7 +36,7 @@ const quit = 'systemctl kill --kill-who=main --signal=SIGQUIT kubelet';
 const go = 'systemctl kill --kill-who=main --signal=SIGCONT kubelet';
 
 describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
-  it('has one that hangs write its stacks and end, then starts it', async (t) => {
+  it('makes a hung kubelet dump its stacks and exit, then starts it', async (t) => {
     const on = await stalledNode(t, hung);
     const said = await restart(on);
     assert.equal(said['changed'], 'yes');
@@ -44,23 +44,23 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
     assert.deepEqual(on.told(), [quit, go, 'systemctl restart --no-block kubelet']);
   });
 
-  it('lets systemd end one that does not answer to the signal', async (t) => {
+  it('lets systemd stop a kubelet that ignores the signal', async (t) => {
     const on = await stalledNode(t, (each) => {
       hung(each);
-      each.write('fake/deaf', '');
+      each.write('fake/ignores-sigquit', '');
     });
     const said = await restart(on);
     assert.equal(said['stacks'], 'no');
     assert.equal(on.told().at(-1), 'systemctl restart --no-block kubelet');
   });
 
-  it('only starts one that is stopped, so that one that somebody has started goes on', async (t) => {
+  it('starts a stopped kubelet instead of restarting it, in case someone else just started it', async (t) => {
     const on = await stalledNode(t, stopped);
     assert.equal((await restart(on))['changed'], 'yes');
     assert.deepEqual(on.told(), ['systemctl start --no-block kubelet']);
   });
 
-  it('does it once for each attempt', async (t) => {
+  it('restarts once per attempt', async (t) => {
     const on = await stalledNode(t, hung);
     await restart(on);
     const before = on.told();
@@ -71,7 +71,7 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
     assert.equal((await restart(on, '2'))['changed'], 'yes');
   });
 
-  it('is finished by the next attempt if it was killed between the signal and the start', async (t) => {
+  it('finishes the restart on retry if killed between the signal and the start', async (t) => {
     const on = await stalledNode(t, hung);
     on.write(`${runDirectory}/restart-1`, 'invocation-0\n');
     on.set('kubelet', { ActiveState: 'activating', SubState: 'auto-restart', MainPID: '0' });
@@ -81,7 +81,7 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
     assert.deepEqual(on.told(), ['systemctl start --no-block kubelet']);
   });
 
-  it('leaves alone one that answers again', async (t) => {
+  it('skips a kubelet that responds again', async (t) => {
     const on = await stalledNode(t);
     assert.equal((await restart(on))['changed'], 'no');
     assert.deepEqual(on.told(), []);
@@ -89,31 +89,31 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
 
   for (const [what, message, change] of [
     [
-      'a masked one',
+      'the unit is masked',
       /is masked/,
       (on) => on.set('kubelet', { LoadState: 'masked', ActiveState: 'inactive' }),
     ],
     [
-      'one that is not installed',
-      /no unit kubelet.service/,
+      'the unit is not installed',
+      /kubelet.service does not exist/,
       (on) => on.set('kubelet', { LoadState: 'not-found' }),
     ],
-    ['one whose API server does not answer', /would not help/, (on) => on.remove('fake/http-6443')],
+    ['the API server is unreachable', /would not help/, (on) => on.remove('fake/http-6443')],
     [
-      'one whose certificate is rejected',
-      /does not take this kubelet/,
+      'the certificate is rejected',
+      /does not accept this kubelet/,
       (on) => on.write('fake/accepted-certificates', ''),
     ],
     [
-      'one that hangs in the kernel',
-      /no signal ends them: nfs_wait/,
+      'the kubelet is blocked in the kernel',
+      /cannot be killed: nfs_wait/,
       (on) => {
         on.write(`proc/${PID}/task/${PID}/status`, 'State:\tD (disk sleep)\n');
         on.write(`proc/${PID}/task/${PID}/stack`, '[<0>] nfs_wait+0x1/0x2\n');
       },
     ],
   ] as [string, RegExp, (on: StalledNode) => void][])
-    it(`refuses ${what}, and has changed nothing`, async (t) => {
+    it(`refuses without changing anything if ${what}`, async (t) => {
       const on = await stalledNode(t, (each) => {
         hung(each);
         change(each);
@@ -121,7 +121,7 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
       await refuses(on, message);
     });
 
-  it('refuses while another master is not well, but finishes what it has begun', async (t) => {
+  it('refuses while another master is unhealthy, but finishes a restart in progress', async (t) => {
     const on = await stalledNode(t, hung);
     const others = 'the etcd member on master-2 is not healthy: connection refused';
     await refuses(on, /the etcd member on master-2/, (each) => restart(each, '1', others));
@@ -137,7 +137,7 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
     assert.deepEqual(on.told(), []);
   });
 
-  it('says so if it does not start', async (t) => {
+  it('fails if the kubelet does not start', async (t) => {
     const on = await stalledNode(t, stopped);
     on.write('fake/start-fails', '');
     await assert.rejects(
@@ -148,7 +148,7 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
 });
 
 describe('restart-runtime.sh', { concurrency: 4 }, () => {
-  it('restarts one that hangs, once for each attempt', async (t) => {
+  it('restarts a hung runtime once per attempt', async (t) => {
     const on = await stalledNode(t, runtimeHung);
     const said = await restartRuntime(on);
     assert.deepEqual([said['changed'], said['unit']], ['yes', 'crio']);
@@ -165,14 +165,14 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
     assert.equal(on.told().length, 1);
   });
 
-  it('leaves alone one that answers after crictl’s default timeout', async (t) => {
+  it('skips a runtime that responds after the default crictl timeout', async (t) => {
     const on = await stalledNode(t);
     on.write('fake/runtime', '3');
     assert.equal((await restartRuntime(on))['changed'], 'no');
     assert.deepEqual(on.told(), []);
   });
 
-  it('refuses if its containers would end with it', async (t) => {
+  it('refuses if the restart would kill containers', async (t) => {
     const ends = async (command: string): Promise<StalledNode> => {
       const on = await stalledNode(t, runtimeHung);
       on.set('crio', { KillMode: 'control-group' });
@@ -181,18 +181,22 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
       on.write('proc/71/comm', `${command}\n`);
       return on;
     };
-    await refuses(await ends('conmon'), /would end its containers/, restartRuntime);
+    await refuses(
+      await ends('conmon'),
+      /: restarting crio would kill its containers: its KillMode/,
+      restartRuntime,
+    );
     assert.equal((await restartRuntime(await ends('crio-helper')))['changed'], 'yes');
     const unlisted = await ends('conmon');
     unlisted.write('sys/fs/cgroup/system.slice/crio.service/cgroup.procs', '');
-    await refuses(unlisted, /is not certain/, restartRuntime);
+    await refuses(unlisted, /could not determine whether restarting/, restartRuntime);
     const below = await ends('crio-helper');
     below.write('sys/fs/cgroup/system.slice/crio.service/below/cgroup.procs', '72\n');
     below.write('proc/72/comm', 'conmon\n');
-    await refuses(below, /would end its containers/, restartRuntime);
+    await refuses(below, /: restarting crio would kill its containers: its KillMode/, restartRuntime);
   });
 
-  it('refuses a masked one, and while another master is not well', async (t) => {
+  it('refuses if the unit is masked or another master is unhealthy', async (t) => {
     const masked = await stalledNode(t, (on) =>
       on.set('crio', { LoadState: 'masked', ActiveState: 'inactive' }),
     );
@@ -202,11 +206,11 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
   });
 });
 
-/** The environment may hold the password of a proxy. */
+/** The environment may contain a proxy password. */
 const withSecret = (on: StalledNode) => on.write(`proc/${PID}/environ`, 'HTTPS_PROXY=secret');
 
 describe('keep-kubelet-traces.sh', { concurrency: 4 }, () => {
-  it('copies journal and process, without its environment, and never overwrites', async (t) => {
+  it('saves the journal and process state, but not the environment, and never overwrites', async (t) => {
     const on = await stalledNode(t, withSecret);
     const said = await on.run('keep-kubelet-traces.sh');
     assert.deepEqual([said['changed'], said['directory']], ['yes', `/${runDirectory}/traces`]);
@@ -218,7 +222,7 @@ describe('keep-kubelet-traces.sh', { concurrency: 4 }, () => {
     assert.match(on.read(`${runDirectory}/traces/journal`), /SyncLoop/);
   });
 
-  it('says that there is no room, and leaves nothing half-written', async (t) => {
+  it('reports a full disk and leaves no partial files', async (t) => {
     const on = await stalledNode(t, withSecret);
     on.write('fake/full', '');
     await assert.rejects(on.run('keep-kubelet-traces.sh'), fails('NodeScriptFailed', /bytes are free/));

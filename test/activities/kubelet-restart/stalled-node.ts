@@ -11,8 +11,8 @@ export const runDirectory = 'var/lib/kubelet-recovery/kr-1';
 export const PID = '77';
 
 /**
- * As much of systemctl as these scripts use, for several units; `fake/units/kubelet` has the kubelet's properties. A start makes it answer,
- * SIGQUIT makes it write its stacks and end, unless `fake/deaf` is there.
+ * A fake systemctl for several units, whose properties are in `fake/units/`. Starting a unit makes it respond.
+ * SIGQUIT makes the kubelet dump its stacks and exit, unless `fake/ignores-sigquit` exists.
  */
 const systemctl = `#!/bin/bash
 fake=$CPR_ROOT/fake
@@ -29,7 +29,7 @@ show)
     done <"$state" ;;
 kill)
     echo "systemctl $*" >>"$fake/calls"
-    if [[ $* = *SIGQUIT* ]] && [ ! -e "$fake/deaf" ]; then
+    if [[ $* = *SIGQUIT* ]] && [ ! -e "$fake/ignores-sigquit" ]; then
         echo 'goroutine 1 [running]:' >>"$fake/journal"
         set_to ActiveState activating
         set_to MainPID 0
@@ -48,15 +48,15 @@ esac
 
 export interface StalledNode extends FakeNode {
   run: (script: NodeScriptName, ...args: string[]) => Promise<Record<string, string>>;
-  /** Properties of a unit of systemd. */
+  /** Sets properties of a systemd unit. */
   set: (unit: string, change: Record<string, string>) => void;
-  /** The changes that systemd was told to make, in order. */
+  /** The mutating systemctl calls, in order. */
   told: () => string[];
-  /** What happens in the ten seconds between two looks, as shell text. */
+  /** Sets shell code to run during the ten seconds between two probes. */
   meanwhile: (shell: string) => void;
 }
 
-/** A healthy master, or one after \`change\`. */
+/** A healthy master, modified by `change`. */
 export async function stalledNode(
   t: TestContext,
   change: (on: StalledNode) => void = () => {},
@@ -118,5 +118,5 @@ export const stopped = (on: StalledNode): void => {
   on.remove('fake/http-10248');
 };
 
-/** As `timeout` ends with. */
+/** The runtime takes longer than any crictl timeout. */
 export const runtimeHung = (on: FakeNode): void => on.write('fake/runtime', '3600');

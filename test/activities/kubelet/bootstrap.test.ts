@@ -32,14 +32,14 @@ interface World {
   expected: string;
 }
 
-/** The incident, backed up. Whatever the API gives out is accepted by it, unless `accepts` says otherwise. */
+/** A node with a rejected bootstrap token, after backup. New tokens are accepted unless `accepts` is false. */
 async function world(t: TestContext, accepts = true): Promise<World> {
   const cluster = await fakeCluster(t);
   const node = fakeNode(t);
   const expected = hashOf(node.read(file));
   await backUpKubelet({ cluster: cluster.connection, transport: node.transport, signal }, ref);
   cluster.interfere = ({ path }) => {
-    // The next token is known to the node's API as soon as it is given out.
+    // The API on the node accepts a token as soon as it is issued.
     if (accepts && path.endsWith('/token'))
       queueMicrotask(() => node.acceptTokens(...cluster.minted, cluster.durableToken));
     return undefined;
@@ -61,7 +61,7 @@ function graduate({ cluster, node }: World) {
 }
 
 describe('installBootstrapCredential', { concurrency: 4 }, () => {
-  it('puts a new token of node-bootstrapper where the rejected one was', async (t) => {
+  it('replaces the rejected token with a new node-bootstrapper token', async (t) => {
     const here = await world(t);
     const done = await install(here);
     assert.equal(done.changed, true);
@@ -70,13 +70,13 @@ describe('installBootstrapCredential', { concurrency: 4 }, () => {
     assert.match(here.node.read(file), new RegExp(nodeServer));
   });
 
-  it('accepts a refusal as an answer of the right API server, since its certificate was verified', async (t) => {
+  it('accepts Unauthorized as a response from the right API server, because TLS was verified', async (t) => {
     const here = await world(t);
     here.node.write('fake/readyz', 'error: You must be logged in to the server (Unauthorized)');
     assert.equal((await install(here)).changed, true);
   });
 
-  it('makes only one token for a run', async (t) => {
+  it('creates only one token per run', async (t) => {
     const here = await world(t);
     await install(here);
     const again = await install(here);
@@ -85,7 +85,7 @@ describe('installBootstrapCredential', { concurrency: 4 }, () => {
   });
 });
 
-/** What `read-bootstrap.sh` says in the incident, after the backup. */
+/** The output of `read-bootstrap.sh` for that node, after the backup. */
 const incident = {
   server: nodeServer,
   caSha256: hashOf(nodeCa),
@@ -106,61 +106,70 @@ const goodUntilThen = {
   bootstrapCaSha256: hashOf(nodeCa),
 };
 
-function nodeSaying(said: Record<string, string>): { transport: NodeTransport; written: string[] } {
+function nodeSaying(output: Record<string, string>): { transport: NodeTransport; written: string[] } {
   const written: string[] = [];
   const transport = stubLane(async ({ script, input = '' }) => {
-    if (script === 'read-bootstrap.sh') return { ...incident, ...said };
+    if (script === 'read-bootstrap.sh') return { ...incident, ...output };
     written.push(input);
     return { sha256: hashOf(input), changed: 'yes' };
   });
   return { transport, written };
 }
 
-describe('what is found on the node decides', { concurrency: 4 }, () => {
+describe('installBootstrapCredential, depending on the node state', { concurrency: 4 }, () => {
   const cases: {
     name: string;
-    said: Record<string, string>;
+    output: Record<string, string>;
     type?: 'PreconditionFailed' | 'OutcomeUnknown';
     minted: number;
   }[] = [
-    { name: 'the incident: a token is minted', said: {}, minted: 1 },
-    { name: 'one of this run that ends in a minute: minted again', said: goodUntilThen, minted: 1 },
+    { name: 'creates a token if the current one is rejected', output: {}, minted: 1 },
     {
-      name: 'another server than the approved one',
-      said: { server: 'https://other:6443' },
+      name: 'creates a new token if the token of this run expires in a minute',
+      output: goodUntilThen,
+      minted: 1,
+    },
+    {
+      name: 'refuses a server other than the approved one',
+      output: { server: 'https://other:6443' },
       type: 'PreconditionFailed',
       minted: 0,
     },
     {
-      name: 'another authority than the approved one',
-      said: { caSha256: hashOf('x') },
+      name: 'refuses a CA other than the approved one',
+      output: { caSha256: hashOf('x') },
       type: 'PreconditionFailed',
       minted: 0,
     },
     {
-      name: 'a file that changed since the approval',
-      said: { sha256: hashOf('x') },
+      name: 'refuses a file that changed after approval',
+      output: { sha256: hashOf('x') },
       type: 'PreconditionFailed',
       minted: 0,
     },
     {
-      name: 'a server that does not answer to that authority',
-      said: { proved: 'no', proofDetail: 'tls: failed to verify certificate: x509: unknown authority' },
+      name: 'refuses a server whose certificate is not signed by that CA',
+      output: { proved: 'no', proofDetail: 'tls: failed to verify certificate: x509: unknown authority' },
       type: 'PreconditionFailed',
       minted: 0,
     },
     {
-      name: 'a server that does not answer',
-      said: { proved: 'no', proofDetail: 'connection refused' },
+      name: 'reports an unknown outcome if the server is unreachable',
+      output: { proved: 'no', proofDetail: 'connection refused' },
       type: 'OutcomeUnknown',
       minted: 0,
     },
-    { name: 'nothing that makes sense', said: { proved: '' }, type: 'OutcomeUnknown', minted: 0 },
+    {
+      name: 'reports an unknown outcome for invalid output',
+      output: { proved: '' },
+      type: 'OutcomeUnknown',
+      minted: 0,
+    },
   ];
-  for (const { name, said, type, minted } of cases) {
+  for (const { name, output, type, minted } of cases) {
     it(name, async (t) => {
       const cluster = await fakeCluster(t);
-      const { transport, written } = nodeSaying(said);
+      const { transport, written } = nodeSaying(output);
       const input = { ...pins, expectedBootstrapSha256: incident.sha256 };
       const installing = installBootstrapCredential(
         { cluster: cluster.connection, transport, signal },
@@ -174,8 +183,8 @@ describe('what is found on the node decides', { concurrency: 4 }, () => {
   }
 });
 
-describe('what is given out by the API decides', { concurrency: 4 }, () => {
-  it('a token whose answer was lost is made again', async (t) => {
+describe('tokens from the API', { concurrency: 4 }, () => {
+  it('are created again if the response was lost', async (t) => {
     const cluster = await fakeCluster(t);
     const { transport, written } = nodeSaying({});
     const input = { ...pins, expectedBootstrapSha256: incident.sha256 };
@@ -189,7 +198,7 @@ describe('what is given out by the API decides', { concurrency: 4 }, () => {
     assert.equal(written.length, 1);
   });
 
-  it('a secret is not used when its token expires or is somebody else’s', async (t) => {
+  it('are not used as durable tokens if they expire or belong to another account', async (t) => {
     const cluster = await fakeCluster(t);
     const { transport, written } = nodeSaying(goodUntilThen);
     const stranger = 'system:serviceaccount:kube-system:clusterrole-aggregation-controller';
@@ -204,7 +213,7 @@ describe('what is given out by the API decides', { concurrency: 4 }, () => {
 });
 
 describe('installDurableBootstrap', { concurrency: 4 }, () => {
-  it('replaces our short-lived token by the one that does not expire, once', async (t) => {
+  it('replaces the short-lived token with the non-expiring one, once', async (t) => {
     const here = await world(t);
     await install(here);
     assert.equal((await graduate(here)).changed, true);
@@ -218,8 +227,8 @@ describe('installDurableBootstrap', { concurrency: 4 }, () => {
   });
 });
 
-describe('what leaves the activities', () => {
-  it('holds no token: not the result, not an error, not the evidence', async (t) => {
+describe('activity output', () => {
+  it('contains no token in results, errors or evidence', async (t) => {
     const here = await world(t);
     const seen: string[] = [];
     seen.push(JSON.stringify(await install(here)));
@@ -240,11 +249,8 @@ describe('what leaves the activities', () => {
     for (const secret of [...here.cluster.minted, here.cluster.durableToken]) {
       const parts = secret.split('.');
       for (const text of seen) {
-        assert.ok(!text.includes(parts[1] ?? secret), `the claims of a token stand in ${text.slice(0, 200)}`);
-        assert.ok(
-          !text.includes(parts[2] ?? secret),
-          `the signature of a token stands in ${text.slice(0, 200)}`,
-        );
+        assert.ok(!text.includes(parts[1] ?? secret), `token claims appear in ${text.slice(0, 200)}`);
+        assert.ok(!text.includes(parts[2] ?? secret), `a token signature appears in ${text.slice(0, 200)}`);
       }
     }
   });
@@ -255,13 +261,13 @@ describe('the claims of a token', () => {
     ['durable', token({ sub: 'x' }), { subject: 'x' }],
     ['short-lived', token({ sub: 'x', exp: 5 }), { subject: 'x', expires: 5 }],
     [
-      'with an expiry in another form',
-      token({ sub: 'x', exp: 'later' as unknown as number }), // no number, and that is what it is about
+      'with a non-numeric expiry',
+      token({ sub: 'x', exp: 'later' as unknown as number }), // deliberately not a number
       { subject: 'x', expires: 0 },
     ],
-    ['a bootstrap token of kubeadm', 'abcdef.0123456789abcdef', undefined],
-    ['nonsense', 'a.b.c', undefined],
-    ['nothing', '', undefined],
+    ['a kubeadm bootstrap token', 'abcdef.0123456789abcdef', undefined],
+    ['malformed', 'a.b.c', undefined],
+    ['empty', '', undefined],
   ];
   for (const [name, text, expected] of cases) {
     it(name, () => assert.deepEqual(claimsOf(text), expected));

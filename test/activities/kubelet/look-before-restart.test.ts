@@ -12,18 +12,18 @@ import { healthyWords, stubLane } from '../support/stub-lane.ts';
 const { signal } = new AbortController();
 
 interface Change {
-  /** What a master says instead. */
+  /** Overrides the output of a master. */
   says?: (call: NodeScriptCall) => Record<string, string> | undefined;
-  /** Not Ready. */
+  /** The master that is not Ready. */
   away?: string;
-  /** Seconds since the signer has renewed its lease. */
+  /** Seconds since the signer renewed its Lease. */
   renewed?: number;
 }
 
 async function look(t: TestContext, { says, away, renewed = 0 }: Change = {}) {
   const asked: string[] = [];
   const api = await fakeApi(t, ({ path, query }) => {
-    assert.equal(query.get('resourceVersion'), null, 'the newest state, not what some server remembers');
+    assert.equal(query.get('resourceVersion'), null, 'reads must bypass the cache');
     if (path === '/version') return { body: { gitVersion: 'v1.34.4' } };
     const renewTime = new Date(Date.now() - renewed * 1000).toISOString();
     if (path.includes('/leases/'))
@@ -41,8 +41,8 @@ async function look(t: TestContext, { says, away, renewed = 0 }: Change = {}) {
   return { seen, asked: asked.toSorted() };
 }
 
-describe('the short look directly before a restart', { concurrency: 4 }, () => {
-  it('asks the other masters only how they are, and is enough to decide', async (t) => {
+describe('observeBeforeRestart', { concurrency: 4 }, () => {
+  it('checks only the health of the other masters, which is enough to decide', async (t) => {
     const { seen, asked } = await look(t, { away: 'master-1' });
     assert.deepEqual(asked, ['master-0 health', 'master-1 15', 'master-2 health']);
     assert.ok(seen);
@@ -53,25 +53,25 @@ describe('the short look directly before a restart', { concurrency: 4 }, () => {
     'the API server of another master is not ready': {
       says: ({ node }) => (node === 'master-2' ? { 'health.api.code': '500' } : undefined),
     },
-    'the etcd member of another master is silent': {
+    'the etcd member of another master is unresponsive': {
       says: ({ node }) => (node === 'master-0' ? { 'health.etcd.code': '000 exit 28' } : undefined),
     },
-    'another master cannot be reached': {
+    'another master is unreachable': {
       says: ({ node }) => {
         if (node === 'master-2') throw failure('NodeUnreachable', 'connection refused');
         return undefined;
       },
     },
     'another master is not Ready': { away: 'master-2' },
-    'nobody signs': { renewed: 600 },
+    'the signer is down': { renewed: 600 },
   };
   for (const [doubt, change] of Object.entries(doubts)) {
-    it(`leaves it to a whole look when ${doubt}`, async (t) => {
+    it(`requires a full observation when ${doubt}`, async (t) => {
       assert.equal((await look(t, change)).seen, undefined);
     });
   }
 
-  it('starts nothing on the other masters but one curl', async (t) => {
+  it('runs only one curl on the other masters', async (t) => {
     const node = fakeNode(t);
     node.write('fake/http-6443', 'ok');
     node.write('fake/http-9980', 'ok');

@@ -7,12 +7,12 @@ import { admins, adminSubject, look, pemOf, put, withAdminKubeconfigs } from '..
 import { fakeNode, type FakeNode, kubeconfigText, nodeServer } from '../support/fakes/node.ts';
 
 describe('the identity of a kubelet', { concurrency: 4 }, () => {
-  it('is not asked as cluster-admin, wherever that is found: in its kubeconfig, its certificate, its bootstrap file', async (t) => {
+  it('is never checked with cluster-admin, whether in the kubeconfig, certificate or bootstrap kubeconfig', async (t) => {
     const admin = await certificate(adminSubject);
     const places: ((node: FakeNode) => void)[] = [
       (node) => node.write('var/lib/kubelet/kubeconfig', node.read(`${admins}/lb-int.kubeconfig`)),
       (node) => put(node, 'kubelet-client-current.pem', pemOf(admin)),
-      // As people do at night.
+      // A common manual workaround.
       (node) => {
         node.remove('var/lib/kubelet/kubeconfig');
         symlinkSync(
@@ -46,7 +46,10 @@ describe('the identity of a kubelet', { concurrency: 4 }, () => {
       place(node);
       const { identity, bootstrap } = await look(node);
       const isBootstrap = index === places.length - 1;
-      assert.match(isBootstrap ? bootstrap.detail : identity.detail, /holds .+, and no look asks/);
+      assert.match(
+        isBootstrap ? bootstrap.detail : identity.detail,
+        /contains .+, which is never used for checks/,
+      );
       assert.equal((isBootstrap ? bootstrap : identity).accepted, 'unknown');
       const asked = node.calls().filter((call) => /^(who is|asked with)/.test(call));
       assert.deepEqual(asked, []);
@@ -54,8 +57,8 @@ describe('the identity of a kubelet', { concurrency: 4 }, () => {
   });
 });
 
-describe("the platform's administrator kubeconfigs", { concurrency: 4 }, () => {
-  it('are listed with path, subject and expiry when the kubelet has no identity; no key leaves the node', async (t) => {
+describe('the OpenShift admin kubeconfigs', { concurrency: 4 }, () => {
+  it('are listed with path, subject and expiry when the kubelet has no identity, without their keys', async (t) => {
     const node = fakeNode(t);
     const admin = await withAdminKubeconfigs(node);
     const kubelet = await look(node);
@@ -80,15 +83,11 @@ describe("the platform's administrator kubeconfigs", { concurrency: 4 }, () => {
     assert.deepEqual(
       node.calls().filter((call) => call.startsWith('who is')),
       [],
-      'nobody has asked as the administrator',
+      'no request used admin credentials',
     );
     const [first] = kubelet.adminKubeconfigs;
     assert.equal(Date.parse(first?.notAfter ?? '') > Date.now(), true);
-    assert.deepEqual(
-      kubelet.adminCredentials,
-      [],
-      'the platform keeps them there; they are nobody’s left-over',
-    );
+    assert.deepEqual(kubelet.adminCredentials, [], 'OpenShift keeps them there, so they are not leftovers');
     const secret = admin.key.split('\n')[1] ?? 'none';
     assert.equal(JSON.stringify(kubelet).includes(secret), false);
     assert.equal(
@@ -97,7 +96,7 @@ describe("the platform's administrator kubeconfigs", { concurrency: 4 }, () => {
     );
   });
 
-  it('that cannot be read are none', async (t) => {
+  it('are omitted if unreadable', async (t) => {
     const node = fakeNode(t);
     await withAdminKubeconfigs(node);
     node.write(`${admins}/localhost.kubeconfig`, 'kind: Config\n');
@@ -108,7 +107,7 @@ describe("the platform's administrator kubeconfigs", { concurrency: 4 }, () => {
     );
   });
 
-  it('are recognised in the kubelet’s own kubeconfig', async (t) => {
+  it('are recognized in the kubeconfig of the kubelet', async (t) => {
     const node = fakeNode(t);
     await withAdminKubeconfigs(node);
     node.write('var/lib/kubelet/kubeconfig', node.read(`${admins}/localhost.kubeconfig`));

@@ -27,8 +27,8 @@ async function withCertificate(
   return node;
 }
 
-describe('a look at a master', { concurrency: 4 }, () => {
-  it('sees the incident: no certificate, a bootstrap credential that is rejected, the lines of the journal', async (t) => {
+describe('observeNode', { concurrency: 4 }, () => {
+  it('reports a missing certificate, a rejected bootstrap credential and the journal patterns', async (t) => {
     const node = fakeNode(t);
     node.write(
       'fake/journal',
@@ -44,7 +44,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     );
     node.write(bootstrap, bootstrapFile('abcdef.0123456789abcdef'));
     const { kubelet, etcd, apiServer } = await look(node);
-    // The second half of a bootstrap token is its secret, and must not be taken for a token's claims.
+    // The second half of a bootstrap token is secret and must not be parsed as claims.
     assert.doesNotMatch(JSON.stringify(kubelet), /0123456789abcdef/);
     assert.deepEqual(
       [etcd, apiServer].map(({ healthy, detail }) => [healthy, detail]),
@@ -65,7 +65,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     assert.deepEqual([kubelet.journal.apiUnreachable, kubelet.journal.serverCertificateUntrusted], [0, 0]);
   });
 
-  it('sees a healthy one', async (t) => {
+  it('reports a healthy master', async (t) => {
     const node = await withCertificate(t);
     const durable = token({
       sub: 'system:serviceaccount:openshift-machine-config-operator:node-bootstrapper',
@@ -128,7 +128,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     assert.equal(kubelet.unit.startedAt, '2026-11-22T20:31:08.000Z');
   });
 
-  it('asks for the API server’s health with the kubelet’s own certificate when it must', async (t) => {
+  it('checks API server health with the kubelet certificate when anonymous access is disabled', async (t) => {
     const [own, none] = [await withCertificate(t), fakeNode(t)];
     for (const node of [own, none]) {
       node.write('fake/http-6443', 'ok');
@@ -137,10 +137,10 @@ describe('a look at a master', { concurrency: 4 }, () => {
     assert.equal((await look(own)).apiServer.healthy, true);
     const { healthy, detail } = (await look(none)).apiServer;
     assert.equal(healthy, false);
-    assert.match(detail, /HTTP 401: it answers, but does not report/);
+    assert.match(detail, /HTTP 401: responding, but not reporting/);
   });
 
-  it('tells a link to nowhere, a missing key and another key apart', async (t) => {
+  it('distinguishes a dangling link, a missing key and a mismatched key', async (t) => {
     const node = fakeNode(t);
     const [one, other] = [await certificate('CN=x'), await certificate('CN=x')];
     symlinkSync('gone.pem', join(node.root, pem));
@@ -148,7 +148,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     unlinkSync(join(node.root, pem));
     for (const [content, detail] of [
       [one.pem, /no private key/],
-      [one.pem + other.key, /not that of/],
+      [one.pem + other.key, /does not match the certificate/],
     ] as const) {
       node.write(pem, content);
       const { clientCertificate } = (await look(node)).kubelet;
@@ -181,7 +181,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     ]);
   });
 
-  it('reports a certificate that it cannot read as a possible admin credential', async (t) => {
+  it('reports an unreadable certificate as a possible admin credential', async (t) => {
     const node = fakeNode(t);
     node.write(
       'var/lib/kubelet/pki/broken.pem',
@@ -198,7 +198,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     ]);
   });
 
-  it('names an unfinished file of ours, and sweeps away the working files of a script that was killed', async (t) => {
+  it('reports a partial cpr file, and removes the working files of a killed script', async (t) => {
     const node = fakeNode(t);
     node.write('etc/kubernetes/kubeconfig.cpr-run-1', 'half');
     const dead = spawnSync('true').pid;
@@ -213,7 +213,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     assert.deepEqual([node.has(left), node.has(live)], [false, true]);
   });
 
-  it('finds a token of node-bootstrapper that still works and ends, in any file but the bootstrap file', async (t) => {
+  it('finds an unexpired temporary node-bootstrapper token in any file except the bootstrap kubeconfig', async (t) => {
     const node = fakeNode(t);
     const exp = Math.floor(Date.now() / 1000) + 3600;
     const sub = bootstrapRequester;
@@ -244,13 +244,13 @@ describe('a look at a master', { concurrency: 4 }, () => {
     assert.deepEqual(await leftBehind('run-2'), [file]);
   });
 
-  it('does not report as absent what it could not ask for', async (t) => {
+  it('does not report data as absent when it could not be read', async (t) => {
     const node = fakeNode(t);
     assert.equal((await look(node)).kubelet.journal.incomplete, undefined);
     node.write('fake/journalctl-fails', '');
     assert.equal((await look(node)).kubelet.journal.incomplete, true);
     node.write('fake/runtime', 'no-crictl');
-    await assert.rejects(look(node), /crictl could not be asked/);
+    await assert.rejects(look(node), /crictl failed/);
   });
 
   it('is not confused by hostile names and lines', async (t) => {
@@ -277,13 +277,13 @@ describe('a look at a master', { concurrency: 4 }, () => {
     assert.doesNotMatch(JSON.stringify(kubelet), /\\u001b|\\n/);
   });
 
-  it('does not read a machine with another name', async (t) => {
+  it('refuses a host with a different node name', async (t) => {
     const node = fakeNode(t);
     node.unit({ Environment: 'KUBELET_NODE_NAME=master-2' });
     await assert.rejects(look(node), /calls itself 'master-2'/);
   });
 
-  it('takes the name from the file that the unit reads it from, also while the kubelet is stopped', async (t) => {
+  it('reads the node name from the environment file of the unit, even while the kubelet is stopped', async (t) => {
     const node = fakeNode(t);
     node.unit({
       Environment: 'KUBELET_NODE_NAME=ip-10-0-0-12 HTTPS_PROXY=http://user:password@proxy.lab.test',
@@ -293,7 +293,7 @@ describe('a look at a master', { concurrency: 4 }, () => {
     assert.doesNotMatch(JSON.stringify(await look(node)), /password/);
   });
 
-  it('believes the running kubelet’s own flag before anything else', async (t) => {
+  it('prefers the --hostname-override flag of the running kubelet', async (t) => {
     const node = fakeNode(t);
     node.unit({ MainPID: '77', Environment: 'KUBELET_NODE_NAME=other' });
     node.write('proc/77/cmdline', '/usr/bin/kubelet\0--v=2\0--hostname-override=master-1\0');

@@ -25,7 +25,7 @@ const input: ApproveCsrInput = {
 const { signal } = new AbortController();
 const options = { by: 'the test', settleMs: 20 };
 
-/** Without a certificate, unless the test says otherwise. */
+/** The node has no certificate unless `output` overrides that. */
 function approve(cluster: FakeCluster, words: Record<string, string> = {}) {
   const transport = stubLane(async () => healthyWords(words));
   return approveKubeletCsr({ cluster: cluster.connection, transport, signal }, input, options);
@@ -36,7 +36,7 @@ const lists = ({ api }: FakeCluster) =>
 const puts = ({ api }: FakeCluster) => api.calls.filter(({ method }) => method === 'PUT');
 
 describe('approveKubeletCsr', { concurrency: 4 }, () => {
-  it('approves the one request that was not there before, and says by whom', async (t) => {
+  it('approves the only new CSR, and records the approver', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('old'), await kubeletRequest('new')];
     const done = await approve(cluster);
@@ -49,7 +49,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
 
   const certificates = {
     'its own certificate': { subject: 'O=system:nodes, CN=system:node:master-1', enough: true },
-    'the certificate of another': { subject: 'O=system:nodes, CN=system:node:master-2', enough: false },
+    'the certificate of another node': { subject: 'O=system:nodes, CN=system:node:master-2', enough: false },
     'an expired certificate': {
       subject: 'O=system:nodes, CN=system:node:master-1',
       notAfter: new Date(Date.now() - 60_000),
@@ -57,7 +57,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     },
   };
   for (const [what, { subject, enough, ...validity }] of Object.entries(certificates)) {
-    it(`${enough ? 'approves nothing' : 'approves the request'} when the node has ${what}`, async (t) => {
+    it(`${enough ? 'approves nothing' : 'approves the CSR'} when the node has ${what}`, async (t) => {
       const cluster = await fakeCluster(t);
       cluster.csrs = [await kubeletRequest('new')];
       const { pem } = await certificate(subject, validity);
@@ -68,7 +68,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     });
   }
 
-  it('asks the node while the request settles, and approves nothing before the node has answered', async (t) => {
+  it('checks the node during the settle time, and approves nothing until the node responds', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('new')];
     const answered = Promise.withResolvers<Record<string, string>>();
@@ -81,7 +81,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     assert.equal((await done).changed, true);
   });
 
-  it('has nothing to approve where the node has its own certificate, however many requests there are', async (t) => {
+  it('approves nothing if the node has its own certificate, however many CSRs exist', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('one'), await kubeletRequest('two')];
     const { pem } = await certificate('O=system:nodes, CN=system:node:master-1');
@@ -91,7 +91,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     assert.equal(puts(cluster).length, 0);
   });
 
-  it('goes on when the node cannot be asked', async (t) => {
+  it('continues when the node cannot be checked', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('new')];
     assert.equal((await approve(cluster, { certState: 'nonsense' })).changed, true);
@@ -105,7 +105,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     assert.equal(puts(cluster).length, 1);
   });
 
-  it('reads again when the request changed under it', async (t) => {
+  it('rereads the CSR after a conflict', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('new')];
     let conflicts = 0;
@@ -115,7 +115,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     assert.equal(puts(cluster).length, 3);
   });
 
-  it('reads back when the answer was lost after the approval took effect, and does not approve twice', async (t) => {
+  it('reads back and does not approve twice if the response was lost after the approval', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('new')];
     cluster.interfere = ({ method }) => (method === 'PUT' ? 'after' : undefined);
@@ -123,7 +123,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     assert.equal(puts(cluster).length, 1);
   });
 
-  it('leaves it to the next attempt when the answer was lost before the approval took effect', async (t) => {
+  it('leaves the approval to the next attempt if the request was lost', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('new')];
     cluster.interfere = ({ method }) => (method === 'PUT' ? 'cut' : undefined);
@@ -132,7 +132,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     assert.equal((await approve(cluster)).changed, true);
   });
 
-  it('waits for a request that comes late', async (t) => {
+  it('waits for a late CSR', async (t) => {
     const cluster = await fakeCluster(t);
     const late = await kubeletRequest('new');
     let looks = 0;
@@ -143,7 +143,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     assert.equal((await approve(cluster)).name, 'new');
   });
 
-  it('approves none when a second one comes while the first one settles', async (t) => {
+  it('approves nothing if a second CSR appears during the settle time', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('first')];
     const second = await kubeletRequest('second');
@@ -156,7 +156,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     assert.equal(puts(cluster).length, 0);
   });
 
-  it('waits for a certificate that comes late', async (t) => {
+  it('waits for a late certificate', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('new')];
     cluster.signs = false;
@@ -172,19 +172,19 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
   const refusals: { name: string; requests: () => Promise<FakeCluster['csrs']>; type: ActivityErrorType }[] =
     [
       {
-        name: 'two that match',
+        name: 'two CSRs match',
         requests: async () => [await kubeletRequest('one'), await kubeletRequest('two')],
         type: 'TwoMatchingCsrs',
       },
       {
-        name: 'one that was denied',
+        name: 'the CSR was denied',
         requests: async () => [
           { ...(await kubeletRequest('new')), status: { conditions: [{ type: 'Denied' }] } },
         ],
         type: 'CsrDenied',
       },
       {
-        name: 'one that was approved and then failed',
+        name: 'the CSR was approved and then failed',
         requests: async () => [
           {
             ...(await kubeletRequest('new')),
@@ -195,7 +195,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
       },
     ];
   for (const { name, requests, type } of refusals) {
-    it(`approves nothing among ${name}`, async (t) => {
+    it(`approves nothing if ${name}`, async (t) => {
       const cluster = await fakeCluster(t);
       cluster.csrs = await requests();
       await assert.rejects(approve(cluster), fails(type));
@@ -207,12 +207,12 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     'another node': { subject: 'O=system:nodes, CN=system:node:master-2' },
     'cluster-admin': { subject: 'O=system:masters, CN=system:node:master-1' },
     'two organizations': { subject: 'O=system:nodes, O=system:masters, CN=system:node:master-1' },
-    'a name with a space behind it': { subject: 'O=system:nodes, CN=system:node:master-1\\20' },
-    'names besides its own': { dnsName: 'master-1' },
+    'a name with a trailing space': { subject: 'O=system:nodes, CN=system:node:master-1\\20' },
+    'subject alternative names': { dnsName: 'master-1' },
     'another requester': { username: 'system:admin' },
   };
   for (const [name, change] of Object.entries(strangers)) {
-    it(`does not see a request for ${name}`, async (t) => {
+    it(`ignores a CSR with ${name}`, async (t) => {
       const cluster = await fakeCluster(t);
       cluster.csrs = [await kubeletRequest('strange', change), await kubeletRequest('new')];
       assert.equal((await approve(cluster)).name, 'new');
@@ -220,7 +220,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     });
   }
 
-  it('does not see a request that cannot be parsed', async (t) => {
+  it('ignores a CSR that cannot be parsed', async (t) => {
     const cluster = await fakeCluster(t);
     const broken = await kubeletRequest('broken');
     broken.spec = {
@@ -231,14 +231,14 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     assert.equal((await approve(cluster)).name, 'new');
   });
 
-  it('stops when it may not approve', async (t) => {
+  it('fails without permission to approve', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('new')];
     cluster.interfere = ({ method }) => (method === 'PUT' ? refused(403, 'forbidden') : undefined);
     await assert.rejects(approve(cluster), fails('ApiForbidden'));
   });
 
-  it('stops when the request was replaced by another of the same name', async (t) => {
+  it('fails if the CSR was replaced by another with the same name', async (t) => {
     const cluster = await fakeCluster(t);
     cluster.csrs = [await kubeletRequest('new')];
     const other = {
@@ -247,7 +247,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     };
     cluster.interfere = ({ method, path }) =>
       method === 'GET' && path.endsWith('/new') ? { body: other } : undefined;
-    await assert.rejects(approve(cluster), /replaced by another/);
+    await assert.rejects(approve(cluster), /was deleted or replaced/);
     assert.equal(puts(cluster).length, 0);
   });
 });

@@ -23,14 +23,14 @@ const input: ManualCsrInput = {
 
 describe('fileKubeletRequest', () => {
   for (const state of ['Denied', 'Failed']) {
-    it(`says so when its request is there, but ${state}: it can be filed again only once that is deleted`, async (t) => {
+    it(`fails if its CSR exists and is ${state}, because that CSR must be deleted first`, async (t) => {
       const cluster = await fakeCluster(t);
       const closed = await kubeletRequest(manualCsrName(input.runId, input.node));
       cluster.csrs = [{ ...closed, status: { conditions: [{ type: state, status: 'True' }] } }];
       const transport = stubLane(async () => ({ publicKeySha256: input.publicKeySha256, changed: 'no' }));
       const { signal } = new AbortController();
       const filing = fileKubeletRequest({ cluster: cluster.connection, transport, signal }, input);
-      await assert.rejects(filing, fails('CsrDenied', new RegExp(`is there already, and is ${state}`)));
+      await assert.rejects(filing, fails('CsrDenied', new RegExp(`already exists and is ${state}`)));
     });
   }
 });

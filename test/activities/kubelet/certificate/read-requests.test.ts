@@ -13,13 +13,13 @@ const node = 'master-1';
 const { signal } = new AbortController();
 const what = { cluster: 'fake', node, csr: csrPredicate(node) };
 
-/** To the second, as systemd has it. */
+/** Formats a time as systemd does, to the second. */
 function systemd(ms: number): string {
   const [day, clock] = new Date(ms).toISOString().split(/[T.]/);
   return `Sun ${day} ${clock} UTC`;
 }
 
-/** Its kubelet has run for a minute, by a clock that differs from the API server's. */
+/** A node whose kubelet started a minute ago, and whose clock is offset from the API server clock. */
 function transportOf(nodeAheadMs: number) {
   const nodeNow = Date.now() + nodeAheadMs;
   const unit = healthyWords()['unit']!.replace(/Timestamp=.*/, `Timestamp=${systemd(nodeNow - 60_000)}`);
@@ -32,7 +32,7 @@ async function filed({ csrs }: FakeCluster, name: string, agoMs: number): Promis
   csrs.push({ ...csr, metadata: { ...csr.metadata, creationTimestamp: createdAt } });
 }
 
-/** What is asked of the endpoint breaks off; a master's own API server is there. */
+/** The endpoint drops connections, but the API server on the master works. */
 async function detour(t: TestContext, cluster: FakeCluster) {
   const endpoint = await fakeApi(t, () => 'cut');
   cluster.interfere = ({ path }) => {
@@ -44,9 +44,9 @@ async function detour(t: TestContext, cluster: FakeCluster) {
   return { cluster: clusterWith(node, endpoint.kubeconfig), transport, signal };
 }
 
-describe('the request that the running kubelet waits for', { concurrency: 4 }, () => {
+describe('the CSR of the running kubelet', { concurrency: 4 }, () => {
   for (const minutes of [-10, 0, 10]) {
-    it(`is told from an older one although the node's clock is ${minutes} minutes ahead`, async (t) => {
+    it(`is distinguished from an older one although the node's clock is ${minutes} minutes ahead`, async (t) => {
       const cluster = await fakeCluster(t);
       await filed(cluster, 'of-its-predecessor', 90_000);
       await filed(cluster, 'its-own', 50_000);
@@ -55,14 +55,14 @@ describe('the request that the running kubelet waits for', { concurrency: 4 }, (
     });
   }
 
-  it('is missing while only its predecessor has filed one, whatever the node’s clock says', async (t) => {
+  it('is missing while only the previous kubelet has created one, regardless of clock skew', async (t) => {
     const cluster = await fakeCluster(t);
     await filed(cluster, 'of-its-predecessor', 90_000);
     const reach = { cluster: cluster.connection, transport: transportOf(-600_000), signal };
     await assert.rejects(noteWaitingRequest(reach, what), fails('CsrNotYetThere'));
   });
 
-  it('is found through a master when the endpoint does not answer', async (t) => {
+  it('is found through a master when the endpoint is unreachable', async (t) => {
     const cluster = await fakeCluster(t);
     await filed(cluster, 'its-own', 50_000);
     assert.deepEqual((await noteWaitingRequest(await detour(t, cluster), what)).before, []);

@@ -16,13 +16,13 @@ import {
 } from '../../support/credentials.ts';
 import { fakeNode, type FakeNode } from '../../support/fakes/node.ts';
 
-/** Of the connections that are asked over, the first ones. */
+/** Drops the first `times` connections of each kind. */
 function drop(node: FakeNode, times: number): void {
   for (const kind of ['who', 'may', 'curl']) node.write(`fake/drops-${kind}`, 'dropped\n'.repeat(times));
 }
 
-describe('whom the API server takes the kubelet for', { concurrency: 4 }, () => {
-  it('is asked with its own kubeconfig, and then nobody speaks as the administrator', async (t) => {
+describe('the kubelet identity', { concurrency: 4 }, () => {
+  it('is checked with the kubelet kubeconfig, never with admin credentials', async (t) => {
     const node = fakeNode(t);
     await withAdminKubeconfigs(node);
     await giveCertificate(node);
@@ -41,7 +41,7 @@ describe('whom the API server takes the kubelet for', { concurrency: 4 }, () => 
     );
   });
 
-  it('is told when it is another', async (t) => {
+  it('is reported when it belongs to another node', async (t) => {
     const node = fakeNode(t);
     await giveCertificate(node);
     node.knows('kubeconfig', 'system:node:master-2', 'system:nodes');
@@ -49,7 +49,7 @@ describe('whom the API server takes the kubelet for', { concurrency: 4 }, () => 
     assert.deepEqual([identity.accepted, identity.username], ['yes', 'system:node:master-2']);
   });
 
-  it('is rejected, or unknown when there is no answer', async (t) => {
+  it('is rejected, or unknown when the API server does not respond', async (t) => {
     const node = fakeNode(t);
     const { accepted, detail } = (await look(node)).identity;
     assert.equal(accepted, 'unknown');
@@ -62,7 +62,7 @@ describe('whom the API server takes the kubelet for', { concurrency: 4 }, () => 
     assert.match(identity.detail, /exit code 1: Unable to connect/);
   });
 
-  it('is unknown when the answer has no name', async (t) => {
+  it('is unknown when the response has no username', async (t) => {
     const node = fakeNode(t);
     await giveCertificate(node);
     node.write('fake/who/kubeconfig', '<html>login</html>');
@@ -71,13 +71,13 @@ describe('whom the API server takes the kubelet for', { concurrency: 4 }, () => 
 });
 
 describe('an endpoint that drops connections', { concurrency: 4 }, () => {
-  it('is asked again, so that two in a row leave nothing unknown', async (t) => {
+  it('is retried, so two dropped connections leave nothing unknown', async (t) => {
     const node = fakeNode(t);
     const valid = await certificate(own);
     put(node, 'kubelet-client-2026-10-01.pem', pemOf(valid), 50);
     await giveCertificate(node);
     accept(node, valid);
-    // The health of etcd and the API server is asked with the same command, at the same time.
+    // The concurrent etcd and API server health checks also use curl.
     drop(node, 2);
     const { identity, bootstrap, clientFiles } = await look(node);
     assert.deepEqual([identity.accepted, bootstrap.accepted], ['rejected', 'rejected']);
@@ -87,7 +87,7 @@ describe('an endpoint that drops connections', { concurrency: 4 }, () => {
     );
   });
 
-  it('is asked three times at most, then the answer is unknown', async (t) => {
+  it('is tried at most three times, then the result is unknown', async (t) => {
     const node = fakeNode(t);
     await giveCertificate(node);
     drop(node, 100);
@@ -98,14 +98,14 @@ describe('an endpoint that drops connections', { concurrency: 4 }, () => {
   });
 });
 
-/** Such a kubeconfig is read by kubectl; the plain form is not. */
+/** A comment forces the script to parse the kubeconfig with kubectl. */
 function writeWithComment(node: FakeNode): void {
   const file = 'var/lib/kubelet/kubeconfig';
   node.write(file, `# by hand\n${node.read(file)}`);
 }
 
-describe('a node that is short of time', { concurrency: 4 }, () => {
-  it('is asked once more what is in a kubeconfig', async (t) => {
+describe('an overloaded node', { concurrency: 4 }, () => {
+  it('retries reading a kubeconfig after a timeout', async (t) => {
     const node = fakeNode(t);
     writeWithComment(node);
     node.write('fake/slow', 'too long\n');
@@ -113,16 +113,16 @@ describe('a node that is short of time', { concurrency: 4 }, () => {
     assert.deepEqual([kubeconfig.state, bootstrap.file.state], ['present', 'present']);
   });
 
-  it('has not said that nobody could read it', async (t) => {
+  it('reports repeated timeouts as an error, not as an unreadable kubeconfig', async (t) => {
     const node = fakeNode(t);
     writeWithComment(node);
     node.write('fake/slow', 'too long\n'.repeat(100));
-    await assert.rejects(look(node), /kubectl has not said within 10 s what is in/);
+    await assert.rejects(look(node), /kubectl timed out after 10 s reading/);
   });
 });
 
 describe("the kubelet's certificate files", { concurrency: 4 }, () => {
-  it('are all seen, newest first, and the one that still works is asked with', async (t) => {
+  it('are listed newest first, and the valid one is tried against the API', async (t) => {
     const node = fakeNode(t);
     const valid = await certificate(own);
     put(node, 'kubelet-client-2026-10-01.pem', pemOf(valid), 50);
@@ -158,7 +158,7 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     );
   });
 
-  it('are not asked with when they are expired, of another node, or without their key', async (t) => {
+  it('are not tried if they are expired, belong to another node or lack their key', async (t) => {
     const node = fakeNode(t);
     const past = { notAfter: new Date(Date.now() - 60_000) };
     const [expired, other, keyless, stranger] = [
@@ -183,7 +183,7 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     );
   });
 
-  it('are tried three times at most', async (t) => {
+  it('are tried up to a limit of three', async (t) => {
     const node = fakeNode(t);
     accept(node);
     for (const number of [1, 2, 3, 4, 5]) {
@@ -196,7 +196,7 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     );
   });
 
-  it('and the current one has the answer that the kubelet itself gets', async (t) => {
+  it('reuse the identity check for the current certificate', async (t) => {
     const node = fakeNode(t);
     put(node, 'kubelet-client-1.pem', pemOf(await certificate(own)));
     symlinkSync('kubelet-client-1.pem', join(node.root, pki, 'kubelet-client-current.pem'));
@@ -212,7 +212,7 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     );
   });
 
-  it('but not where the kubeconfig holds another credential: that answer is about the other', async (t) => {
+  it('do not reuse the identity check if the kubeconfig contains a different credential', async (t) => {
     const node = fakeNode(t);
     await withAdminKubeconfigs(node);
     node.write('var/lib/kubelet/kubeconfig', node.read(`${admins}/localhost.kubeconfig`));
@@ -227,7 +227,7 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     );
   });
 
-  it('one that is no link is the current one itself', async (t) => {
+  it('include the current file when it is not a symlink', async (t) => {
     const node = fakeNode(t);
     put(node, 'kubelet-client-current.pem', pemOf(await certificate(own)));
     const { clientFiles, clientCertificate } = await look(node);
@@ -238,7 +238,7 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     assert.equal(clientCertificate.state === 'present' && clientCertificate.isSymlink, false);
   });
 
-  it('with hostile names are seen, marked as altered, and run nothing', async (t) => {
+  it('with hostile names are listed, marked as altered, and never executed', async (t) => {
     const node = fakeNode(t);
     put(node, 'kubelet-client-$(touch owned)`id`\n\u001b[31m.pem', '');
     put(node, 'kubelet-client--out=x.pem', pemOf(await certificate(own)));
