@@ -10,8 +10,8 @@ async function look(node: FakeNode) {
   return observeNode(node.transport, 'master-1', {});
 }
 
-describe('a look at a kubelet', { concurrency: 4 }, () => {
-  it('is not kept from all else by a container runtime that hangs', async (t) => {
+describe('observing a kubelet', { concurrency: 4 }, () => {
+  it('is not blocked by a hung container runtime', async (t) => {
     const node = fakeNode(t);
     assert.equal((await look(node)).kubelet.runtime, 'answers');
     node.write('fake/runtime', 'no-socket');
@@ -25,7 +25,7 @@ describe('a look at a kubelet', { concurrency: 4 }, () => {
     );
   });
 
-  it('asks a kubelet that does not answer on port 10248 a second time', async (t) => {
+  it('retries a kubelet that does not respond on port 10248', async (t) => {
     const node = fakeNode(t);
     const healthz = async () => (await look(node)).kubelet.healthz;
     assert.equal(await healthz(), 'refused');
@@ -39,7 +39,7 @@ describe('a look at a kubelet', { concurrency: 4 }, () => {
     );
   });
 
-  it('sees the certificate that the kubelet serves with, unless it signs its own', async (t) => {
+  it('reports the serving certificate, unless it is self-signed', async (t) => {
     const node = fakeNode(t);
     const serving = async () => (await look(node)).kubelet.servingCertificate;
     assert.deepEqual(await serving(), { state: 'missing' });
@@ -60,7 +60,7 @@ describe('a look at a kubelet', { concurrency: 4 }, () => {
     assert.equal(await serving(), undefined);
   });
 
-  it('asks one question after the other where curl is too old for several at once', async (t) => {
+  it('sends requests sequentially if curl is too old for parallel transfers', async (t) => {
     const node = fakeNode(t);
     node.write('fake/http-6443', 'ok');
     node.write('fake/http-10248', 'ok');

@@ -18,7 +18,7 @@ import {
 } from '../support/credentials.ts';
 import { bootstrapFile, fakeNode, type FakeNode, kubeconfigText, nodeServer } from '../support/fakes/node.ts';
 
-/** The first release asked everything one by one, with a process for each. */
+/** The first release ran a separate process for every check. */
 const thorough = releasedHashes('070bd17');
 
 const durable = token({ sub: bootstrapRequester });
@@ -33,10 +33,10 @@ async function makeHealthy(node: FakeNode): Promise<void> {
   node.write('fake/http-9980', 'ok');
 }
 
-/** Each is the healthy state, but for one thing. */
+/** Each state differs from a healthy node in one respect. */
 const states: Record<string, (node: FakeNode) => Promise<void> | void> = {
-  'all is well': () => {},
-  'old certificates lie there': async (node) => {
+  'the node is healthy': () => {},
+  'expired certificates remain': async (node) => {
     const expired = await certificate(own, old);
     for (let month = 1; month <= 4; month += 1)
       put(node, `kubelet-client-2025-${month}.pem`, pemOf(expired), 1000 - month);
@@ -46,14 +46,14 @@ const states: Record<string, (node: FakeNode) => Promise<void> | void> = {
     put(node, 'kubelet-client-2026-10-20.pem', pemOf(older), 50);
     accept(node, older);
   },
-  'the API server refuses the kubelet': (node) => node.remove('fake/who/kubeconfig'),
+  'the API server rejects the kubelet': (node) => node.remove('fake/who/kubeconfig'),
   'the bootstrap token is rejected': (node) => node.acceptTokens('another'),
   'the kubelet has lost its certificate': async (node) => {
     await withAdminKubeconfigs(node);
     node.remove(`${pki}/kubelet-client-current.pem`);
     node.remove(`${pki}/kubelet-client-2026-11-20.pem`);
   },
-  'the link points nowhere': (node) => node.remove(`${pki}/kubelet-client-2026-11-20.pem`),
+  'the link is dangling': (node) => node.remove(`${pki}/kubelet-client-2026-11-20.pem`),
   'the certificate has expired': async (node) =>
     put(node, 'kubelet-client-2026-11-20.pem', pemOf(await certificate(own, old))),
   'the certificate has no key': async (node) =>
@@ -62,7 +62,7 @@ const states: Record<string, (node: FakeNode) => Promise<void> | void> = {
     await withAdminKubeconfigs(node);
     node.write('var/lib/kubelet/kubeconfig', node.read(`${admins}/lb-int.kubeconfig`));
   },
-  'an admin kubeconfig of one line is left': async (node) => {
+  'a single-line admin kubeconfig remains': async (node) => {
     const [harmless, admin] = [await certificate(own), await certificate(adminSubject)];
     const users = [harmless, admin].map(({ pem }) => ({
       user: { 'client-certificate-data': Buffer.from(pem).toString('base64') },
@@ -71,16 +71,16 @@ const states: Record<string, (node: FakeNode) => Promise<void> | void> = {
   },
   'a certificate cannot be read': (node) =>
     put(node, 'broken.pem', '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n'),
-  'a token that expires is left': (node) => {
+  'an expiring token remains': (node) => {
     const exp = Math.floor(Date.now() / 1000) + 3600;
     node.write('etc/kubernetes/kubeconfig.old', bootstrapFile(token({ sub: bootstrapRequester, exp })));
   },
-  'the bootstrap file holds a certificate': async (node) => {
+  'the bootstrap kubeconfig contains a certificate': async (node) => {
     const { pem } = await certificate(own);
     const user = { 'client-certificate-data': Buffer.from(pem).toString('base64') };
     node.write('etc/kubernetes/kubeconfig', kubeconfigText(nodeServer, user));
   },
-  'the bootstrap file holds a certificate with its key': async (node) => {
+  'the bootstrap kubeconfig contains a certificate and key': async (node) => {
     const { pem, key } = await certificate('O=system:serviceaccounts, CN=node-bootstrapper');
     const user = {
       'client-certificate-data': Buffer.from(pem).toString('base64'),
@@ -89,10 +89,10 @@ const states: Record<string, (node: FakeNode) => Promise<void> | void> = {
     node.write('etc/kubernetes/kubeconfig', kubeconfigText(nodeServer, user));
     node.acceptTokens('client-certificate-data');
   },
-  'somebody has written a kubeconfig by hand': (node) =>
+  'a kubeconfig was edited manually': (node) =>
     node.write('etc/kubernetes/kubeconfig', `# mine\n${bootstrapFile(durable)}`),
-  'there is no bootstrap file': (node) => node.remove('etc/kubernetes/kubeconfig'),
-  'nobody is told how the API server is': (node) => node.write('fake/anonymous-off', ''),
+  'there is no bootstrap kubeconfig': (node) => node.remove('etc/kubernetes/kubeconfig'),
+  'anonymous access is disabled': (node) => node.write('fake/anonymous-off', ''),
   'the API is down': (node) => {
     node.remove('fake/http-6443');
     node.write('fake/api-down', 'Unable to connect to the server: dial tcp: connection refused');
@@ -110,31 +110,34 @@ async function seenBy(node: FakeNode, approved?: Record<string, string>) {
   for (const field of ['nodeTime', 'healthz', 'apiFaults', 'servingCertificate'] as const)
     delete kubelet[field];
   const { etcd, apiServer } = look;
-  // Where kubectl is not asked, its exit code is not told.
+  // The fast path does not run kubectl, so it has no exit code to report.
   kubelet.identity.detail = kubelet.identity.detail.replace('exit code 1: error: ', '');
   return { kubelet, writable: disk.writable, etcd, apiServer };
 }
 
-describe('a look that starts few programs', { concurrency: 4 }, () => {
+describe('the fast path of observe-kubelet.sh', { concurrency: 4 }, () => {
   for (const [state, change] of Object.entries(states)) {
-    it(`sees what one sees that asks for everything, when ${state}`, async (t) => {
+    it(`matches the result of the first release when ${state}`, async (t) => {
       const node = fakeNode(t);
       await makeHealthy(node);
       await change(node);
       assert.deepEqual(await seenBy(node), await seenBy(node, thorough));
-      assert.doesNotMatch(node.read('fake/arguments'), /eyJ/, 'arguments are no secret on a node');
+      assert.doesNotMatch(
+        node.read('fake/arguments'),
+        /eyJ/,
+        'process arguments are visible to all users on a node',
+      );
     });
   }
 
   const doubtful: Record<string, (text: string) => string> = {
-    'a line that stands too far to the right': (text) =>
-      text.replace('    certificate-', '      certificate-'),
-    'an object where a text belongs': (text) => text.replace(/token: .*/, 'token: {}'),
-    'settings below a name': (text) => text.replace('user:\n', 'user: {}\n'),
+    'an over-indented line': (text) => text.replace('    certificate-', '      certificate-'),
+    'an object instead of a string': (text) => text.replace(/token: .*/, 'token: {}'),
+    'keys nested under an empty object': (text) => text.replace('user:\n', 'user: {}\n'),
     'a comment': (text) => `# mine\n${text}`,
   };
   for (const [doubt, change] of Object.entries(doubtful)) {
-    it(`leaves a kubeconfig to kubectl that has ${doubt}`, async (t) => {
+    it(`parses a kubeconfig with kubectl if it has ${doubt}`, async (t) => {
       const node = fakeNode(t);
       await makeHealthy(node);
       const text = change(bootstrapFile(durable));
@@ -148,7 +151,7 @@ describe('a look that starts few programs', { concurrency: 4 }, () => {
     });
   }
 
-  it('asks all that it asks in one curl when all is well', async (t) => {
+  it('makes all requests in one curl call on a healthy node', async (t) => {
     const node = fakeNode(t);
     await makeHealthy(node);
     await seenBy(node);

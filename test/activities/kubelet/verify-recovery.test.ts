@@ -47,7 +47,7 @@ function api({ path }: FakeCall): FakeAnswer {
   return { body: { items: [mirrorPod] } };
 }
 
-/** A node that is itself again; how often it was looked at is counted. */
+/** A recovered node that counts how often it is observed. */
 async function node(t: TestContext, change: (look: number) => Record<string, string> = () => ({})) {
   const own = await certificate('O=system:nodes, CN=system:node:master-1', {
     notAfter: new Date(Date.now() + 30 * 86_400_000),
@@ -81,36 +81,36 @@ async function node(t: TestContext, change: (look: number) => Record<string, str
   return { verify, looks };
 }
 
-describe('verifying', { concurrency: 4 }, () => {
-  it('returns every proof and its evidence', async (t) => {
+describe('verifyKubeletRecovery', { concurrency: 4 }, () => {
+  it('returns every success criterion and the evidence', async (t) => {
     const { verify } = await node(t);
     const { proofs, evidence } = await verify({ timeoutMs: 20_000 });
     assert.ok(proofs.some((proof) => proof.includes('CN=system:node:master-1')));
     assert.equal(evidence.nodeName, 'master-1');
   });
 
-  it('says what is missing when time is up, with an error of its own for a missing identity', async (t) => {
+  it('reports what is missing on timeout, with a distinct error for a missing identity', async (t) => {
     const { verify } = await node(t, () => ({ certState: 'missing' }));
     await assert.rejects(
       verify(),
-      fails('IdentityMissing', /master-1 is not proved healthy after 0.4 s: .*it is missing/),
+      fails('IdentityMissing', /could not verify that master-1 is healthy within 0.4 s: .*it is missing/),
     );
   });
 
-  it('looks again after a look that failed', async (t) => {
+  it('retries after a failed observation', async (t) => {
     const { verify, looks } = await node(t, (look) => (look === 1 ? { nodeTime: 'nonsense' } : {}));
     await verify({ timeoutMs: 20_000 });
     assert.equal(looks.count, 2);
   });
 
-  it('starts the soak again when a proof breaks', async (t) => {
+  it('restarts the soak time when a criterion fails', async (t) => {
     const { verify, looks } = await node(t, (look) => (look === 2 ? { certState: 'missing' } : {}));
     await verify({ soakMs: 10, timeoutMs: 20_000 });
     assert.equal(looks.count, 4);
   });
 
-  it('requires more of a graduated node', async (t) => {
+  it('also checks the bootstrap kubeconfig after credentials are finalized', async (t) => {
     const { verify } = await node(t);
-    await assert.rejects(verify({ stage: 'graduated' }), fails('NotYetHealthy', /bootstrap file/));
+    await assert.rejects(verify({ stage: 'graduated' }), fails('NotYetHealthy', /bootstrap kubeconfig/));
   });
 });

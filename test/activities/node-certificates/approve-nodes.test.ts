@@ -6,7 +6,7 @@ import { waitingCluster } from './kubelets.ts';
 const minute = 60_000;
 
 describe('nodes that wait for certificates', { concurrency: 8 }, () => {
-  it('get their client certificates, then their serving ones, masters first and one after another', async (t) => {
+  it('get client certificates, then serving certificates, masters first and one at a time', async (t) => {
     const on = await waitingCluster(t, ['worker-0', 'master-1', 'master-0']);
     const { changed, left } = await on.approve(['worker-0', 'master-1', 'master-0']);
     assert.deepEqual([changed, left], [true, []]);
@@ -15,7 +15,7 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
     assert.equal(on.kubelets['worker-0']?.restarts, 0);
   });
 
-  it('are left as they are when it is repeated', async (t) => {
+  it('are unchanged on a second run', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     await on.approve(['worker-0']);
     const before = on.approved;
@@ -23,7 +23,7 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
     assert.deepEqual([again.changed, again.left, on.approved], [false, [], before]);
   });
 
-  it('get nothing for requests that are older than their kubelet, or that no kubelet would make', async (t) => {
+  it('get no approval for CSRs that predate their kubelet or that no kubelet would create', async (t) => {
     const on = await waitingCluster(t, ['worker-0'], { more: ['worker-1'] });
     await on.file('worker-0', 'stale', { agoMs: 30 * minute });
     await on.file('worker-0', 'admin', { subject: 'O=system:masters, CN=system:node:worker-0' });
@@ -38,7 +38,7 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
     const on = await waitingCluster(t, ['worker-0']);
     await on.approve(['worker-0']);
     const before = on.approved;
-    // The request for its own one has long been deleted, as far as anybody looks.
+    // Age the original CSR so that it is no longer considered.
     on.cluster.csrs[0]!.metadata!.creationTimestamp = new Date(Date.now() - 120 * minute).toISOString();
     on.kubelets['worker-0']!.isCutOff = true;
     await on.file('worker-0', 'rival');
@@ -46,15 +46,15 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
     assert.deepEqual([on.approved, on.kubelets['worker-0']!.restarts], [before, 0]);
   });
 
-  it('get nothing for the only request in their name if they cannot have made it', async (t) => {
+  it('get no approval for the only CSR in their name if they cannot have created it', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     on.kubelets['worker-0']!.cannotAsk = true;
     const { left } = await on.approve(['worker-0']);
-    assert.match(left[0]?.because ?? '', /does not take its bootstrap credential/);
+    assert.match(left[0]?.because ?? '', /does not accept its bootstrap credential/);
     assert.deepEqual(on.approved, []);
   });
 
-  it('are restarted once where a rival has made a request too, and only what follows is approved', async (t) => {
+  it('are restarted once if there is a competing CSR, and only the new CSR is approved', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     await on.file('worker-0', 'rival');
     assert.deepEqual((await on.approve(['worker-0'])).left, []);
@@ -64,35 +64,35 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
     );
   });
 
-  it('are left to a person when a rival is there again after the restart; the others go on', async (t) => {
+  it('need manual action if a competing CSR reappears after the restart, while other nodes continue', async (t) => {
     const on = await waitingCluster(t, ['worker-0', 'worker-1']);
     await on.file('worker-0', 'rival');
     on.kubelets['worker-0']!.hasRival = true;
     const { left } = await on.approve(['worker-0', 'worker-1']);
     assert.equal(left.length, 1);
-    assert.match(left[0]!.because, /^worker-0: 2 requests .* worker-0-2, worker-0-2-rival$/);
+    assert.match(left[0]!.because, /^worker-0: 2 CSRs .* worker-0-2, worker-0-2-rival$/);
     assert.deepEqual(on.approved, ['worker-1-1', 'worker-1-serving']);
   });
 
-  it('are left to a person when they cannot be reached, or are no Nodes', async (t) => {
+  it('need manual action if they are unreachable or have no Node', async (t) => {
     const on = await waitingCluster(t, ['worker-0', 'worker-1']);
     on.kubelets['worker-0']!.isGone = true;
     const { left, sentence } = await on.approve(['worker-0', 'worker-9', 'worker-1']);
     assert.deepEqual(left.map(({ node }) => node).toSorted(), ['worker-0', 'worker-9']);
-    assert.match(sentence, /approved requests of worker-1; left to a person: /);
+    assert.match(sentence, /approved CSRs for worker-1; manual action required: /);
     assert.deepEqual(on.approved, ['worker-1-1', 'worker-1-serving']);
   });
 
-  it('are not touched if they are masters and most members of etcd are not healthy', async (t) => {
+  it('are not changed if they are masters and most etcd members are unhealthy', async (t) => {
     const on = await waitingCluster(t, ['master-0', 'master-1', 'master-2']);
     on.kubelets['master-1']!.etcd = 'ill';
     on.kubelets['master-2']!.etcd = 'ill';
     const { left } = await on.approve(['master-0']);
-    assert.match(left[0]?.because ?? '', /1 of 3 members of etcd are known to be healthy/);
+    assert.match(left[0]?.because ?? '', /1 of 3 etcd members are known to be healthy/);
     assert.deepEqual(on.approved, []);
   });
 
-  it('wait until a busy API server answers again', async (t) => {
+  it('wait until a busy API server responds again', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     const usual = on.cluster.interfere;
     let busy = 3;
@@ -103,7 +103,7 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
     assert.deepEqual((await on.approve(['worker-0'])).left, []);
   });
 
-  it('get their certificates from what was approved by hand, too', async (t) => {
+  it('also get certificates from manually approved CSRs', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     const [csr] = on.cluster.csrs;
     csr!.status = { conditions: [{ type: 'Approved', status: 'True' }], certificate: 'c2lnbmVk' };

@@ -11,19 +11,19 @@ import type { FakeAnswer, FakeCall } from '../support/fakes/api.ts';
 import { type FakeCluster, fakeCluster } from '../support/fakes/cluster.ts';
 import { healthyWords, stubLane } from '../support/stub-lane.ts';
 
-/** A kubelet that waits for its certificates, as far as our scripts see it. */
+/** A kubelet that is waiting for certificates, as the node scripts see it. */
 export interface FakeKubelet {
   startedAt: number;
   invocation: number;
-  /** The request that it waits for; its key is the only one that the kubelet has. */
+  /** The CSR that the kubelet is waiting for, and the only one whose key it has. */
   client: string;
   serving?: string;
   restarts: number;
   isGone?: true;
-  /** The API does not hear from it, whatever certificate it has. */
+  /** The kubelet cannot reach the API server, even with a certificate. */
   isCutOff?: true;
   cannotAsk?: true;
-  /** Somebody else makes a request in its name whenever it does. */
+  /** A competing CSR appears whenever the kubelet creates one. */
   hasRival?: true;
   etcd?: 'ill';
 }
@@ -32,10 +32,10 @@ export interface WaitingCluster {
   cluster: FakeCluster;
   kubelets: Record<string, FakeKubelet>;
   activities: ReturnType<typeof createNodeCertificateActivities>;
-  /** Names of requests that were approved, in that order. */
+  /** Names of the approved CSRs, in order. */
   approved: string[];
   file(node: string, name: string, change?: Partial<Filed>): Promise<void>;
-  /** Within an activity's context. */
+  /** Runs `work` in an activity context. */
   run<T>(work: (activities: WaitingCluster['activities']) => Promise<T>): Promise<T>;
   approve(nodes: string[], attempt?: number): ReturnType<WaitingCluster['activities']['approveNodes']>;
 }
@@ -56,11 +56,11 @@ const certificateOf = (node: string) => {
   return made;
 };
 
-/** Whole seconds, as Kubernetes and systemd have them. */
+/** Kubernetes and systemd timestamps have whole seconds. */
 const toSecond = (ms: number) => new Date(ms).toISOString().replace(/\.\d+/, '');
 const systemd = (ms: number) => `Sun ${toSecond(ms).replace('T', ' ').replace('Z', '')} UTC`;
 
-/** Masters and workers that were off for weeks and have been up for ten minutes: each kubelet has made one request. */
+/** Nodes that were powered off for weeks and have been up for ten minutes. Each kubelet has created one CSR. */
 export async function waitingCluster(
   t: TestContext,
   names: string[],
@@ -98,7 +98,7 @@ export async function waitingCluster(
     return { changed: 'yes' };
   };
 
-  /** It asks for a serving certificate as soon as it can speak for its node. */
+  /** The kubelet requests a serving certificate as soon as it is authenticated. */
   const look = async (node: string, kubelet: FakeKubelet) => {
     const hasClient = isApproved(kubelet.client);
     if (hasClient && kubelet.serving === undefined) {
@@ -122,7 +122,7 @@ export async function waitingCluster(
     if (script === 'observe-kubelet.sh')
       return healthyWords(kubelet?.etcd === 'ill' ? { 'health.etcd.code': '503' } : {});
     if (!kubelet || kubelet.isGone)
-      throw failure('NodeUnreachable', `${node} cannot be reached by ssh: timed out`);
+      throw failure('NodeUnreachable', `${node} is unreachable via ssh: timed out`);
     return script === 'restart-waiting-kubelet.sh' ? restart(node, kubelet) : look(node, kubelet);
   }
 

@@ -10,8 +10,8 @@ import { waitingCluster } from './kubelets.ts';
 
 const proof = { cluster: 'fake', nodes: ['worker-0'], soakMs: 0, timeoutMs: 0 };
 
-describe('the look at who waits for certificates', { concurrency: 4 }, () => {
-  it('is a few numbers after a few hundred requests, and keeps nothing else waiting', async (t) => {
+describe('readAwaitedCertificates', { concurrency: 4 }, () => {
+  it('summarizes hundreds of CSRs without blocking the event loop', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     const [own] = on.cluster.csrs;
     for (let index = 0; index < 600; index++)
@@ -23,7 +23,7 @@ describe('the look at who waits for certificates', { concurrency: 4 }, () => {
     const other = setInterval(() => (turns += 1), 1);
     const look = await on.run(({ readAwaitedCertificates }) => readAwaitedCertificates({ cluster: 'fake' }));
     clearInterval(other);
-    assert.ok(turns > 5, `${turns} turns for others`);
+    assert.ok(turns > 5, `${turns} event loop turns`);
     assert.ok(look.nodes.known);
     const waiting = look.nodes.value.filter(({ pending }) => pending.client > 0);
     assert.deepEqual(
@@ -33,7 +33,7 @@ describe('the look at who waits for certificates', { concurrency: 4 }, () => {
     assert.ok(JSON.stringify(look).length < 2000);
   });
 
-  it('says which certificates our own account may approve', async (t) => {
+  it('reports which CSRs the cpr service account may approve', async (t) => {
     const on = await waitingCluster(t, []);
     const { powers } = await on.run(({ readAwaitedCertificates }) =>
       readAwaitedCertificates({ cluster: 'fake' }),
@@ -41,7 +41,7 @@ describe('the look at who waits for certificates', { concurrency: 4 }, () => {
     assert.deepEqual(powers.known && powers.value, { approveClient: true, approveServing: false });
   });
 
-  it('knows nothing where the API refuses the list: that is not the same as nobody', async (t) => {
+  it('reports unknown, not an empty list, when listing CSRs is forbidden', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     const usual = on.cluster.interfere;
     on.cluster.interfere = (call) =>
@@ -54,10 +54,10 @@ describe('the look at who waits for certificates', { concurrency: 4 }, () => {
   });
 });
 
-describe('patience with a busy API server', () => {
+describe('retryWithBackoff', () => {
   const { signal } = new AbortController();
 
-  it('ends in time for a look that nobody can wait for any longer', async () => {
+  it('does not retry after the deadline', async () => {
     let asked = 0;
     const ask = async () => {
       asked += 1;
@@ -68,8 +68,8 @@ describe('patience with a busy API server', () => {
   });
 });
 
-describe('the alternative names of a request', () => {
-  it('are read by kind, and count as foreign where they cannot be read', async () => {
+describe('the subject alternative names of a CSR', () => {
+  it('are grouped by type, and count as other names if unreadable', async () => {
     const named = await certificateRequest('CN=system:node:worker-0', 'worker-0');
     assert.deepEqual(readAlternativeNames(named), { dnsNames: ['worker-0'], addresses: [], others: 0 });
     for (const garbage of ['', 'bm9uc2Vuc2U=', '\u0000'])
@@ -77,8 +77,8 @@ describe('the alternative names of a request', () => {
   });
 });
 
-describe('the proof that nodes serve', { concurrency: 4 }, () => {
-  it('names what is missing, and holds once the certificates are there', async (t) => {
+describe('verifying node certificates', { concurrency: 4 }, () => {
+  it('reports what is missing, and passes once the certificates are issued', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     const prove = () => on.run((activities) => activities.proveNodesServe(proof));
     await assert.rejects(prove(), fails('NotYetHealthy', /worker-0 is not Ready/));
@@ -87,7 +87,7 @@ describe('the proof that nodes serve', { concurrency: 4 }, () => {
     assert.equal(proofs.length, 2);
   });
 
-  it('does not hold while a node is Ready and has no serving certificate', async (t) => {
+  it('fails while a Ready node has no serving certificate', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     await on.approve(['worker-0']);
     on.kubelets['worker-0']!.serving = 'another';

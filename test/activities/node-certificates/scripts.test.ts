@@ -13,7 +13,7 @@ import { bootstrapFile, fakeNode, type FakeNode } from '../support/fakes/node.ts
 const durable = token({ sub: bootstrapRequester });
 const expired = { notAfter: new Date(Date.now() - 86_400_000) };
 
-/** Its kubelet waits with an expired certificate, and its bootstrap credential is good. */
+/** A node whose kubelet has an expired certificate and a valid bootstrap credential. */
 async function waitingNode(t: TestContext): Promise<FakeNode> {
   const node = fakeNode(t);
   put(node, 'kubelet-client-old.pem', pemOf(await certificate(own, expired)));
@@ -39,8 +39,8 @@ const restart = (node: FakeNode, attempt = '1', seen = 'invocation-0') =>
 const restartsOf = (node: FakeNode) =>
   node.calls().filter((call) => call.startsWith('systemctl restart')).length;
 
-describe('the script that waits for a certificate', { concurrency: 2 }, () => {
-  it('returns when the kubelet has got another certificate that is valid', async (t) => {
+describe('await-certificate.sh', { concurrency: 2 }, () => {
+  it('returns when the kubelet has a new valid certificate', async (t) => {
     const node = await waitingNode(t);
     const before = await run(node, 'await-certificate.sh', 'client', 'none', '0');
     const given = await certificate(own);
@@ -53,7 +53,7 @@ describe('the script that waits for a certificate', { concurrency: 2 }, () => {
     assert.doesNotMatch(JSON.stringify(after), /PRIVATE/);
   });
 
-  it('says whether a kubelet without a certificate can ask for one', async (t) => {
+  it('reports whether a kubelet without a certificate can request one', async (t) => {
     const node = await waitingNode(t);
     const look = () => run(node, 'await-certificate.sh', 'client', 'none', '0');
     assert.equal((await look())['bootstrap'], 'yes');
@@ -64,13 +64,13 @@ describe('the script that waits for a certificate', { concurrency: 2 }, () => {
     assert.equal((await look())['bootstrap'], undefined);
   });
 
-  it('does not take an expired certificate for one that was awaited, and gives up in time', async (t) => {
+  it('keeps waiting with an expired certificate, until the timeout', async (t) => {
     const node = await waitingNode(t);
     const before = await run(node, 'await-certificate.sh', 'client', 'none', '1');
     assert.match(before['clientSerial']!, /^serial=/);
   });
 
-  it('says that a kubelet serves only if it answers over TLS', async (t) => {
+  it('reports a kubelet as serving only if it responds over TLS', async (t) => {
     const node = await waitingNode(t);
     assert.equal((await run(node, 'await-certificate.sh', 'serving', 'none', '0'))['serves'], 'no');
     node.write('fake/http-10250', 'Unauthorized');
@@ -86,8 +86,8 @@ describe('the script that waits for a certificate', { concurrency: 2 }, () => {
   });
 });
 
-describe('the script that restarts a waiting kubelet', { concurrency: 2 }, () => {
-  it('restarts it once in each attempt', async (t) => {
+describe('restart-waiting-kubelet.sh', { concurrency: 2 }, () => {
+  it('restarts the kubelet once per attempt', async (t) => {
     const node = await waitingNode(t);
     assert.equal((await restart(node))['changed'], 'yes');
     const [, invocation = ''] = /InvocationID=(.*)/.exec(node.read('fake/unit')) ?? [];
@@ -98,13 +98,13 @@ describe('the script that restarts a waiting kubelet', { concurrency: 2 }, () =>
     assert.equal(restartsOf(node), 2);
   });
 
-  it('restarts it again if the script was killed before systemd was told', async (t) => {
+  it('restarts the kubelet if the previous script was killed before calling systemctl', async (t) => {
     const node = await waitingNode(t);
     node.write('run/control-plane-recovery/waiting-run-1-1', 'invocation-0\n');
     assert.equal((await restart(node))['changed'], 'yes');
   });
 
-  it('leaves one alone that has got its certificate meanwhile', async (t) => {
+  it('skips a kubelet that received its certificate in the meantime', async (t) => {
     const node = await waitingNode(t);
     put(node, 'kubelet-client-new.pem', pemOf(await certificate(own)));
     link(node, 'kubelet-client-new.pem');
@@ -112,7 +112,7 @@ describe('the script that restarts a waiting kubelet', { concurrency: 2 }, () =>
     assert.equal(restartsOf(node), 0);
   });
 
-  it('refuses where the API does not take the credential with which the kubelet would ask again', async (t) => {
+  it('refuses if the API server rejects the bootstrap credential', async (t) => {
     const node = await waitingNode(t);
     node.acceptTokens('another');
     await assert.rejects(

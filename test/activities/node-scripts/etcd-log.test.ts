@@ -5,7 +5,7 @@ import type { EtcdHost } from '../../../domain/cluster/etcd/observation.ts';
 import { containersOf, etcdNode, manifestOf } from '../support/etcd-node.ts';
 import type { FakeNode } from '../support/fakes/node.ts';
 
-/** What the look makes of the logs that `change` writes on a healthy master. */
+/** Observes a healthy master after `change` has written its logs. */
 async function hostAfter(t: TestContext, change: (on: FakeNode) => void): Promise<EtcdHost> {
   const on = await etcdNode(t);
   change(on);
@@ -13,7 +13,7 @@ async function hostAfter(t: TestContext, change: (on: FakeNode) => void): Promis
   return parseHost(await on.transport.run({ ...call, args: ['master-1'] }));
 }
 
-/** As etcd 3.5 and 3.6 say it, and bbolt 1.3 and 1.4 within them. */
+/** Messages from etcd 3.5 and 3.6, and from bbolt 1.3 and 1.4. */
 const unreadable = [
   '{"level":"fatal","caller":"etcdserver/storage.go:96","msg":"failed to open WAL","error":"wal: file not found"}',
   '{"level":"fatal","caller":"etcdserver/storage.go:105","msg":"failed to read WAL, cannot be repaired","error":"wal: slice bounds out of range"}',
@@ -33,7 +33,7 @@ const unreadable = [
   'unexpected fault address 0x7f2b1c9d3000',
 ];
 
-/** What else may keep a member from opening its files, or is said by one that only waits to be added. */
+/** Other reasons why a member cannot open its files, and messages from a member that is waiting to be added. */
 const outside = [
   '{"level":"fatal","msg":"failed to open WAL","error":"[openAtIndex] openWALFiles failed: [openWALFiles] fileutil.TryLockFile failed: fileutil: file already locked"}',
   '{"level":"panic","msg":"failed to open database","path":"/var/lib/etcd/member/snap/db","error":"open /var/lib/etcd/member/snap/db: permission denied"}',
@@ -42,7 +42,7 @@ const outside = [
   '{"level":"info","msg":"repaired WAL","error":"unexpected EOF"}',
 ];
 
-/** At a start of a member, `peers` of its peers have other data than it has. */
+/** The startup log of a member whose data differs from that of `peers` peers. */
 const differing = (peers: number) =>
   [
     ...Array.from(
@@ -55,7 +55,7 @@ const differing = (peers: number) =>
     '',
   ].join('\n');
 
-describe('the logs of etcd, in observe-etcd.sh', { concurrency: 4 }, () => {
+describe('etcd logs in observe-etcd.sh', { concurrency: 4 }, () => {
   for (const [sign, lines] of Object.entries({
     dataDestroyed: [
       'member "https://10.78.0.13:2380" dataDir has been destroyed and must be removed from the cluster',
@@ -79,7 +79,7 @@ describe('the logs of etcd, in observe-etcd.sh', { concurrency: 4 }, () => {
     removed: ['the member has been permanently removed from the cluster'],
     diskFull: ['write /var/lib/etcd/member/wal/0.tmp: no space left on device'],
   })) {
-    it(`finds the last words of a container: ${sign}`, async (t) => {
+    it(`detects the pattern: ${sign}`, async (t) => {
       for (const line of lines) {
         const { log } = await hostAfter(t, (on) => on.write('fake/logs/etcd-0', `2026 stderr F ${line}\n`));
         const others = Object.entries(log).filter(([name, count]) => name !== sign && count > 0);
@@ -89,7 +89,7 @@ describe('the logs of etcd, in observe-etcd.sh', { concurrency: 4 }, () => {
   }
 
   for (const line of outside) {
-    it(`does not take it for corrupt data: ${line.slice(0, 90)}`, async (t) => {
+    it(`does not report corrupt data for: ${line.slice(0, 90)}`, async (t) => {
       const { log } = await hostAfter(t, (on) => on.write('fake/logs/etcd-0', `2026 stderr F ${line}\n`));
       assert.equal(log.dataCorrupt, 0);
     });
@@ -101,7 +101,7 @@ describe('the logs of etcd, in observe-etcd.sh', { concurrency: 4 }, () => {
     [5, 3, 1],
     [5, 2, 0],
   ] as const) {
-    it(`${corrupt ? 'blames' : 'does not blame'} a member that has other data than ${peers} of its ${masters - 1} peers`, async (t) => {
+    it(`${corrupt ? 'blames' : 'does not blame'} a member whose data differs from ${peers} of its ${masters - 1} peers`, async (t) => {
       const { log } = await hostAfter(t, (on) => {
         const env = Array.from({ length: masters }, (_, index) => `NODE_master_${index}_ETCD_NAME`);
         on.write('etc/kubernetes/manifests/etcd-pod.yaml', `${manifestOf('2')}# ${env.join(' ')}\n`);

@@ -24,7 +24,7 @@ function master(t: TestContext): FakeNode {
   return fakeMasters(t).of(node);
 }
 
-/** Everything below a directory with its content, but for what the fakes and the lock leave. */
+/** All etcd and /etc files with their content, excluding files from the fakes and the lock. */
 function treeOf(on: FakeNode): Record<string, string> {
   const files = readdirSync(on.root, { recursive: true, withFileTypes: true }).filter((one) => one.isFile());
   const paths = files.map(({ parentPath, name }) => join(parentPath, name).slice(on.root.length + 1));
@@ -32,7 +32,7 @@ function treeOf(on: FakeNode): Record<string, string> {
   return Object.fromEntries(own.sort().map((path) => [path, on.read(path)]));
 }
 
-/** The next run of a script is killed before its n-th command that changes something. */
+/** Kills the next script run before its n-th mutating command. */
 function killBefore(on: FakeNode, n: number): void {
   const changes = String.raw`mv\ *|rm\ *|rmdir\ *|cp\ *|ln\ *|:\ *`;
   on.write(
@@ -44,12 +44,12 @@ trap 'case $BASH_COMMAND in ${changes}) n=$((n + 1)); [ $n -lt ${n} ] || { rm -f
   );
 }
 
-/** Two and a half minutes are not waited for in a test: the shell counts faster. */
+/** Speeds up the shell clock so that tests do not wait for the 150-second timeout. */
 function hurry(on: FakeNode): void {
   on.write('fake/die', `[ "$0" = bash ] || return 0\nsleep() { SECONDS=$((SECONDS + 30)); }\n`);
 }
 
-/** A command fails on the arguments that match, as on a disk that cannot be written any more. */
+/** Makes a command fail for matching arguments, as on a failing disk. */
 function makeFail(on: FakeNode, command: string, pattern: string): void {
   on.write(
     'fake/die',
@@ -59,7 +59,7 @@ ${command}() { case "$*" in ${pattern}) echo '${command}: Input/output error' >&
   );
 }
 
-/** Kills at each change in turn, until one run gets through; after each kill `again` must put everything right. */
+/** Kills the script before each change in turn, until a run completes. `again` must recover after each kill. */
 async function killedAnywhere(
   make: () => Promise<FakeNode>,
   script: Script,
@@ -75,11 +75,11 @@ async function killedAnywhere(
     if (survived && existsSync(join(on.root, 'fake/die'))) return n - 1;
     await again(on, n);
   }
-  return assert.fail('it never gets through');
+  return assert.fail('the script never completed');
 }
 
 describe('quarantine-etcd.sh', { concurrency }, () => {
-  it('moves the data aside on the same file system, and restores the manifest byte for byte', async (t) => {
+  it('moves the data to quarantine on the same file system, and restores the manifest byte for byte', async (t) => {
     const on = master(t);
     const before = treeOf(on);
     const said = await run(on, 'quarantine-etcd.sh');
@@ -90,18 +90,18 @@ describe('quarantine-etcd.sh', { concurrency }, () => {
     assert.equal(statSync(join(on.root, aside)).mode & 0o777, 0o700);
   });
 
-  it('moves nothing before the containers have really ended', async (t) => {
+  it('moves nothing until the containers have stopped', async (t) => {
     const on = master(t);
     on.write('fake/pod-stuck', '');
     hurry(on);
     await assert.rejects(run(on, 'quarantine-etcd.sh'), (error) => {
-      return isFailure(error, 'NodeScriptFailed') && /did not end/.test((error as Error).message);
+      return isFailure(error, 'NodeScriptFailed') && /did not stop/.test((error as Error).message);
     });
     assert.equal(on.read(`${member}/snap/db`), 'pages of a database');
     assert.equal(on.has(manifest), true, 'the manifest is back');
   });
 
-  it('restores the manifest at once when the data cannot be moved, and says so', async (t) => {
+  it('restores the manifest immediately and reports it when the data cannot be moved', async (t) => {
     for (const [command, pattern] of [
       ['mv', '*/var/lib/etcd/member*'],
       ['sync', '"-f "*'],
@@ -111,18 +111,18 @@ describe('quarantine-etcd.sh', { concurrency }, () => {
       makeFail(on, command, pattern);
       await assert.rejects(run(on, 'quarantine-etcd.sh'), (error) => {
         const { message } = error as Error;
-        return isFailure(error, 'NodeScriptFailed') && /the manifest of etcd is back in place/.test(message);
+        return isFailure(error, 'NodeScriptFailed') && /the etcd manifest is back in place/.test(message);
       });
       assert.equal(on.read(manifest), before, command);
       assert.equal(on.has(`${manifest.replace('etcd-pod', '.etcd-pod')}.cpr-${runId}`), false);
       on.write('fake/die', '');
       await run(on, 'quarantine-etcd.sh');
-      assert.equal(on.read(`${aside}/member/snap/db`), 'pages of a database', 'a retry goes on');
+      assert.equal(on.read(`${aside}/member/snap/db`), 'pages of a database', 'a retry continues');
       assert.equal(on.read(manifest), before);
     }
   });
 
-  it('names the manifest’s new place when it cannot be restored either', async (t) => {
+  it('reports where the manifest is saved when it cannot be restored either', async (t) => {
     const on = master(t);
     on.write(
       'fake/die',
@@ -136,7 +136,7 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
       return (
         isFailure(error, 'NodeScriptFailed') &&
         message.includes(
-          `THE MANIFEST OF ETCD IS OUT and cannot be put back: it lies in /${aside}/etcd-pod.yaml`,
+          `THE ETCD MANIFEST IS NOT IN PLACE and could not be restored: it is saved at /${aside}/etcd-pod.yaml`,
         )
       );
     });
@@ -147,22 +147,19 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
     const before = on.read(manifest);
     on.write('fake/pod-stuck', '');
     for (let n = 1; on.has(manifest); n++) {
-      assert.ok(n < 60, 'it is taken out at some point');
+      assert.ok(n < 60, 'the manifest is eventually removed');
       killBefore(on, n);
       await assert.rejects(run(on, 'quarantine-etcd.sh'));
     }
     hurry(on);
-    await assert.rejects(
-      run(on, 'quarantine-etcd.sh'),
-      /did not end.*the manifest of etcd is back in place/s,
-    );
+    await assert.rejects(run(on, 'quarantine-etcd.sh'), /did not stop.*the etcd manifest is back in place/s);
     assert.equal(on.read(manifest), before);
   });
 
-  it('does not assume that containers have ended when the runtime does not answer', async (t) => {
+  it('does not assume that containers have stopped when the runtime is unresponsive', async (t) => {
     for (const [runtime, quoted] of [
       ['refused', /connection refused/],
-      ['empty', /unexpected answer from crictl pods/],
+      ['empty', /unexpected response from crictl pods/],
     ] as const) {
       const on = master(t);
       on.write('fake/runtime', runtime);
@@ -188,13 +185,13 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
   it('changes nothing the second time, whatever a new etcd has written since', async (t) => {
     const on = master(t);
     await run(on, 'quarantine-etcd.sh');
-    on.write(`${member}/snap/db`, 'of the member that came after');
+    on.write(`${member}/snap/db`, 'data of the new member');
     assert.equal((await run(on, 'quarantine-etcd.sh'))['changed'], 'no');
-    assert.equal(on.read(`${member}/snap/db`), 'of the member that came after');
+    assert.equal(on.read(`${member}/snap/db`), 'data of the new member');
     assert.equal(on.read(`${aside}/member/snap/db`), 'pages of a database');
   });
 
-  it('keeps a manifest that the operator has written meanwhile', async (t) => {
+  it('keeps a manifest that the operator wrote in the meantime', async (t) => {
     const on = master(t);
     killBefore(on, 8);
     await run(on, 'quarantine-etcd.sh').catch(() => {});
@@ -222,10 +219,10 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
         assert.deepEqual(treeOf(on), wanted, `killed at change ${at}`);
       },
     );
-    assert.ok(kills > 8, `it was killed at ${kills} places`);
+    assert.ok(kills > 8, `it was killed at ${kills} points`);
   });
 
-  it('can be undone after it was killed at any point', async (t) => {
+  it('can be rolled back after it was killed at any point', async (t) => {
     const wanted = treeOf(master(t));
     await killedAnywhere(
       async () => master(t),
@@ -271,25 +268,25 @@ describe('restore-etcd.sh', { concurrency }, () => {
     assert.equal((await run(on, 'restore-etcd.sh'))['changed'], 'no');
   });
 
-  it('never replaces new data by old data', async (t) => {
+  it('never replaces new data with old data', async (t) => {
     const on = await quarantined(t);
-    on.write(`${member}/snap/db`, 'of the member that came after');
+    on.write(`${member}/snap/db`, 'data of the new member');
     await assert.rejects(run(on, 'restore-etcd.sh'), fails('PreconditionFailed'));
-    assert.equal(on.read(`${member}/snap/db`), 'of the member that came after');
+    assert.equal(on.read(`${member}/snap/db`), 'data of the new member');
     assert.equal(on.read(`${aside}/member/snap/db`), 'pages of a database');
     assert.equal(on.has(manifest), true);
   });
 
-  it('restores the manifest at once when the data cannot be moved back', async (t) => {
+  it('restores the manifest immediately when the data cannot be moved back', async (t) => {
     const on = await quarantined(t);
     const before = on.read(manifest);
     makeFail(on, 'mv', '*/member*');
-    await assert.rejects(run(on, 'restore-etcd.sh'), /the manifest of etcd is back in place/);
+    await assert.rejects(run(on, 'restore-etcd.sh'), /the etcd manifest is back in place/);
     assert.equal(on.read(manifest), before);
     assert.equal(on.has(`${aside}/member/snap/db`), true);
   });
 
-  it('keeps a late attempt of the quarantine from changing anything', async (t) => {
+  it('blocks a late quarantine attempt', async (t) => {
     const on = master(t);
     await run(on, 'restore-etcd.sh');
     await assert.rejects(run(on, 'quarantine-etcd.sh'), fails('PreconditionFailed'));
@@ -306,6 +303,6 @@ describe('restore-etcd.sh', { concurrency }, () => {
         assert.deepEqual(treeOf(on), wanted, `killed at change ${at}`);
       },
     );
-    assert.ok(kills > 8, `it was killed at ${kills} places`);
+    assert.ok(kills > 8, `it was killed at ${kills} points`);
   });
 });

@@ -6,7 +6,7 @@ import { fakeNode } from '../../support/fakes/node.ts';
 
 type Line = Exclude<keyof JournalCounts, 'windowMinutes' | 'incomplete'>;
 
-/** As kubelets have logged them: 1.34 first, then 1.20 to 1.28. */
+/** Real kubelet log lines: 1.34 first, then 1.20 to 1.28. */
 const wordings: Record<Line, string[]> = {
   anonymousForbidden: [
     'csi_plugin.go:990] Failed to contact API server when waiting for CSINode publishing: csinodes.storage.k8s.io "master-1" is forbidden: User "system:anonymous" cannot get resource "csinodes" in API group "storage.k8s.io" at the cluster scope',
@@ -58,9 +58,9 @@ const wordings: Record<Line, string[]> = {
   ],
 };
 
-describe('the lines of the journal that tell one loss from another', () => {
+describe('journal patterns for authentication faults', () => {
   for (const [name, lines] of Object.entries(wordings) as [Line, string[]][]) {
-    it(`${name}: in each wording, and nothing else is counted`, async (t) => {
+    it(`${name}: matches every wording and no other pattern`, async (t) => {
       const node = fakeNode(t);
       node.write(
         'fake/journal',
@@ -111,14 +111,14 @@ async function faultsIn(t: TestContext, lines: string[]) {
   return { faults: Object.fromEntries(Object.entries(apiFaults).filter(([, times]) => times > 0)), journal };
 }
 
-describe('the lines that say why the API server is not reached', { concurrency: 4 }, () => {
+describe('journal patterns for API connection faults', { concurrency: 4 }, () => {
   for (const [reason, lines] of Object.entries(reasons)) {
-    it(`${reason}: in each wording`, async (t) => {
+    it(`${reason}: matches every wording`, async (t) => {
       assert.deepEqual((await faultsIn(t, lines)).faults, { [reason]: lines.length });
     });
   }
 
-  it('are not those of an image registry, of a probe, or of somebody who asks the kubelet', async (t) => {
+  it('ignore image registries, probes and clients of the kubelet', async (t) => {
     const { faults, journal } = await faultsIn(t, [
       `${pull} tls: failed to verify certificate: x509: certificate signed by unknown authority"`,
       `${pull} dial tcp 10.1.2.3:5000: connect: connection refused"`,

@@ -3,7 +3,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { observeNode } from '../../../../activities/kubelet/observe-kubelet.ts';
 import { fakeNode, type FakeNode } from '../../support/fakes/node.ts';
 
-/** As etcd 3.5.16 says it over its JSON gateway. */
+/** Responses from the JSON gateway of etcd 3.5.16. */
 const header = {
   cluster_id: '14841639068965178418',
   member_id: '10276657743932975437',
@@ -55,7 +55,7 @@ async function memberOf(node: FakeNode) {
 }
 
 describe('the etcd member on a master', { concurrency: 4 }, () => {
-  it('says who it is and whom it knows, with every digit of its ids', async (t) => {
+  it('reports its identity and member list without losing ID precision', async (t) => {
     const { self, status, members, alarms, read, reach } = await memberOf(withMember(t));
     assert.deepEqual(self.known && self.value, {
       clusterId: 'cdf818194e3a8c32',
@@ -82,7 +82,7 @@ describe('the etcd member on a master', { concurrency: 4 }, () => {
     assert.equal(reach.known, false);
   });
 
-  it('is asked on the port that its manifest keeps for HTTP', async (t) => {
+  it('is queried on the HTTP port from its manifest', async (t) => {
     const node = withMember(t, {}, 2381);
     assert.equal((await memberOf(node)).status.known, false);
     const command = 'exec etcd --listen-client-http-urls=https://0.0.0.0:2381 --metrics=extensive';
@@ -90,7 +90,7 @@ describe('the etcd member on a master', { concurrency: 4 }, () => {
     assert.equal((await memberOf(node)).status.known, true);
   });
 
-  it('without a quorum says so, and lists nobody', async (t) => {
+  it('reports the error and no member list without quorum', async (t) => {
     const node = withMember(t);
     const error = {
       error: 'etcdserver: request timed out',
@@ -104,22 +104,22 @@ describe('the etcd member on a master', { concurrency: 4 }, () => {
     assert.deepEqual(read.known && read.value, { healthy: false, detail: 'etcdserver: request timed out' });
   });
 
-  it('that does not answer in time takes no linearizable read; one that was not reached was not asked', async (t) => {
+  it('fails the linearizable read on a timeout, and leaves it unknown on a refused connection', async (t) => {
     const node = withMember(t);
     node.write('fake/hangs-2379', '');
     const silent = await memberOf(node);
     assert.deepEqual(silent.read.known && silent.read.value, {
       healthy: false,
-      detail: 'no answer within 4 s',
+      detail: 'no response within 4 s',
     });
     assert.equal(silent.status.known, false);
     const away = await memberOf(withMember(t, {}, 1));
     assert.equal(!away.read.known && away.read.why, 'connection refused');
   });
 
-  it('is unknown where there is no certificate to ask with', async (t) => {
+  it('is unknown without a client certificate', async (t) => {
     const { self, read } = await memberOf(fakeNode(t));
-    assert.match(!self.known ? self.why : '', /no certificate of etcd/);
+    assert.match(!self.known ? self.why : '', /no etcd certificate/);
     assert.equal(read.known, false);
   });
 });
