@@ -23,7 +23,7 @@ function run(on: FakeNode, script: 'observe-etcd.sh' | 'hash-etcd.sh', args: str
   return on.transport.run({ ...call, args: ['master-1', ...args] });
 }
 
-/** What the look makes of a healthy master, minus what `change` does to it. */
+/** Observes a healthy master after `change` has modified it. */
 async function hostAfter(
   t: TestContext,
   change: (on: FakeNode) => void | Promise<void> = () => undefined,
@@ -37,12 +37,12 @@ function remove(on: FakeNode, path: string): void {
   rmSync(join(on.root, path), { recursive: true });
 }
 
-/** A node one of whose members listens, at `open`; the others refuse connections. */
+/** A node that can reach one member, at `open`; the other members refuse connections. */
 async function oneListening(t: TestContext): Promise<{ on: FakeNode; open: string }> {
   const listener = createServer().listen(0, '127.0.0.1');
   t.after(() => listener.close());
   await once(listener, 'listening');
-  // It listens by TCP, so it has an address of that kind.
+  // A TCP server always has an AddressInfo.
   const open = `127.0.0.1:${(listener.address() as AddressInfo).port}`;
   const on = await etcdNode(t);
   on.write('fake/exec', on.read('fake/exec').replaceAll('127.79.0.12:2379', open));
@@ -50,7 +50,7 @@ async function oneListening(t: TestContext): Promise<{ on: FakeNode; open: strin
 }
 
 describe('observe-etcd.sh', { concurrency }, () => {
-  it('finds nothing wrong with a healthy master, and asks its member in the container that stays', async (t) => {
+  it('finds no faults on a healthy master, and queries the member from the etcdctl container', async (t) => {
     const on = await etcdNode(t);
     const said = await run(on, 'observe-etcd.sh');
     const host = parseHost(said);
@@ -66,7 +66,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.match(on.calls()[0] ?? '', /^shell https:\/\/localhost:2379/);
   });
 
-  it('asks only the member when nothing else is needed', async (t) => {
+  it('queries only the member when nothing else is needed', async (t) => {
     const on = await etcdNode(t);
     const said = await run(on, 'observe-etcd.sh', ['member']);
     assert.deepEqual(Object.keys(said).toSorted(), ['containers', 'member', 'memberError']);
@@ -74,7 +74,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.deepEqual(parseView(said, 'etcdctl'), parseView(whole, 'etcdctl'));
   });
 
-  it('does not ask a member without quorum which others it reaches', async (t) => {
+  it('skips the reachability check for a member without quorum', async (t) => {
     const { on, open } = await oneListening(t);
     on.write('fake/reach', `[{"endpoint":"https://${open}","health":true,"took":"9ms"}]`);
     on.write(
@@ -87,7 +87,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.ok(!on.calls().some((call) => call.endsWith('endpoint health')));
   });
 
-  it('reports the room under /var/lib for a snapshot, however small etcd’s own disk is', () => {
+  it('reports free space in /var/lib for a snapshot, regardless of the etcd disk', () => {
     assert.equal(parseFreeSpace({ room: '7000', 'data.free': '5000' }).freeBytes, 7_000);
     assert.throws(() => parseFreeSpace({ 'data.free': '3000' }), /room/);
   });
@@ -101,7 +101,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.ok(!on.has('var/lib/etcd-recovery'));
   });
 
-  it('tells missing data from existing data', async (t) => {
+  it('distinguishes a missing data directory from an empty one', async (t) => {
     const states = [
       await hostAfter(t, (on) => remove(on, `${data}/member`)),
       await hostAfter(t, (on) => {
@@ -131,9 +131,9 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.deepEqual(await faultsOf(torn), []);
   });
 
-  it('finds a missing write-ahead log, and one with an invalid start', async (t) => {
+  it('detects a missing WAL and one with an invalid first record', async (t) => {
     const zeros = await hostAfter(t, (on) => on.write(wal, Buffer.alloc(64)));
-    assert.match(zeros.data.faults.join(), /does not begin with a record/);
+    assert.match(zeros.data.faults.join(), /does not start with a valid record/);
     const gone = await hostAfter(t, (on) => remove(on, wal));
     assert.match(gone.data.faults.join(), /no file in/);
   });
@@ -144,11 +144,11 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.equal(await stateAfter((on) => on.write(manifest, 'kind: [')), 'unparsable');
     assert.equal(await stateAfter((on) => on.write(manifest, 'kind: ConfigMap')), 'unparsable');
     assert.equal(await stateAfter((on) => on.write(manifest, `${manifestOf('2')}# by hand\n`)), 'differs');
-    // Of a revision whose copy was pruned, or that no operator made, nothing can be said.
+    // There is nothing to compare with if the copy was pruned or the operator did not create the revision.
     assert.equal(await stateAfter((on) => on.write(manifest, manifestOf('12'))), 'present');
   });
 
-  it('reads the certificates as etcd does, and names the worst fault', async (t) => {
+  it('reads the certificates as etcd does, and reports the worst fault', async (t) => {
     const [own, other] = [await certificate('CN=a'), await certificate('CN=b')];
     const old = await certificate('CN=old', { notAfter: new Date(Date.now() - 60_000) });
     const stateAfter = async (pem: string, key: string) => {
@@ -171,7 +171,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.deepEqual(missing.certificates, { state: 'missing', detail: 'etcd-peer-master-1' });
   });
 
-  it('reports neither logs nor a member when the container runtime does not answer', async (t) => {
+  it('reports neither logs nor a member when the container runtime is unresponsive', async (t) => {
     const on = await etcdNode(t);
     on.write('fake/runtime', 'refused');
     const said = await run(on, 'observe-etcd.sh');
@@ -179,7 +179,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.equal(parseView(said, 'etcdctl').read.known, false);
   });
 
-  it('asks nobody when neither container runs', async (t) => {
+  it('runs no query when neither container is running', async (t) => {
     const on = await etcdNode(t);
     on.write('fake/containers.json', '{"containers":[]}');
     const said = await run(on, 'observe-etcd.sh');
@@ -188,12 +188,12 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.deepEqual(on.calls(), []);
   });
 
-  it('does not ask while etcd is not running, even if the container etcdctl is', async (t) => {
+  it('runs no query while etcd is stopped, even if the etcdctl container is running', async (t) => {
     const on = await etcdNode(t);
     containersOf(on, { etcd: 'EXITED', before: 3 });
     const said = await run(on, 'observe-etcd.sh');
     const { read, members } = parseView(said, 'etcdctl');
-    assert.equal(read.known && read.value.detail, 'the container etcd is not running');
+    assert.equal(read.known && read.value.detail, 'the etcd container is not running');
     assert.equal(members.known, false);
     assert.deepEqual(on.calls(), []);
   });
@@ -218,7 +218,7 @@ describe('observe-etcd.sh', { concurrency }, () => {
     );
   });
 
-  it('keeps the answer of `endpoint health` when a silent member makes it exit with 1', async (t) => {
+  it('keeps the `endpoint health` output when an unresponsive member causes exit code 1', async (t) => {
     const { on, open } = await oneListening(t);
     on.write(
       'fake/reach',
@@ -228,14 +228,14 @@ describe('observe-etcd.sh', { concurrency }, () => {
     assert.equal(reach.known && reach.value[1]?.detail, 'context deadline exceeded');
   });
 
-  it('reports nothing about reached members when etcdctl does not', async (t) => {
+  it('reports reachability as unknown when etcdctl prints none', async (t) => {
     const { on } = await oneListening(t);
     const { reach, members } = parseView(await run(on, 'observe-etcd.sh'), 'etcdctl');
     assert.equal(members.known, true);
     assert.equal(reach.known, false);
   });
 
-  it('reads nothing on a machine with another name', async (t) => {
+  it('refuses a host with a different node name', async (t) => {
     const on = await etcdNode(t);
     on.unit({ Environment: 'KUBELET_NODE_NAME=master-7' });
     await assert.rejects(run(on, 'observe-etcd.sh'), fails('PreconditionFailed'));
@@ -246,7 +246,7 @@ describe('hash-etcd.sh', { concurrency }, () => {
   const answer =
     '[{"Endpoint":"https://localhost:2379","HashKV":{"header":{"cluster_id":9,"member_id":8,"revision":9},"hash":5,"compact_revision":2}}]';
 
-  it('asks this master’s own member for the hash at that revision', async (t) => {
+  it('queries the local member for the hash at the given revision', async (t) => {
     const on = await etcdNode(t);
     on.write('fake/exec', answer);
     const { hash = '' } = await run(on, 'hash-etcd.sh', ['1000']);

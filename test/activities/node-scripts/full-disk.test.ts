@@ -15,7 +15,7 @@ const admin =
   'etc/kubernetes/static-pod-resources/kube-apiserver-certs/secrets/node-kubeconfigs/lb-int.kubeconfig';
 const bootstrapper = 'system:serviceaccount:openshift-machine-config-operator:node-bootstrapper';
 
-/** What the kubelet starts with. */
+/** The files that the kubelet needs to start. */
 const places = [
   'etc/kubernetes/kubeconfig',
   'var/lib/kubelet/kubeconfig',
@@ -28,7 +28,7 @@ interface Act {
   input?: string;
 }
 
-/** With the commands by which each of them changes the node. */
+/** Each script, with the commands that it uses to change the node. */
 const acts: [NodeScriptName, commands: string[], prepare: (on: FakeNode) => Promise<Act>][] = [
   ['back-up-kubelet.sh', ['mkdir', 'cp', 'sync', 'mv'], alone('back-up-kubelet.sh')],
   ['install-bootstrap.sh', ['sync', 'mv'], installBootstrap],
@@ -41,7 +41,7 @@ const acts: [NodeScriptName, commands: string[], prepare: (on: FakeNode) => Prom
 describe('on a full file system', { concurrency: 2 }, () => {
   for (const [script, commands, prepare] of acts) {
     for (const command of commands)
-      it(`${script} at its ${command}: every file is the old one or the new one, and it is done when there is room`, (t) =>
+      it(`${script} leaves every file intact when ${command} fails, and succeeds once there is space`, (t) =>
         failsAt(t, command, prepare, script));
   }
 });
@@ -70,7 +70,7 @@ async function failsAt(
   assert.deepEqual(unfinished(on), []);
 }
 
-/** The command fails wherever it would write on the node; the script's own working directory lies in memory. */
+/** Makes the command fail for every write to disk. The working directory of the script is in memory. */
 function takesNothing(on: FakeNode, command: string): void {
   on.write(
     'fake/die',

@@ -38,7 +38,7 @@ function restarts(on: FakeNode): number {
   return on.calls().filter((call) => call.startsWith('systemctl restart')).length;
 }
 
-/** Backed up, and our file in place. */
+/** A node after the backup, with the new bootstrap kubeconfig installed. */
 async function installed(t: TestContext, change?: (on: FakeNode) => void): Promise<FakeNode> {
   const on = fakeNode(t);
   change?.(on);
@@ -50,7 +50,7 @@ async function installed(t: TestContext, change?: (on: FakeNode) => void): Promi
 }
 
 describe('back-up-kubelet.sh', { concurrency }, () => {
-  it('copies the credentials with their hashes, for root alone', async (t) => {
+  it('copies the credentials with their hashes, readable only by root', async (t) => {
     const on = fakeNode(t);
     const said = await run(on, 'back-up-kubelet.sh');
     assert.equal(said['changed'], 'yes');
@@ -74,7 +74,7 @@ describe('back-up-kubelet.sh', { concurrency }, () => {
     await assert.rejects(run(on, 'back-up-kubelet.sh'), fails('NodeScriptFailed'));
   });
 
-  it('records which files were absent, so that a restore can remove ours', async (t) => {
+  it('records which files were absent, so that a restore can remove new ones', async (t) => {
     const on = fakeNode(t);
     unlinkSync(join(on.root, present));
     await run(on, 'back-up-kubelet.sh');
@@ -99,14 +99,14 @@ describe('back-up-kubelet.sh', { concurrency }, () => {
     assert.deepEqual(readdirSync(join(on.root, 'var/lib/kubelet-recovery')), []);
   });
 
-  it('touches nothing on a machine with another name', async (t) => {
+  it('refuses a host with a different node name', async (t) => {
     const on = fakeNode(t);
     on.unit({ Environment: 'KUBELET_NODE_NAME=master-2' });
     await assert.rejects(run(on, 'back-up-kubelet.sh'), /calls itself 'master-2', not 'master-1'/);
     assert.equal(on.has('var/lib/kubelet-recovery'), false);
   });
 
-  it('does not wait for ever for another run: a held lock is an unknown outcome', async (t) => {
+  it('reports an unknown outcome instead of waiting indefinitely for a held lock', async (t) => {
     const on = fakeNode(t);
     on.write('bin/flock', '#!/bin/sh\nexit 1\n');
     chmodSync(join(on.root, 'bin/flock'), 0o755);
@@ -115,7 +115,7 @@ describe('back-up-kubelet.sh', { concurrency }, () => {
 });
 
 describe('install-bootstrap.sh', { concurrency }, () => {
-  it('replaces exactly the file that was approved, for root alone', async (t) => {
+  it('replaces only the approved file, readable only by root', async (t) => {
     const on = await backedUp(t);
     on.acceptTokens(newToken);
     const content = bootstrapFile(newToken).trimEnd();
@@ -135,7 +135,7 @@ describe('install-bootstrap.sh', { concurrency }, () => {
     assert.equal(said['changed'], 'no');
   });
 
-  it('asks the API server by curl, with the token in no argument, and believes its refusal', async (t) => {
+  it('checks the token with curl, never as an argument, and accepts a rejection as final', async (t) => {
     const on = await backedUp(t);
     on.write('fake/http-6443', 'ok');
     const install = () =>
@@ -146,7 +146,7 @@ describe('install-bootstrap.sh', { concurrency }, () => {
     assert.match(on.read('fake/arguments'), /^(curl -q -K \S+\n){2}$/);
   });
 
-  it('replaces its own earlier file by a newer one', async (t) => {
+  it('replaces its own earlier file with a newer one', async (t) => {
     const on = await backedUp(t);
     const newer = token({ sub: 'x', exp: 5e9 });
     on.acceptTokens(newToken, newer);
@@ -162,23 +162,23 @@ describe('install-bootstrap.sh', { concurrency }, () => {
     type: 'PreconditionFailed' | 'NodeScriptFailed' | 'OutcomeUnknown';
   }[] = [
     {
-      name: 'a file that somebody changed since the approval',
+      name: 'it changed after approval',
       prepare: (on) => on.write(present, 'newer'),
       type: 'PreconditionFailed',
     },
     {
-      name: 'the file as it is when the API rejects the new credential',
+      name: 'the API rejects the new credential',
       prepare: (on) => on.acceptTokens('another'),
       type: 'NodeScriptFailed',
     },
     {
-      name: 'the file as it is when the API cannot be asked',
+      name: 'the API is unreachable',
       prepare: (on) => on.write('fake/api-down', 'connection refused'),
       type: 'OutcomeUnknown',
     },
   ];
   for (const { name, prepare, type } of untouched) {
-    it(`leaves ${name}`, async (t) => {
+    it(`keeps the file if ${name}`, async (t) => {
       const on = await backedUp(t);
       on.acceptTokens(newToken);
       const expected = hashOf(on.read(present));
@@ -205,7 +205,7 @@ describe('install-bootstrap.sh', { concurrency }, () => {
 });
 
 describe('restart-kubelet.sh', { concurrency }, () => {
-  it('restarts once per attempt, however often it is asked', async (t) => {
+  it('restarts once per attempt, however often it is called', async (t) => {
     const on = await backedUp(t);
     assert.equal((await run(on, 'restart-kubelet.sh', [node, '1', 'none', 'none']))['changed'], 'yes');
     const again = await run(on, 'restart-kubelet.sh', [node, '1', 'none', 'none']);
@@ -229,7 +229,7 @@ describe('restart-kubelet.sh', { concurrency }, () => {
     assert.equal((await run(on, 'restart-kubelet.sh', [node, '1', 'none', 'none']))['changed'], 'yes');
   });
 
-  it('does not restart again when the kubelet has restarted by itself meanwhile', async (t) => {
+  it('does not restart a kubelet that has restarted in the meantime', async (t) => {
     const on = await backedUp(t);
     on.write(`${backup}/restart-1`, 'an-older-invocation\n');
     assert.equal((await run(on, 'restart-kubelet.sh', [node, '1', 'none', 'none']))['changed'], 'no');
@@ -246,7 +246,7 @@ describe('restart-kubelet.sh', { concurrency }, () => {
     assert.equal(restarts(on), 0);
   });
 
-  it('moves an unusable client certificate aside and keeps it', async (t) => {
+  it('moves an unusable client certificate to quarantine', async (t) => {
     const on = await backedUp(t);
     const dated = 'kubelet-client-2026-11-22-10-00-00.pem';
     on.write(`var/lib/kubelet/pki/${dated}`, '');
@@ -280,14 +280,14 @@ describe('restart-kubelet.sh', { concurrency }, () => {
 });
 
 describe('restore-kubelet.sh', { concurrency }, () => {
-  it('puts the old bootstrap file back, once', async (t) => {
+  it('restores the old bootstrap kubeconfig, once', async (t) => {
     const on = await installed(t);
     assert.equal((await run(on, 'restore-kubelet.sh'))['changed'], 'yes');
     assert.match(on.read(present), /rejected-token-of-before/);
     assert.equal((await run(on, 'restore-kubelet.sh'))['changed'], 'no');
   });
 
-  it('keeps all later scripts of the run from changing anything', async (t) => {
+  it('blocks all later scripts of the run', async (t) => {
     const on = await installed(t);
     const before = hashOf(on.read(`${backup}/bootstrap-kubeconfig`));
     await run(on, 'restore-kubelet.sh');
@@ -299,7 +299,7 @@ describe('restore-kubelet.sh', { concurrency }, () => {
     assert.equal((await run(on, 'restore-kubelet.sh'))['changed'], 'no');
   });
 
-  it('removes our file when there was none before', async (t) => {
+  it('removes the installed file if there was none before', async (t) => {
     const on = await installed(t, ({ root }) => unlinkSync(join(root, present)));
     await run(on, 'restore-kubelet.sh');
     assert.equal(on.has(present), false);
@@ -309,7 +309,7 @@ describe('restore-kubelet.sh', { concurrency }, () => {
     assert.equal((await run(fakeNode(t), 'restore-kubelet.sh'))['changed'], 'no');
   });
 
-  it('keeps what somebody else has written meanwhile', async (t) => {
+  it('keeps a file that someone else wrote in the meantime', async (t) => {
     const on = await installed(t);
     on.write(present, 'by hand');
     await assert.rejects(run(on, 'restore-kubelet.sh'), fails('PreconditionFailed'));

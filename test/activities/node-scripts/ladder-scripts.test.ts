@@ -24,7 +24,7 @@ async function backedUp(t: TestContext): Promise<FakeNode> {
   return on;
 }
 
-/** A certificate of this node with its key; the API answers, and accepts it only where it is told so. */
+/** A certificate and key for this node. The API responds, but rejects the certificate until `accept` is called. */
 async function ownPair(on: FakeNode): Promise<{ pem: string; key: string; accept: () => void }> {
   const { pem, key } = await certificate(`O=system:nodes, CN=system:node:${node}`);
   on.write('fake/http-6443', 'ok');
@@ -41,8 +41,8 @@ const restartsOf = (on: FakeNode) => on.calls().filter((call) => call.startsWith
 
 const hash = (text: string) => createHash('sha256').update(text).digest('hex');
 
-describe('the scripts of the ladder', { concurrency: 2 }, () => {
-  it('make a key that never leaves the node, and use it again', async (t) => {
+describe('the KubeletAuthRecovery strategy scripts', { concurrency: 2 }, () => {
+  it('create a key that never leaves the node, and reuse it', async (t) => {
     const on = await backedUp(t);
     const first = await run(on, 'make-kubelet-key.sh', [node]);
     const second = await run(on, 'make-kubelet-key.sh', [node]);
@@ -53,7 +53,7 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     assert.equal(lstatSync(key).mode & 0o777, 0o600);
   });
 
-  it('remove cluster-admin from the kubeconfig, and keep the node’s bootstrap file', async (t) => {
+  it('remove cluster-admin from the kubeconfig, and keep the bootstrap kubeconfig', async (t) => {
     const on = await backedUp(t);
     const admin = await certificate('O=system:masters, CN=system:admin');
     const data = Buffer.from(admin.pem).toString('base64');
@@ -65,7 +65,7 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     assert.equal(on.has('etc/kubernetes/kubeconfig'), true);
   });
 
-  it('remove the unfinished copies of cluster-admin that a killed run has left', async (t) => {
+  it('remove partial copies of cluster-admin left by a killed run', async (t) => {
     const on = await backedUp(t);
     const halves = ['etc/kubernetes/kubeconfig.cpr-kar-1', `${own}.cpr-kar-1`];
     for (const half of halves) on.write(half, 'half of an admin kubeconfig');
@@ -81,7 +81,7 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     assert.deepEqual([said['removed'], other.has(earlier)], [`/${earlier}`, false]);
   });
 
-  it('remove cluster-admin from the bootstrap file only if this run has put it there', async (t) => {
+  it('remove cluster-admin from the bootstrap kubeconfig only if this run installed it', async (t) => {
     const on = await backedUp(t);
     const admin = await certificate('O=system:masters, CN=system:admin');
     const data = Buffer.from(admin.pem).toString('base64');
@@ -96,7 +96,7 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     assert.deepEqual([said['removed'], on.has(own)], [`/${own}`, false]);
   });
 
-  it('do not call a file free of cluster-admin when its certificate cannot be read', async (t) => {
+  it('do not assume that a file is free of cluster-admin when its certificate is unreadable', async (t) => {
     for (const shape of ['>-\n      %', "'%'"]) {
       const on = await backedUp(t);
       const admin = await certificate('O=system:masters, CN=system:admin');
@@ -114,7 +114,7 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     assert.deepEqual([said['changed'], on.has(own)], ['no', true]);
   });
 
-  it('remove what the kubelet has made from lent credentials, when the run is aborted', async (t) => {
+  it('remove files that the kubelet derived from temporary credentials when the run is aborted', async (t) => {
     const on = await backedUp(t);
     const before = on.read(own);
     const admin = await certificate('O=system:masters, CN=system:admin');
@@ -136,13 +136,13 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     assert.equal(restarts.length, 1);
   });
 
-  it('do not restart the kubelet on an abort when nothing was lent', async (t) => {
+  it('do not restart the kubelet on abort if no temporary credential was installed', async (t) => {
     const on = await backedUp(t);
     await run(on, 'restore-kubelet.sh', [node]);
     assert.equal(on.calls().includes('systemctl restart --no-block kubelet'), false);
   });
 
-  it('lend only kubeconfigs from the platform’s own place for them', async (t) => {
+  it('install only admin kubeconfigs from the OpenShift directory', async (t) => {
     const on = await backedUp(t);
     const args = [node, '/etc/kubernetes/kubeconfig', hash('x'), 'kubeconfig', 'missing'];
     await assert.rejects(run(on, 'install-admin.sh', args), fails('NodeScriptFailed'));
@@ -188,7 +188,7 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     assert.equal(on.has(`${pki}/kubelet-client-current.pem`), true);
   });
 
-  it('do not restart a kubelet whose certificate is not accepted just then, and say that nothing was begun', async (t) => {
+  it('do not restart a kubelet whose certificate is rejected, and report that nothing was started', async (t) => {
     const on = await backedUp(t);
     const pair = await ownPair(on);
     makeCurrent(on, pair);
@@ -201,12 +201,12 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     pair.accept();
     assert.equal((await restart())['changed'], 'yes');
     assert.equal(restartsOf(on), 1);
-    // What this attempt has done is not done again, nor asked about again.
+    // A repeated attempt neither restarts nor rechecks.
     on.write('fake/accepted-certificates', '');
     assert.equal((await restart())['changed'], 'no');
   });
 
-  it('do not restart a kubelet while no API server answers', async (t) => {
+  it('do not restart a kubelet while no API server responds', async (t) => {
     const on = await backedUp(t);
     makeCurrent(on, await certificate(`O=system:nodes, CN=system:node:${node}`));
     const restart = (means: string) => run(on, 'restart-kubelet.sh', [node, '1', 'none', means]);
@@ -216,7 +216,7 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     assert.equal(restartsOf(on), 0);
   });
 
-  it('do not restart a kubelet whose bootstrap credential is not accepted just then', async (t) => {
+  it('do not restart a kubelet whose bootstrap credential is rejected', async (t) => {
     const on = await backedUp(t);
     const restart = () => run(on, 'restart-kubelet.sh', [node, '1', 'none', 'bootstrap']);
     await assert.rejects(restart(), fails('PreconditionFailed'));
@@ -225,7 +225,7 @@ describe('the scripts of the ladder', { concurrency: 2 }, () => {
     assert.equal((await restart())['changed'], 'yes');
   });
 
-  it('remove cluster-admin only from a kubelet whose own certificate is accepted just then', async (t) => {
+  it('remove cluster-admin only if the API server accepts the certificate of the kubelet', async (t) => {
     const on = await backedUp(t);
     const pair = await ownPair(on);
     makeCurrent(on, pair);

@@ -23,7 +23,7 @@ for (const [runtime, quoted] of Object.entries({
   refused: /connection refused/,
   3600: /deadline exceeded/,
 })) {
-  test(`in_container tells a failure of crictl from one of the command: ${quoted.source}`, async (t) => {
+  test(`in_container distinguishes a crictl failure from a command failure: ${quoted.source}`, async (t) => {
     const node = fakeNode(t);
     node.write('fake/runtime', runtime);
     const { code, stdout, stderr } = await runOn(node, inContainer('id', 5, 'echo answer'));
@@ -32,7 +32,7 @@ for (const [runtime, quoted] of Object.entries({
   });
 }
 
-test('the output of a released script is understood with etcdctl’s warning in it', async (t) => {
+test('the output of a released script is parsed even if it contains an etcdctl warning', async (t) => {
   const hash = `${hashWords('8', '9')}\n\n{"level":"warn","msg":"unrecognized environment variable"}\n`;
   assert.equal(
     (
@@ -53,7 +53,7 @@ test('programs are found in pipelines, substitutions and behind wrappers, but no
   assert.deepEqual(programsIn(script).toSorted(), ['a', 'b', 'd', 'f', 'h', 'timeout', 'xargs']);
 });
 
-test('the required programs include those of a restore, and neither etcd’s nor an undefined function', () => {
+test('the required programs include those for a restore, but no etcd tools or undefined functions', () => {
   const programs = requiredPrograms();
   for (const name of ['basenc', 'crictl', 'setpriv', 'ss', 'tac']) assert.ok(programs.includes(name), name);
   assert.deepEqual(

@@ -28,7 +28,7 @@ async function seen(on: FakeNode): Promise<KubeletEvidence> {
   return (await observeNode(on.transport, node, {})).kubelet;
 }
 
-/** As a run leaves it that is ended after its bootstrap step. */
+/** A node on which a run was terminated after its bootstrap step. */
 async function left(t: TestContext): Promise<FakeNode> {
   const on = fakeNode(t);
   await run(on, 'back-up-kubelet.sh');
@@ -44,12 +44,12 @@ async function install(on: FakeNode, credential: string): Promise<void> {
 
 const nothing = { aborted: false, restarts: 0, quarantined: 0, halfWritten: [] };
 
-describe('the traces of a run', { concurrency: 4 }, () => {
+describe('the leftovers of a run', { concurrency: 4 }, () => {
   it('are absent on a node without runs', async (t) => {
     assert.deepEqual((await seen(fakeNode(t))).traces, { runs: [], lockHeld: false });
   });
 
-  it('are its directory, its credential, its restarts and what it moved aside', async (t) => {
+  it('include its directory, credential, restarts and quarantined files', async (t) => {
     const on = await left(t);
     on.write('var/lib/kubelet/pki/kubelet-client-current.pem', 'damaged');
     await run(on, 'restart-kubelet.sh', [node, '1', 'none', 'none']);
@@ -64,13 +64,13 @@ describe('the traces of a run', { concurrency: 4 }, () => {
     assert.deepEqual((await seen(on)).traces.runs, [expected]);
   });
 
-  it('include what recoveries of etcd keep there, and the unfinished snapshot of a killed one', async (t) => {
+  it('include files kept by etcd recoveries, and the partial snapshot of a killed run', async (t) => {
     const on = fakeNode(t);
     on.write('var/lib/etcd/quarantine-0b1c2d3e4f50/member/snap/db', 'x'.repeat(5_000));
     on.write('var/lib/etcd-recovery/0b1c2d3e4f50/snapshot.db', 'x'.repeat(7_000));
     on.write('var/lib/etcd-recovery/0123456789ab/.snapshot.nonce', 'half');
     on.write('var/lib/etcd/member-removed-archive-2026-11-22-121500/snap/db', 'x'.repeat(6_000));
-    // What a recovery leaves on the node whose data it has moved holds nothing.
+    // A run directory that contains only a marker is not reported.
     on.write('var/lib/etcd-recovery/ba9876543210/aborted', '');
     on.write('var/lib/etcd/.cpr-snapshot-0123456789ab.9f2c/snapshot.db', 'half');
     on.write('var/lib/etcd/member/snap/db', 'the data of the member');
@@ -102,7 +102,7 @@ describe('the traces of a run', { concurrency: 4 }, () => {
     assert.equal(Date.parse(kept[0]!.changedAt), Math.floor(mtimeMs / 1000) * 1000);
   });
 
-  it('say whether etcd’s manifest is only in quarantine', async (t) => {
+  it('show whether the etcd manifest exists only in quarantine', async (t) => {
     const on = fakeNode(t);
     on.write(`var/lib/etcd/quarantine-${runId}/etcd-pod.yaml`, 'kind: Pod');
     assert.equal((await seen(on)).traces.etcd?.[0]?.manifestOut, undefined);
@@ -110,7 +110,7 @@ describe('the traces of a run', { concurrency: 4 }, () => {
     assert.equal((await seen(on)).traces.etcd?.[0]?.manifestOut, true);
   });
 
-  it('include unfinished files of a killed script, even without a directory of the run', async (t) => {
+  it('include partial files of a killed script, even without a run directory', async (t) => {
     const on = fakeNode(t);
     on.write(`${recovery}/.run-a.unfinished.Xy12/kubeconfig`, 'half');
     on.write(`${present}.cpr-run-b`, 'half');
@@ -124,7 +124,7 @@ describe('the traces of a run', { concurrency: 4 }, () => {
     );
   });
 
-  it('say how the run ended', async (t) => {
+  it('show how the run ended', async (t) => {
     const on = await left(t);
     await run(on, 'restore-kubelet.sh');
     const [putBack] = (await seen(on)).traces.runs;
@@ -147,7 +147,7 @@ describe('the traces of a run', { concurrency: 4 }, () => {
     assert.equal((await seen(on)).traces.lockHeld, true);
   });
 
-  it('do not include files whose names no run of ours can have', async (t) => {
+  it('exclude files whose names are not valid run IDs', async (t) => {
     const on = fakeNode(t);
     mkdirSync(join(on.root, recovery, 'what is this'), { recursive: true });
     assert.deepEqual((await seen(on)).traces.runs, []);
@@ -155,7 +155,7 @@ describe('the traces of a run', { concurrency: 4 }, () => {
 });
 
 describe('conclude-run.sh', { concurrency: 4 }, () => {
-  it('removes this run’s unfinished snapshots, but no finished one and none of another run', async (t) => {
+  it('removes only the partial snapshots of this run', async (t) => {
     const on = fakeNode(t);
     const mine = [
       `var/lib/etcd/.cpr-snapshot-${runId}.9f2c/snapshot.db`,
@@ -197,7 +197,7 @@ describe('conclude-run.sh', { concurrency: 4 }, () => {
     assert.equal(on.has(`${backup}/concluded`), false);
   });
 
-  it('removes the unfinished files of this run, and of no other', async (t) => {
+  it('removes only the partial files of this run', async (t) => {
     const on = fakeNode(t);
     on.write(`${recovery}/.${runId}.unfinished.Xy12/kubeconfig`, 'half');
     on.write(`${recovery}/.another.unfinished.Xy12/kubeconfig`, 'half');
@@ -208,7 +208,7 @@ describe('conclude-run.sh', { concurrency: 4 }, () => {
     assert.equal((await run(on, 'conclude-run.sh', [node, 'cleaned up']))['changed'], 'no');
   });
 
-  it('removes a token that expires from the backup', async (t) => {
+  it('removes an expiring token from the backup', async (t) => {
     const on = fakeNode(t);
     on.write(present, bootstrapFile(temporary));
     await run(on, 'back-up-kubelet.sh');
@@ -263,7 +263,7 @@ describe('a static pod', { concurrency: 4 }, () => {
     );
   });
 
-  it('that runs without a manifest is seen', async (t) => {
+  it('is reported if it runs without a manifest', async (t) => {
     const { orphanPods } = await seen(running(t, `kube-apiserver-${node}`));
     assert.deepEqual(orphanPods, [{ namespace: 'openshift-etcd', name: `kube-apiserver-${node}` }]);
   });
@@ -275,7 +275,7 @@ describe('a static pod', { concurrency: 4 }, () => {
     assert.deepEqual([proxy?.runningHash, proxy?.writtenSince], ['abc', undefined]);
   });
 
-  it('whose manifest was written later is seen', async (t) => {
+  it('is reported if its manifest was written after it started', async (t) => {
     const on = running(t);
     utimesSync(join(on.root, manifest), created + 60, created + 60);
     assert.equal((await seen(on)).manifests[0]?.writtenSince, true);

@@ -27,7 +27,7 @@ interface Sending extends Partial<Notifier> {
   env?: NodeJS.ProcessEnv;
 }
 
-/** Sends one message to the notifier `ops`, whose file holds `secret`; undefined: there is no such file. */
+/** Sends one message to the notifier `ops`, whose file contains `secret`, or is missing if that is undefined. */
 function tell(
   secret: string | undefined,
   { kind = 'json', limitMs = 5_000, name = 'ops', env = {}, ...more }: Sending = {},
@@ -44,10 +44,10 @@ function tell(
   return quiet.run((input) => activities.notify(input), { cluster: 'lab', name, notice });
 }
 
-/** And no part of it holds the secret. */
+/** Returns the failure, and asserts that no part of it contains the secret. */
 async function failureOf(sending: Promise<unknown>): Promise<ApplicationFailure> {
   const error: unknown = await sending.then(
-    () => assert.fail('it arrived'),
+    () => assert.fail('sending should have failed'),
     (thrown: unknown) => thrown,
   );
   assert.ok(error instanceof ApplicationFailure, String(error));
@@ -57,7 +57,7 @@ async function failureOf(sending: Promise<unknown>): Promise<ApplicationFailure>
 }
 
 describe('a message to a webhook', { timeout: 60_000 }, () => {
-  it('arrives once, as JSON, at the address in the file', async (t) => {
+  it('arrives once, as JSON, at the URL in the file', async (t) => {
     const { got, address } = await receiver(t);
     assert.deepEqual(await tell(address), { kind: 'json', sent: true });
     assert.equal(got.length, 1);
@@ -65,13 +65,13 @@ describe('a message to a webhook', { timeout: 60_000 }, () => {
     assert.equal(got[0]?.path, `/services/${secretPart}?sig=${secretQuery}`);
   });
 
-  it('goes to the address of the inventory for PagerDuty, with the key from the file', async (t) => {
+  it('goes to the PagerDuty URL from the inventory, with the key from the file', async (t) => {
     const { got, address } = await receiver(t, says(202));
     await tell('k3yOfTheService', { kind: 'pagerduty', address });
     assert.equal(got[0]?.body['routing_key'], 'k3yOfTheService');
   });
 
-  it('goes through the proxy that the usual variables name, but not to hosts that are exempt', async (t) => {
+  it('uses HTTP_PROXY, except for hosts in NO_PROXY', async (t) => {
     const { got, address } = await receiver(t);
     const proxy = await receiver(t);
     const HTTP_PROXY = new URL(proxy.address).origin;
@@ -83,13 +83,13 @@ describe('a message to a webhook', { timeout: 60_000 }, () => {
   });
 
   const passing: [string, Answer, RegExp][] = [
-    ['is down', says(500, 'oops'), /^it answers 500: oops/],
-    ['is overloaded', says(429), /^it answers 429$/],
-    ['is slow', () => {}, /^no answer within 0.3 s$/],
-    ['hangs up', (response) => response.destroy(), /^no connection .* \(ECONNRESET\)$/],
+    ['is down', says(500, 'oops'), /^the service returned HTTP 500: oops/],
+    ['is overloaded', says(429), /^the service returned HTTP 429$/],
+    ['is slow', () => {}, /^no response within 0.3 s$/],
+    ['closes the connection', (response) => response.destroy(), /^cannot connect .* \(ECONNRESET\)$/],
   ];
   for (const [how, answer, said] of passing) {
-    it(`is tried again if the service ${how}`, async (t) => {
+    it(`is retried if the service ${how}`, async (t) => {
       const { address } = await receiver(t, answer);
       const { message, nonRetryable } = await failureOf(tell(address, { limitMs: 300 }));
       assert.match(message, said);
@@ -104,18 +104,18 @@ describe('a message to a webhook', { timeout: 60_000 }, () => {
     ['nonsense', 'soon', undefined],
   ];
   for (const [what, retryAfter, delay] of waits) {
-    it(`hears how long the service asks to wait: ${what}`, async (t) => {
+    it(`honors Retry-After: ${what}`, async (t) => {
       const { address } = await receiver(t, says(429, '', { 'retry-after': retryAfter }));
       const { nextRetryDelay } = await failureOf(tell(address));
       assert.equal(nextRetryDelay, delay);
     });
   }
 
-  it('is given up at once where no retry helps, and says what to mend', async (t) => {
+  it('fails immediately on a permanent error, and suggests a fix', async (t) => {
     const { address } = await receiver(t, says(404, 'no_service'));
     const { nonRetryable, message } = await failureOf(tell(address));
     assert.equal(nonRetryable, true);
-    assert.match(message, /^it answers 404: no_service; check what .* holds/);
+    assert.match(message, /^the service returned HTTP 404: no_service; check the contents of .+, or replace/);
   });
 
   it('follows no redirect', async (t) => {
@@ -125,7 +125,7 @@ describe('a message to a webhook', { timeout: 60_000 }, () => {
     assert.equal(other.got.length, 0);
   });
 
-  it('reads only the beginning of an endless answer', async (t) => {
+  it('reads only the start of an endless response', async (t) => {
     const { address } = await receiver(t, (response) => {
       response.writeHead(400);
       const more = () => {
@@ -133,24 +133,24 @@ describe('a message to a webhook', { timeout: 60_000 }, () => {
       };
       more();
     });
-    assert.match((await failureOf(tell(address))).message, /^it answers 400: no no/);
+    assert.match((await failureOf(tell(address))).message, /^the service returned HTTP 400: no no/);
   });
 
-  it('says nothing of an answer that repeats the secret', async (t) => {
+  it('omits a response that echoes the secret', async (t) => {
     const { address } = await receiver(t, says(400, `unknown webhook /services/${secretPart}`));
-    assert.match((await failureOf(tell(address))).message, /^it answers 400; /);
+    assert.match((await failureOf(tell(address))).message, /^the service returned HTTP 400; /);
   });
 
-  it('needs a file that holds a secret and nothing else, and names the file if it does not', async (t) => {
+  it('requires a file that contains only the secret, and names the file otherwise', async (t) => {
     const { address, got } = await receiver(t);
     assert.match((await failureOf(tell(undefined))).message, /cannot read .* \(ENOENT\)/);
-    assert.match((await failureOf(tell(`webhook: ${address}`))).message, /must hold the address/);
+    assert.match((await failureOf(tell(`webhook: ${address}`))).message, /must contain only the webhook URL/);
     const key = tell('two words', { kind: 'pagerduty', address });
-    assert.match((await failureOf(key)).message, /must hold an integration key/);
+    assert.match((await failureOf(key)).message, /must contain only a PagerDuty integration key/);
     assert.equal(got.length, 0);
   });
 
-  it('goes to nobody whom the inventory does not name', async (t) => {
+  it('is not sent to a notifier that is not in the inventory', async (t) => {
     const { address, got } = await receiver(t);
     const { message } = await failureOf(tell(address, { name: 'constructor' }));
     assert.match(message, /has no constructor under notify/);

@@ -19,10 +19,10 @@ const lease: Override = {
 const found = { spec: { managementState: 'Managed', unsupportedConfigOverrides: { theirs: [1, null] } } };
 
 const never = new AbortController().signal;
-/** The API is all that a lease needs. */
-const transport = stubLane(() => Promise.reject(failure('NodeUnreachable', 'nothing is asked of a node')));
+/** Overrides use only the API. */
+const transport = stubLane(() => Promise.reject(failure('NodeUnreachable', 'no node access is expected')));
 const watched = () => Promise.resolve();
-const unwatched = () => Promise.reject(failure('LeaseOver', 'nobody watches'));
+const unwatched = () => Promise.reject(failure('LeaseOver', 'no watchdog is running'));
 
 function set({ connection }: LeaseObject, requireWatched: (one: Override) => Promise<void> = watched) {
   return setLease({ cluster: connection, transport, signal: never }, lease, requireWatched);
@@ -47,14 +47,14 @@ async function rejects(done: Promise<unknown>, type: ActivityErrorType): Promise
   await assert.rejects(done, (error) => isFailure(error, type) || assert.fail(String(error)));
 }
 
-describe('setting a lease', { concurrency: 4 }, () => {
-  it('writes once, is already so the second time, and is read back as held', async (t) => {
+describe('setting an override', { concurrency: 4 }, () => {
+  it('writes once, is idempotent, and reads back as held', async (t) => {
     const object = await leaseObject(t, target, found);
     assert.equal((await set(object)).changed, true);
     assert.equal((await set(object)).changed, false);
     assert.equal(object.patches().length, 1);
     assert.deepEqual(overrides(object), { theirs: [1, null], [key]: true });
-    const back = `${key} is removed; theirs stay as they are`;
+    const back = `${key} is removed; theirs left unchanged`;
     assert.deepEqual(await readLease({ cluster: object.connection, transport, signal: never }, target), {
       state: 'held',
       lease,
@@ -62,7 +62,7 @@ describe('setting a lease', { concurrency: 4 }, () => {
     });
   });
 
-  it('is over when the object was deleted, and not when the API server does not know its kind', async (t) => {
+  it('counts as reverted if the object was deleted, but not if its kind is unknown', async (t) => {
     const object = await leaseObject(t, target, found);
     object.interfere = () => ({ status: 404, body: { kind: 'Status', reason: 'NotFound', details: {} } });
     await rejects(restore(object), 'PreconditionFailed');
@@ -71,20 +71,20 @@ describe('setting a lease', { concurrency: 4 }, () => {
     assert.equal((await restore(object)).outcome, 'already-gone');
   });
 
-  it('finds by reading back that a lost answer was a yes', async (t) => {
+  it('reads back to confirm a write whose response was lost', async (t) => {
     const object = await leaseObject(t, target, found);
     object.interfere = ({ method }) => (method === 'PATCH' ? 'after' : undefined);
     assert.equal((await set(object)).changed, true);
     assert.equal(object.patches().length, 1);
   });
 
-  it('says that the API is away when the answer is lost and nothing was written', async (t) => {
+  it('reports the API as unreachable if the request was lost and nothing was written', async (t) => {
     const object = await leaseObject(t, target, found);
     object.interfere = ({ method }) => (method === 'PATCH' ? 'cut' : undefined);
     await rejects(set(object), 'ApiUnreachable');
   });
 
-  it('reads again when the object changed under it, and keeps what others wrote', async (t) => {
+  it('rereads after a conflict, and keeps changes by others', async (t) => {
     const object = await leaseObject(t, target, found);
     let changes = 3;
     await set(object, async () => {
@@ -94,7 +94,7 @@ describe('setting a lease', { concurrency: 4 }, () => {
     assert.equal(overrides(object)[key], true);
   });
 
-  it('gives up on an object that changes each time, and has written nothing', async (t) => {
+  it('gives up without writing if the object changes on every attempt', async (t) => {
     const object = await leaseObject(t, target, found);
     const busy = async () => object.change(() => {});
     await rejects(set(object, busy), 'ApiUnreachable');
@@ -102,7 +102,7 @@ describe('setting a lease', { concurrency: 4 }, () => {
     assert.deepEqual(overrides(object), { theirs: [1, null] });
   });
 
-  it('writes nothing without a watchdog, over the word of somebody else, or where there is no object', async (t) => {
+  it('writes nothing without a watchdog, over a foreign override, or if the object is missing', async (t) => {
     const object = await leaseObject(t, target, found);
     await rejects(set(object, unwatched), 'LeaseOver');
     object.change((next) => void (overridesIn(next)[key] = true));
@@ -112,14 +112,14 @@ describe('setting a lease', { concurrency: 4 }, () => {
     assert.equal(object.patches().length, 0);
   });
 
-  it('that was let through, and then slept until the lease was put back, writes nothing', async (t) => {
+  it('writes nothing if it passed the watchdog check but stalled until the override was reverted', async (t) => {
     const object = await leaseObject(t, target, found);
     const before = object.text();
     let asked = 0;
     const zombie = set(object, async () => {
       asked += 1;
       if (asked > 1) return unwatched();
-      // Another attempt of the same activity, and the whole lease after it.
+      // Another attempt of the same activity sets the override, which is then reverted.
       await set(object);
       await restore(object);
     });
@@ -127,7 +127,7 @@ describe('setting a lease', { concurrency: 4 }, () => {
     assert.equal(object.text(), before);
   });
 
-  it('passes on what the API server finds wrong with the object', async (t) => {
+  it('reports a validation error from the API server', async (t) => {
     const object = await leaseObject(t, target, found);
     const body = { reason: 'Invalid', details: { causes: [{ reason: 'FieldValueInvalid' }] } };
     object.interfere = ({ method }) => (method === 'PATCH' ? { status: 422, body } : undefined);
@@ -136,7 +136,7 @@ describe('setting a lease', { concurrency: 4 }, () => {
   });
 });
 
-describe('putting a lease back', { concurrency: 4 }, () => {
+describe('reverting an override', { concurrency: 4 }, () => {
   it('restores every byte, once', async (t) => {
     const object = await leaseObject(t, target, found);
     const before = object.text();
@@ -147,20 +147,20 @@ describe('putting a lease back', { concurrency: 4 }, () => {
       outcome: 'already-gone',
       changed: false,
       keyRemains: false,
-      sentence: `${key} is not set, and no lease is noted`,
+      sentence: `${key} is not set, and no override is recorded`,
       evidence: [],
     });
     assert.equal(object.patches().length, 2);
   });
 
-  it('finds by reading back that a lost answer was a yes', async (t) => {
+  it('reads back to confirm a write whose response was lost', async (t) => {
     const object = await leaseObject(t, target, found);
     await set(object);
     object.interfere = ({ method }) => (method === 'PATCH' ? 'after' : undefined);
     assert.equal((await restore(object)).outcome, 'restored');
   });
 
-  it('keeps what others write while it works', async (t) => {
+  it('keeps concurrent changes by others', async (t) => {
     const object = await leaseObject(t, target, { spec: { managementState: 'Managed' } });
     await set(object);
     let once = true;
@@ -175,7 +175,7 @@ describe('putting a lease back', { concurrency: 4 }, () => {
     assert.deepEqual(overrides(object), { theirs: 1 });
   });
 
-  it('reports what somebody else did to it, and touches nothing', async (t) => {
+  it('reports a change by someone else, and leaves it in place', async (t) => {
     const object = await leaseObject(t, target, found);
     await set(object);
     object.change((next) => void (overridesIn(next)[key] = 'yes'));
@@ -187,7 +187,7 @@ describe('putting a lease back', { concurrency: 4 }, () => {
     assert.equal(object.text(), before);
   });
 
-  it('takes its own note off where somebody else removed the key', async (t) => {
+  it('removes its own annotation if someone else removed the key', async (t) => {
     const object = await leaseObject(t, target, found);
     const before = object.text();
     await set(object);
