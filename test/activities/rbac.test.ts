@@ -35,9 +35,9 @@ function grants(role: Role) {
   );
 }
 
-describe('the roles of the runbooks', () => {
+describe('the RBAC roles', () => {
   for (const { resource, verb, namespace, resourceNames } of [...granted, ...podLane.flatMap(grants)]) {
-    it(`are explained: ${verb} ${resource}`, () => {
+    it(`are documented: ${verb} ${resource}`, () => {
       const [object = '', subresource] = resource.split('/');
       const name = resourceNames?.[0];
       const line = readme.split('\n').find((one) => {
@@ -56,7 +56,7 @@ describe('the roles of the runbooks', () => {
     });
   }
 
-  it('allow no exec in pods, except in the pod lane’s own namespace', () => {
+  it('allow exec only in the namespace of the pod transport', () => {
     assert.ok(granted.every(({ resource }) => resource !== 'pods/exec'));
     const all = podLane.flatMap(grants);
     assert.ok(all.some(({ resource }) => resource === 'pods/exec'));
@@ -69,17 +69,17 @@ describe('the roles of the runbooks', () => {
     assert.deepEqual([...verbs].sort(), ['approve', 'create', 'delete', 'get', 'list', 'patch', 'update']);
     for (const { resource, verb, resourceNames } of granted) {
       assert.notEqual(resource, '*');
-      // A request has no name before it is there, and is worth nothing before somebody approves it.
+      // A CSR has no name before it is created, and grants nothing until it is approved.
       if (verb === 'create' && resource === 'certificatesigningrequests') continue;
       if (verb === 'create' || verb === 'patch' || resource === 'signers')
         assert.equal(resourceNames?.length, 1, resource);
       if (verb === 'delete') assert.equal(resource, 'secrets');
-      // Without names it would be every secret of the namespace.
+      // Without resourceNames, the rule would cover every Secret in the namespace.
       if (resource === 'secrets') assert.ok((resourceNames?.length ?? 0) > 0, 'secrets by name');
     }
   });
 
-  it('name each secret of etcd, and never the signer’s key', () => {
+  it('name each etcd Secret, and never the signer key', () => {
     const secrets = granted.filter(
       ({ resource, namespace }) => resource === 'secrets' && namespace === etcdNamespace,
     );
@@ -88,7 +88,7 @@ describe('the roles of the runbooks', () => {
     assert.deepEqual([...names].sort(), [allCertsSecret, ...nodes.flatMap(certificateSecrets)].sort());
   });
 
-  it('may delete only certificates of single masters', () => {
+  it('allow deleting only the certificates of individual masters', () => {
     const deleted = granted.filter(({ verb }) => verb === 'delete');
     const names = deleted.flatMap(({ resourceNames = [] }) => resourceNames);
     const nodes = ['master-0', 'master-1', 'master-2'];
@@ -96,7 +96,7 @@ describe('the roles of the runbooks', () => {
     assert.deepEqual([...new Set(deleted.map(({ namespace }) => namespace))], [etcdNamespace]);
   });
 
-  it('belong to one account', () => {
+  it('are bound to one service account', () => {
     const subjects = objects.flatMap((object) => object.subjects ?? []);
     assert.ok(subjects.length > 0);
     for (const subject of subjects) {
@@ -104,7 +104,7 @@ describe('the roles of the runbooks', () => {
     }
   });
 
-  it('have no line in the README without a right', () => {
+  it('match every permission listed in the README', () => {
     const lines = readme.split('\n').filter((line) => /^\| (cluster|`)/.test(line));
     assert.equal(lines.length, granted.length + podLane.flatMap(grants).length);
   });

@@ -62,7 +62,7 @@ async function look(t: TestContext, change: (call: FakeCall) => FakeAnswer | und
   return { ...(await observeControlPlane(clusterWith('master-1', api.kubeconfig), transport, signal)), api };
 }
 
-describe("the operators' view", { concurrency: 4 }, () => {
+describe('the OpenShift operator status', { concurrency: 4 }, () => {
   it('is read completely: four operators, every ClusterOperator, and metal3 with its pods', async (t) => {
     const { platform, powers } = await look(t);
     const { operators, clusterOperators, metal3, remediators } = platform;
@@ -79,19 +79,19 @@ describe("the operators' view", { concurrency: 4 }, () => {
       available: 0,
       pods: [{ name: 'metal3-7', node: 'master-1', phase: 'Running', terminating: true }],
     });
-    // The group of NodeHealthCheck is there without its kind.
+    // The NodeHealthCheck API group exists, but the kind does not.
     assert.deepEqual(remediators.known && remediators.value.map(({ name }) => name), ['masters']);
-    assert.equal(powers.known, false, 'nobody has answered what we may do');
+    assert.equal(powers.known, false, 'the fake serves no access reviews');
   });
 
-  it('is absent on plain Kubernetes, which knows none of its kinds', async (t) => {
+  it('is absent on plain Kubernetes', async (t) => {
     const { platform } = await look(t, ({ path }) => refusedUnlessPlain(path));
     const { remediators, ...others } = platform;
     for (const reading of Object.values(others)) assert.equal(reading.known && reading.value, 'none');
     assert.deepEqual(remediators.known && remediators.value, []);
   });
 
-  it('is unknown, with the reason, when we may not read it', async (t) => {
+  it('is unknown, with the reason, when reading is forbidden', async (t) => {
     const { platform } = await look(t, ({ path }) =>
       /openshift.io|metal3/.test(path) ? refused(403, 'is forbidden') : undefined,
     );
@@ -101,7 +101,7 @@ describe("the operators' view", { concurrency: 4 }, () => {
     }
   });
 
-  it('is unknown, not absent, when a kind is there without its object', async (t) => {
+  it('is unknown, not absent, when the kind exists but the object does not', async (t) => {
     const gone = { kind: 'Status', reason: 'NotFound', details: { name: 'cluster' }, message: 'not found' };
     const { platform } = await look(t, ({ path }) =>
       path.endsWith('/etcds/cluster') ? { status: 404, body: gone } : undefined,
@@ -114,9 +114,9 @@ function refusedUnlessPlain(path: string): FakeAnswer | undefined {
   return path === '/version' ? undefined : refused(404, 'not found');
 }
 
-describe('what our own credential may do', { concurrency: 4 }, () => {
+describe('the permissions of the cpr credential', { concurrency: 4 }, () => {
   const review = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
-  it('is checked for each right, and approving needs two', async (t) => {
+  it('are checked individually, and approving CSRs needs two', async (t) => {
     const asked: string[] = [];
     const { powers } = await look(t, ({ path, body }) => {
       if (path !== review) return undefined;
@@ -139,15 +139,15 @@ describe('what our own credential may do', { concurrency: 4 }, () => {
     ]);
   });
 
-  it('is denied unless the answer allows it', async (t) => {
+  it('are denied unless the response allows them', async (t) => {
     const { powers } = await look(t, ({ path }) => (path === review ? { body: { status: {} } } : undefined));
     assert.ok(powers.known);
     assert.deepEqual(Object.values(powers.value), ['cpr', false, false, false]);
   });
 });
 
-describe('an object of the platform', () => {
-  it('ClusterOperator: a missing condition counts as a bad one', () => {
+describe('parsing OpenShift objects', () => {
+  it('ClusterOperator: a missing condition counts as unhealthy', () => {
     assert.deepEqual(read('TFF'), [true, false, false, '']);
     assert.deepEqual(read('TTF'), [true, true, false, 'Degraded because']);
     assert.deepEqual(read('UFF'), [false, false, false, 'Available because']);
@@ -160,7 +160,7 @@ describe('an object of the platform', () => {
     });
   });
 
-  it('BareMetalHost: only one that hangs is kept, with what it waits for', () => {
+  it('BareMetalHost: only stuck hosts are kept, with their state', () => {
     const hosts = [
       host('a', 'externally provisioned'),
       host('b', 'inspecting'),
@@ -195,7 +195,7 @@ describe('an object of the platform', () => {
     );
   });
 
-  it('installer pod: without a startTime no kubelet has acknowledged it', () => {
+  it('installer pod: a pod without startTime is unacknowledged', () => {
     const { guards, unacknowledged } = parseOperatorPods(
       [
         pod('installer-7-master-1', { phase: 'Pending' }),

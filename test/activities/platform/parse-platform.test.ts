@@ -28,17 +28,17 @@ describe('the etcd operator’s object', () => {
     assert.throws(() =>
       parseEtcdOperator({ ...object, status: { ...object.status, latestAvailableRevision: -1 } }),
     );
-    assert.throws(() => parseEtcdOperator({ spec: {} }), /no status/);
+    assert.throws(() => parseEtcdOperator({ spec: {} }), /has not reported a status/);
   });
 
-  it('tells missing overrides from empty ones', () => {
+  it('distinguishes missing overrides from empty ones', () => {
     assert.ok(!('overrides' in withOverrides(null)));
     assert.ok(!('overrides' in withOverrides()));
     assert.deepEqual(withOverrides({}).overrides, {});
     assert.deepEqual(withOverrides({ theirs: [1, { a: null }] }).overrides, { theirs: [1, { a: null }] });
   });
 
-  it('calls an override without our note somebody else’s', () => {
+  it('reports an override without the cpr annotation as foreign', () => {
     const object = operatorObject(['master-0']);
     const spec = { unsupportedConfigOverrides: { useUnsupportedUnsafeNonHANonProductionUnstableEtcd: true } };
     assert.equal(parseEtcdOperator({ ...object, spec }).lease.state, 'foreign');
@@ -47,7 +47,7 @@ describe('the etcd operator’s object', () => {
 });
 
 describe('upgrades and machine configurations', () => {
-  it('are in progress unless they say that they are not', () => {
+  it('are in progress unless their status reports otherwise', () => {
     assert.deepEqual(parseClusterVersion(versionObject()), {
       version: '4.23.0',
       state: 'Completed',
@@ -65,7 +65,7 @@ describe('upgrades and machine configurations', () => {
     assert.equal(parsePool({ metadata: { name: 'master' } }).updating, true);
   });
 
-  /** As the machine-config operator writes it while one of three nodes is cordoned. */
+  /** The status that the machine-config operator writes while one of three nodes is cordoned. */
   const cordoned = {
     conditions: [
       { type: 'Updating', status: 'True', message: 'All nodes are updating to rendered-worker-1' },
@@ -77,13 +77,13 @@ describe('upgrades and machine configurations', () => {
     unavailableMachineCount: 1,
   };
   const pools: [string, boolean, object][] = [
-    ['waits for a node that is cordoned, and has its configuration', false, {}],
-    ['has a node without its newest configuration', true, { updatedMachineCount: 2 }],
-    ['has not counted since it got a new configuration', true, { observedGeneration: 3 }],
+    ['only waits for a cordoned node that is already updated', false, {}],
+    ['has a node without the latest configuration', true, { updatedMachineCount: 2 }],
+    ['has not observed its latest generation', true, { observedGeneration: 3 }],
     ['builds a new image, with all nodes ready', true, { readyMachineCount: 3, unavailableMachineCount: 0 }],
   ];
   for (const [name, updating, change] of pools) {
-    it(`count a pool as ${updating ? 'updating' : 'settled'} that ${name}`, () => {
+    it(`count a pool as ${updating ? 'updating' : 'settled'} if it ${name}`, () => {
       const pool = { metadata: { name: 'worker', generation: 4 }, status: { ...cordoned, ...change } };
       assert.equal(parsePool(pool).updating, updating);
     });
@@ -133,7 +133,7 @@ describe('remediators', () => {
     return covering({ machineChecks: [], nodeChecks: [{ spec: { selector } }], nodeLabels: [labels] })[0];
   }
 
-  it('select as the API server does', () => {
+  it('evaluate selectors as the API server does', () => {
     const role = { key: 'role', values: ['a', 'b'] };
     assert.deepEqual(
       [
@@ -148,7 +148,7 @@ describe('remediators', () => {
     );
   });
 
-  it('are paused by an annotation on the one, and by a request on the other', () => {
+  it('are paused by an annotation (MachineHealthCheck) or a pause request (NodeHealthCheck)', () => {
     const paused = parseRemediators({
       ...all,
       machineChecks: [
@@ -166,7 +166,7 @@ describe('remediators', () => {
     );
   });
 
-  it('name the runs of ours that have paused them, and nobody else', () => {
+  it('list only the cpr runs that paused them', () => {
     const [run, other] = ['0123456789ab', 'ba9876543210'];
     assert.deepEqual(pausesOf(word(run)), [
       [false, [run]],

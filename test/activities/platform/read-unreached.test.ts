@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseUnreached } from '../../../activities/platform/read-unreached.ts';
 
-/** As the operator of etcd writes it. */
+/** A log line from the etcd operator. */
 const line = (address: string, because: string) =>
   `W1122 20:00:00.000000 1 logging.go:59] [core] grpc: addrConn.createTransport failed to connect to {Addr: "${address}:2379"}. Err: connection error: desc = "transport: Error while dialing: dial tcp ${address}:2379: ${because}"`;
 
-describe('the log of etcd’s operator', () => {
-  it('names each address that it does not reach, and how often it tried', () => {
+describe('the etcd operator log', () => {
+  it('yields each unreachable address and the number of attempts', () => {
     const log = [
       line('10.0.0.12', 'connect: no route to host'),
       line('10.0.0.12', 'connect: no route to host'),
@@ -20,7 +20,7 @@ describe('the log of etcd’s operator', () => {
     ]);
   });
 
-  it('gives a bounded answer whatever is in it', () => {
+  it('yields a bounded result for any input', () => {
     const many = Array.from({ length: 5000 }, (_, number) =>
       line(`10.0.${number >> 8}.${number & 255}`, 'i/o timeout'),
     );

@@ -23,10 +23,10 @@ const pins = {
 
 const left = 'control-plane-recovery run 0123456789ab';
 const isLeft = (run: string) => Promise.resolve(run === '0123456789ab');
-const away = () => Promise.reject(new Error('Temporal does not answer'));
+const away = () => Promise.reject(new Error('Temporal is not responding'));
 const goesOn = () => Promise.resolve(false);
 type Pausing = Parameters<typeof pauseUnlessOver>;
-/** No run of ours but this one is over, unless a test says so. */
+/** Other runs count as still running unless a test overrides `isOver`. */
 const pauseRemediators = (reach: Pausing[0], named: Pausing[1], isOver: Pausing[2] = goesOn) =>
   pauseUnlessOver(reach, named, isOver);
 
@@ -39,7 +39,7 @@ async function stage(t: TestContext, theirs: { annotations?: object; requests?: 
 }
 
 function standing(api: FakeObjects) {
-  // Put there by `stage`, so of that form.
+  // `setUp` created the object with this shape.
   const { spec } = api.objects.get(nodes) as unknown as { spec: { pauseRequests?: string[] } };
   return { annotations: api.objects.get(machines)?.metadata.annotations, requests: spec.pauseRequests };
 }
@@ -61,7 +61,7 @@ describe('other remediators', { concurrency: 4 }, () => {
     assert.equal((await resumeRemediators(reach, pins)).changed, false);
   });
 
-  it('that somebody else has paused are left alone, when pausing and when resuming', async (t) => {
+  it('stay paused, on pause and on resume, if someone else paused them', async (t) => {
     const { api, reach } = await stage(t, {
       annotations: { [paused]: 'maintenance of Anna', other: 'x' },
       requests: ['maintenance of Anna'],
@@ -72,28 +72,28 @@ describe('other remediators', { concurrency: 4 }, () => {
       requests: ['maintenance of Anna', ours],
     });
     const { sentence } = await resumeRemediators(reach, pins);
-    assert.match(sentence, /paused by somebody else \(maintenance of Anna\): left as it is/);
+    assert.match(sentence, /paused by someone else \(maintenance of Anna\) and was left unchanged/);
     assert.deepEqual(standing(api), {
       annotations: { [paused]: 'maintenance of Anna', other: 'x' },
       requests: ['maintenance of Anna'],
     });
   });
 
-  it('count as paused with an empty annotation, too', async (t) => {
+  it('also count as paused with an empty annotation', async (t) => {
     const { api, reach } = await stage(t, { annotations: { [paused]: '' } });
     await pauseRemediators(reach, pins);
     await resumeRemediators(reach, pins);
     assert.deepEqual(standing(api).annotations, { [paused]: '' });
   });
 
-  it('are not touched by a run for another', async (t) => {
+  it('are not resumed by a different run', async (t) => {
     const { api, reach } = await stage(t);
     await pauseRemediators(reach, pins);
     assert.equal((await resumeRemediators(reach, { ...pins, runId: 'er-10' })).changed, false);
     assert.deepEqual(standing(api).requests, [ours]);
   });
 
-  it('that an ended run has left paused are taken over, and resumed', async (t) => {
+  it('are taken over and resumed if a finished run left them paused', async (t) => {
     const { api, reach } = await stage(t, {
       annotations: { [paused]: left },
       requests: [left, 'maintenance of Anna'],
@@ -108,10 +108,10 @@ describe('other remediators', { concurrency: 4 }, () => {
     assert.deepEqual(standing(api), { annotations: {}, requests: ['maintenance of Anna'] });
   });
 
-  it('that another run has paused are left alone while it goes on', async (t) => {
+  it('are left to another run that paused them and is still running', async (t) => {
     const { api, reach } = await stage(t, { annotations: { [paused]: left }, requests: [left] });
     const { sentence } = await pauseRemediators(reach, pins);
-    assert.match(sentence, /paused by somebody else \(control-plane-recovery run 0123456789ab\)/);
+    assert.match(sentence, /paused by someone else \(control-plane-recovery run 0123456789ab\)/);
     assert.deepEqual(standing(api), { annotations: { [paused]: left }, requests: [left, ours] });
     await resumeRemediators(reach, pins);
     assert.deepEqual(standing(api), { annotations: { [paused]: left }, requests: [left] });
@@ -119,32 +119,32 @@ describe('other remediators', { concurrency: 4 }, () => {
 
   it('are left alone when it is unknown whether the other run has ended', async (t) => {
     const { api, reach } = await stage(t, { annotations: { [paused]: left }, requests: [left] });
-    await assert.rejects(pauseRemediators(reach, pins, away), /does not answer/);
+    await assert.rejects(pauseRemediators(reach, pins, away), /is not responding/);
     assert.equal(api.writes().length, 0);
   });
 
-  it('that have begun to remediate a master stay active, since only then they withdraw that', async (t) => {
+  it('stay active while remediating a master, because only then can they cancel the remediation', async (t) => {
     const { api, reach } = await stage(t);
     const busyWith = (name: string) =>
       api.put(nodes, { spec: {}, status: { unhealthyNodes: [{ name, remediations: [{}] }] } });
     const cluster = { ...reach.cluster, masters: { 'master-1': { address: '10.78.0.12' } } };
     busyWith('master-1');
     const { sentence } = await pauseRemediators({ ...reach, cluster }, pins);
-    assert.match(sentence, /NodeHealthCheck all is left active: it has begun to remediate master-1/);
+    assert.match(sentence, /NodeHealthCheck all is left active: it has started remediating master-1/);
     assert.equal(standing(api).requests, undefined);
     busyWith('worker-1');
     await pauseRemediators({ ...reach, cluster }, pins);
     assert.deepEqual(standing(api).requests, [ours]);
   });
 
-  it('that were deleted are skipped', async (t) => {
+  it('are skipped if deleted', async (t) => {
     const { api, reach } = await stage(t);
     api.objects.delete(machines);
     const { sentence } = await pauseRemediators(reach, pins);
     assert.match(sentence, /openshift-machine-api\/all is gone; NodeHealthCheck all is paused/);
   });
 
-  it('are read again when they change between reading and writing', async (t) => {
+  it('are reread after a conflict', async (t) => {
     const { api, reach } = await stage(t);
     let raced = false;
     api.interfere = ({ method, path }) => {
@@ -157,7 +157,7 @@ describe('other remediators', { concurrency: 4 }, () => {
     assert.deepEqual(standing(api).requests, ['just now', ours]);
   });
 
-  it('are paused only once when the answer is lost', async (t) => {
+  it('are paused only once when the response is lost', async (t) => {
     const { api, reach } = await stage(t);
     let lost = 0;
     api.interfere = ({ method }) => (method === 'PATCH' && lost++ === 0 ? 'after' : undefined);
@@ -165,7 +165,7 @@ describe('other remediators', { concurrency: 4 }, () => {
     assert.deepEqual(standing(api), { annotations: { [paused]: ours }, requests: [ours] });
   });
 
-  it('that we may not change are an error', async (t) => {
+  it('cause an error if patching is forbidden', async (t) => {
     const { api, reach } = await stage(t);
     api.interfere = ({ method }) =>
       method === 'PATCH' ? { status: 403, body: { message: 'forbidden' } } : undefined;

@@ -33,12 +33,12 @@ function git(directory: string, ...args: string[]): string {
   return execFileSync('git', ['-C', directory, ...args], { encoding: 'utf8', stdio: 'pipe' }).trim();
 }
 
-/** What stands in the newest commit of each cluster's report. */
+/** The files in the latest commit. */
 function files(directory: string, branch = 'HEAD'): string[] {
   return git(directory, 'ls-tree', '-r', '--name-only', branch).split('\n');
 }
 
-/** A bare repository, and as many clones as there are hosts. */
+/** Creates a bare repository and one clone per host. */
 function remote(t: TestContext, ...hosts: string[]) {
   const root = place(t);
   const bare = join(root, 'bare.git');
@@ -51,8 +51,8 @@ function remote(t: TestContext, ...hosts: string[]) {
   return { root, bare, clones };
 }
 
-describe('a report that is kept', () => {
-  it('is there for people and as data, for nobody but the owner and the group, and the same when it is kept again', async (t) => {
+describe('a saved report', () => {
+  it('is written as Markdown and JSON, readable only by owner and group, and saving is idempotent', async (t) => {
     const directory = join(place(t), 'reports');
     const kept = reportOf('prod-eu-1');
     for (const _ of [1, 2]) {
@@ -68,7 +68,7 @@ describe('a report that is kept', () => {
     }
   });
 
-  it('stays in its directory, whatever the run says of itself', async (t) => {
+  it('stays in its directory despite hostile names in the run state', async (t) => {
     const directory = join(place(t), 'reports');
     const kept = reportOf('../../evil', '../../../up');
     Object.assign(kept.state, { runbook: '../../x\n', startedAt: '/etc/passwd' });
@@ -80,10 +80,10 @@ describe('a report that is kept', () => {
   });
 });
 
-describe('reports under git', () => {
-  it('are committed in a new repository, and nothing else with them', async (t) => {
+describe('reports in Git', () => {
+  it('are committed to a new repository without other files', async (t) => {
     const directory = place(t);
-    writeFileSync(join(directory, 'notes.txt'), 'of a person');
+    writeFileSync(join(directory, 'notes.txt'), 'personal notes');
     const kept = await saveReport({ directory, git: true }, reportOf('prod-eu-1'), signal);
     assert.deepEqual(files(directory), kept.toSorted());
     assert.match(
@@ -95,7 +95,7 @@ describe('reports under git', () => {
     assert.equal(git(directory, 'status', '--porcelain'), '?? notes.txt');
   });
 
-  it('of many clusters and two hosts all reach the remote, beside the open work of a person', async (t) => {
+  it('from many clusters and two hosts all reach the remote, and uncommitted work is kept', async (t) => {
     const { bare, clones } = remote(t, 'one', 'two');
     const [one = ''] = clones;
     writeFileSync(join(one, 'README'), 'a');
@@ -121,7 +121,7 @@ describe('reports under git', () => {
     assert.equal(git(one, 'status', '--porcelain'), 'M README');
   });
 
-  it('are not held up by hooks, signatures or an editor, and a remote that is away is tried again', async (t) => {
+  it('are not blocked by hooks, signing or an editor, and are pushed on retry if the remote was unavailable', async (t) => {
     const { root, bare, clones } = remote(t, 'one');
     const [directory = ''] = clones;
     for (const hook of ['pre-commit', 'commit-msg', 'pre-push', 'pre-rebase']) {
@@ -142,7 +142,7 @@ describe('reports under git', () => {
     assert.equal(git(bare, 'rev-list', '--count', 'main'), '1');
   });
 
-  it('go on where a worker was killed in the middle of a rebase, and a person’s own rebase is left alone', async (t) => {
+  it('recover from a worker killed during a rebase, but leave a manual rebase alone', async (t) => {
     const { bare, clones } = remote(t, 'one', 'two');
     const [one = '', two = ''] = clones;
     const commit = (directory: string, text: string) => {
@@ -156,8 +156,11 @@ describe('reports under git', () => {
     git(two, 'fetch', '--quiet');
     assert.throws(() => git(two, '-c', 'user.name=a', '-c', 'user.email=a@b', 'rebase', 'origin/main'));
     await assert.rejects(saveReport({ directory: two, git: true }, reportOf('a'), signal));
-    assert.ok(readdirSync(join(two, '.git')).includes('rebase-merge'), 'it is still the person’s');
-    // As if it had been ours.
+    assert.ok(
+      readdirSync(join(two, '.git')).includes('rebase-merge'),
+      'the manual rebase is still in progress',
+    );
+    // Mark the rebase as started by cpr.
     writeFileSync(join(two, '.git/cpr-reports.rebasing'), '');
     await assert.rejects(saveReport({ directory: two, git: true }, reportOf('a'), signal), /rebase/);
     assert.ok(!readdirSync(join(two, '.git')).includes('rebase-merge'));
@@ -166,7 +169,7 @@ describe('reports under git', () => {
     assert.equal(files(bare, 'main').length, 3);
   });
 
-  it('wait, and say so, where git is not installed', async (t) => {
+  it('fail with a clear error if Git is not installed', async (t) => {
     const { PATH } = process.env;
     t.after(() => (process.env.PATH = PATH));
     process.env.PATH = '/nowhere';
@@ -176,7 +179,7 @@ describe('reports under git', () => {
     );
   });
 
-  it('are refused in a repository that git does not trust, and no other is made inside it', async (t) => {
+  it('are refused in a repository that Git rejects, without creating a nested one', async (t) => {
     const directory = join(place(t), 'reports');
     mkdirSync(join(directory, '.git'), { recursive: true });
     writeFileSync(join(directory, '.git/HEAD'), 'ref: refs/heads/main\n');

@@ -15,7 +15,7 @@ export interface KeyedCertificate {
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
-/** A self-signed certificate, an hour old and an hour good unless `notAfter` says otherwise. */
+/** A self-signed certificate, valid from an hour ago until `notAfter` (default: an hour from now). */
 export async function certificate(
   name: string,
   options: { notAfter?: Date; extensions?: Extension[] } = {},
@@ -34,7 +34,7 @@ export async function certificate(
 
 let ofServer: Promise<KeyedCertificate> | undefined;
 
-/** For 127.0.0.1 and localhost, and its own authority; made once for all tests. */
+/** A self-signed certificate for 127.0.0.1 and localhost, shared by all tests. */
 export function serverCertificate(): Promise<KeyedCertificate> {
   return (ofServer ??= servingCertificate('localhost'));
 }
@@ -71,7 +71,7 @@ async function privateKeyPem(key: webcrypto.CryptoKey): Promise<string> {
   return ['-----BEGIN PRIVATE KEY-----', ...lines, '-----END PRIVATE KEY-----', ''].join('\n');
 }
 
-/** Looks like a service account's token; its signature is nobody's. */
+/** A service account token with a fake signature. */
 export function token(claims: { sub?: string; exp?: number; [name: string]: unknown }): string {
   return [JSON.stringify({ alg: 'RS256', kid: 'k' }), JSON.stringify(claims), 'signature-of-nobody']
     .map((part) => Buffer.from(part).toString('base64url'))

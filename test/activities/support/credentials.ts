@@ -5,7 +5,7 @@ import { observeNode } from '../../../activities/kubelet/observe-kubelet.ts';
 import { certificate, type KeyedCertificate } from './certificates.ts';
 import { type FakeNode, kubeconfigText, nodeServer } from './fakes/node.ts';
 
-/** With what a kubelet of a fake node could be somebody, and whom its API takes that for. */
+/** Helpers that give the kubelet of a fake node credentials, and make the fake API accept them. */
 
 export const pki = 'var/lib/kubelet/pki';
 export const admins = 'etc/kubernetes/static-pod-resources/kube-apiserver-certs/secrets/node-kubeconfigs';
@@ -16,14 +16,14 @@ export async function look(node: FakeNode) {
   return (await observeNode(node.transport, 'master-1', {})).kubelet;
 }
 
-/** A file of the kubelet's, as old as that many minutes. */
+/** Writes a file to the kubelet PKI directory, backdated by `minutesAgo`. */
 export function put(node: FakeNode, name: string, content: string, minutesAgo = 0): void {
   node.write(`${pki}/${name}`, content);
   const at = new Date(Date.now() - minutesAgo * 60_000);
   utimesSync(join(node.root, pki, name), at, at);
 }
 
-/** The certificate that the kubelet's kubeconfig names. */
+/** Installs the certificate that the kubelet kubeconfig refers to. */
 export async function giveCertificate(node: FakeNode, subject = own): Promise<KeyedCertificate> {
   const given = await certificate(subject);
   put(node, 'kubelet-client-2026-11-20.pem', pemOf(given));

@@ -1,4 +1,4 @@
-/** etcd's files, with as much in them as `etcd-files.sh` reads. `test/lab/etcd-files.test.ts` has it read real ones. */
+/** Minimal etcd files for `etcd-files.sh`. `test/lab/etcd-files.test.ts` covers real ones. */
 
 function varint(number: number | bigint): number[] {
   const rest = BigInt(number);

@@ -6,7 +6,7 @@ import { fakeNode, type FakeNode } from './fakes/node.ts';
 
 const certs = 'etc/kubernetes/static-pod-resources/etcd-certs/secrets/etcd-all-certs';
 
-/** A master whose etcd is well: its containers, its files, and what etcdctl says in its pod. */
+/** A master with healthy etcd: containers, files and etcdctl output. */
 export async function etcdNode(t: TestContext): Promise<FakeNode> {
   const node = fakeNode(t);
   const manifest = manifestOf('2');
@@ -22,7 +22,7 @@ export async function etcdNode(t: TestContext): Promise<FakeNode> {
     Buffer.from('040000000000008408041000', 'hex'),
   );
   containersOf(node, { etcd: 'RUNNING' });
-  // A place at which nobody listens on any machine, since the scripts knock there.
+  // The scripts connect to these addresses, so use loopback addresses that nothing listens on.
   node.write('fake/exec', memberWords().replaceAll('10.79.0.', '127.79.0.'));
   return node;
 }
@@ -42,7 +42,7 @@ function container(name: string, state: string, id: string, createdAt: string, p
   return { id, metadata: { name, attempt: 0 }, state: `CONTAINER_${state}`, createdAt, labels };
 }
 
-/** The container etcd in this state, and how often it was there before; logs go to `fake/logs/<id>`. */
+/** Sets the state of the etcd container and the number of earlier instances. Logs are in `fake/logs/<id>`. */
 export function containersOf(node: FakeNode, { etcd, before = 0 }: { etcd: string; before?: number }): void {
   const containers = [
     container('etcd-ensure-env-vars', 'EXITED', 'init', '1795846828768759472'),
@@ -51,7 +51,7 @@ export function containersOf(node: FakeNode, { etcd, before = 0 }: { etcd: strin
     ...Array.from({ length: before }, (_, index) =>
       container('etcd', 'EXITED', `etcd-${index}`, `17958468508858174${10 + index}`),
     ),
-    // Another pod whose name begins alike.
+    // A different pod with the same name prefix.
     container('etcd', 'RUNNING', 'stranger', '1795846899999999999', 'etcd-master-10'),
   ];
   node.write('fake/containers.json', JSON.stringify({ containers }));
@@ -74,7 +74,7 @@ export function database(change: (pages: Buffer) => void = () => undefined): Buf
   return pages;
 }
 
-/** FNV-1a of 64 bits, as Go's hash/fnv has it. */
+/** 64-bit FNV-1a, as in Go's hash/fnv. */
 function checksum(bytes: Uint8Array): bigint {
   return bytes.reduce(
     (hash, byte) => BigInt.asUintN(64, (hash ^ BigInt(byte)) * 1_099_511_628_211n),

@@ -8,7 +8,7 @@ import type {
 } from '../../../activities/connections/objects/platform-objects.ts';
 import { envSafe } from '../../../domain/cluster/etcd/names.ts';
 
-/** OpenShift's objects around three healthy masters, as far as a look at etcd reads them. */
+/** The OpenShift objects that `observeEtcd` reads, for three healthy masters. */
 
 const masterLabels = { 'node-role.kubernetes.io/control-plane': '', 'node-role.kubernetes.io/master': '' };
 const machineLabels = { 'machine.openshift.io/cluster-api-machine-role': 'master' };
@@ -73,7 +73,7 @@ export function operatorObject(nodes: string[]): StaticPodOperatorObject {
     spec: { managementState: 'Managed', unsupportedConfigOverrides: null },
     status: {
       latestAvailableRevision: 2,
-      // The real one leaves out what is zero.
+      // The real operator omits zero values.
       nodeStatuses: nodes.map((nodeName) => ({ nodeName, currentRevision: 2 })),
       conditions: [
         { type: 'RevisionControllerDegraded', status: 'False', reason: 'AsExpected' },

@@ -12,7 +12,7 @@ export const reach =
 
 type Question = 'status' | 'read' | 'members' | 'alarms' | 'reach';
 
-/** As `observe-etcd.sh` frames it. A failed read ends the questions, for all others would wait as long. */
+/** Frames the output as `observe-etcd.sh` does, which skips the remaining queries after a failed read. */
 export function memberWords(
   change: Partial<Record<Question, string | undefined>> = {},
   errors: Partial<Record<Question, string>> = {},

@@ -20,25 +20,25 @@ export interface FakeCall {
   body: unknown;
 }
 
-/** What the API server does with a call. */
+/** How the fake API server responds to a call. */
 export type FakeAnswer =
   | { status?: number; body: unknown; gzip?: boolean }
-  /** Never answers. */
+  /** Never responds. */
   | 'hang'
-  /** Closes the connection without an answer. */
+  /** Closes the connection without a response. */
   | 'cut';
 
 export interface FakeApi {
   kubeconfig: string;
   server: string;
   calls: FakeCall[];
-  /** How many there were. */
+  /** The number of connections accepted so far. */
   connections: () => number;
 }
 
 export const apiToken = 'token-of-cpr-that-no-log-may-show';
 
-/** An API server over TLS on a free port; `answer` is all it does. Gone when the test ends. */
+/** A fake HTTPS API server on a free port. It closes when the test ends. */
 export async function fakeApi(
   t: TestContext,
   answer: (call: FakeCall) => FakeAnswer,
@@ -49,10 +49,10 @@ export async function fakeApi(
     upgrade,
   }: {
     trusted?: boolean;
-    /** Those that it accepts; the first is in the kubeconfig. */
+    /** Accepted tokens; the kubeconfig contains the first. */
     tokens?: string[];
     serving?: Promise<KeyedCertificate>;
-    /** What becomes of a request for a WebSocket. */
+    /** Handles WebSocket upgrade requests. */
     upgrade?: (request: IncomingMessage, socket: Duplex) => void;
   } = {},
 ): Promise<FakeApi> {
@@ -122,10 +122,10 @@ function send(response: ServerResponse, { status: code = 200, body, gzip }: Fake
   response.end(gzip ? gzipSync(text) : text);
 }
 
-/** Answers instead of the API. `after`: the call is carried out, but its answer is lost. */
+/** Overrides a response. `after` applies the call but drops its response. */
 export type Interfere = (call: FakeCall) => FakeAnswer | 'after' | undefined;
 
-/** Answers as `route` does, unless the fake's `interfere` has something else in mind. */
+/** Responds with `route`, unless the `interfere` hook overrides it. */
 export function interferable(fake: () => { interfere: Interfere }, route: (call: FakeCall) => FakeAnswer) {
   return (call: FakeCall): FakeAnswer => {
     const instead = fake().interfere(call);
@@ -135,7 +135,7 @@ export function interferable(fake: () => { interfere: Interfere }, route: (call:
   };
 }
 
-/** As the API server refuses. */
+/** A failure Status object, as the API server returns it. */
 function status(code: number, message: string): object {
   return { kind: 'Status', apiVersion: 'v1', status: 'Failure', message, code };
 }
