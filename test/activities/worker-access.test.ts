@@ -31,7 +31,7 @@ const withAddress = (address: string) => ({
   status: { addresses: [{ type: 'InternalIP', address }] },
 });
 
-/** One script on `name`, whose Node is `object`: what the lanes were made for, or how it was refused. */
+/** Runs one script on node `name`, whose Node is `object`, and returns the transport settings that were used. */
 async function reached(
   t: Parameters<typeof fakeApi>[0],
   name: string,
@@ -64,8 +64,8 @@ async function reached(
   return { ran, calls: api.calls };
 }
 
-describe('a node that may be a worker', () => {
-  it('is reached at the InternalIP of its Node, with a master’s settings and a host key of its own', async (t) => {
+describe('withNode', () => {
+  it('reaches a worker node at its InternalIP, with the SSH settings of a master and its own host key', async (t) => {
     const { ran } = await reached(t, 'worker-1', worker);
     assert.equal(ran.length, 1);
     const [{ masters, approved, ssh }] = ran as [(typeof ran)[0]];
@@ -76,29 +76,29 @@ describe('a node that may be a worker', () => {
       assert.ok(ssh.includes(option), option);
   });
 
-  it('is reached as ever if it is a master of the inventory, without asking the API', async (t) => {
+  it('reaches a master from the inventory without calling the API', async (t) => {
     const { ran, calls } = await reached(t, 'master-1', undefined);
     assert.deepEqual(ran[0]?.masters, { 'master-1': { address: '10.0.0.12' } });
     assert.deepEqual(calls, []);
   });
 
   for (const [what, object, type, message] of [
-    ['the cluster does not have', undefined, 'UnknownNode', /has no Node worker-1/],
+    ['does not exist', undefined, 'UnknownNode', /has no Node worker-1/],
     [
-      'is a master that the inventory lacks',
+      'is a master missing from the inventory',
       withLabel('node-role.kubernetes.io/master'),
       'UnknownNode',
-      /is a master, and the inventory of fake does not name it/,
+      /is a master but is not in the inventory of fake/,
     ],
     ['is an arbiter', withLabel('node-role.kubernetes.io/arbiter'), 'UnknownNode', /is an arbiter/],
-    ['names no address', { ...worker, status: {} }, 'NodeUnreachable', /no valid InternalIP/],
-    ['names a command as its address', withAddress('$(reboot)'), 'NodeUnreachable', /no valid InternalIP/],
+    ['has no address', { ...worker, status: {} }, 'NodeUnreachable', /no valid InternalIP/],
+    ['has a command as its address', withAddress('$(reboot)'), 'NodeUnreachable', /no valid InternalIP/],
   ] as const)
-    it(`is refused if it ${what}`, async (t) => {
+    it(`refuses a node that ${what}`, async (t) => {
       await assert.rejects(reached(t, 'worker-1', object), fails(type, message));
     });
 
-  it('is not reached by pods', async (t) => {
+  it('does not reach a worker node through pods', async (t) => {
     const change = { nodeAccess: 'pod' } as const;
     await assert.rejects(
       reached(t, 'worker-1', worker, { change }),
@@ -106,8 +106,8 @@ describe('a node that may be a worker', () => {
     );
   });
 
-  it('with an unknown host key is unreachable, and the message says how to add the key', async (t) => {
-    const error = 'worker-1 cannot be reached by ssh: exit code 255: Host key verification failed.';
+  it('reports an unknown host key as unreachable, and explains how to add the key', async (t) => {
+    const error = 'worker-1 is unreachable via ssh: exit code 255: Host key verification failed.';
     const expected = fails(
       'NodeUnreachable',
       /`ssh-keyscan -t ed25519 10\.0\.0\.31`, compare it .* add it to known_hosts/,

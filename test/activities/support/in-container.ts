@@ -36,7 +36,7 @@ export const containerCases = [
   },
   { title: 'passes on empty output', seconds: 60, command: ':', expected: [0, '', ''] },
   {
-    title: 'ends a command at its timeout',
+    title: 'kills a command at its timeout',
     seconds: 1,
     command: 'exec tail -f /dev/null',
     expected: [124, '', 'timed out after 1 s\n'],

@@ -18,15 +18,15 @@ interface Fields {
   [part: string]: unknown;
 }
 
-/** An API server with one object that can be read and patched, as the real one reads and patches it. */
+/** A fake API server with one object that can be read and patched. */
 export interface LeaseObject {
   connection: ClusterConnection;
   kubeconfig: string;
-  /** As it is now. */
+  /** The current object. */
   read(): Fields;
-  /** Without its version, as text: every byte counts. */
+  /** The object as text, without its resource version, for exact comparison. */
   text(): string;
-  /** Somebody else's change; `gone` removes the object. */
+  /** Applies a change by another client. */
   change(change: (object: Fields) => unknown): void;
   gone: boolean;
   patches(): FakeCall[];
@@ -45,12 +45,12 @@ export async function leaseObject(
   };
   const route = ({ method, path, body }: FakeCall): FakeAnswer => {
     if (path !== overrideTargets[target].object) return refused(404, 'not found');
-    // Only of an object does the API server say its name: a kind that it does not know is a 404 without one.
+    // A 404 for a missing object includes its name; a 404 for an unknown kind does not.
     if (it.gone)
       return { status: 404, body: { kind: 'Status', reason: 'NotFound', details: { name: 'it' } } };
     if (method === 'GET') return { body: object };
     const next = patched(object, body as JsonPatch);
-    // All that the API server says when a test fails: no causes.
+    // When a JSON Patch test fails, the API server returns no causes.
     if (!next) return { status: 422, body: { kind: 'Status', reason: 'Invalid', details: {}, code: 422 } };
     write(next);
     return { body: object };

@@ -1,7 +1,7 @@
 const daySeconds = 86_400;
 const text = (part: object) => Buffer.from(JSON.stringify(part)).toString('base64url');
 
-/** As the API server makes them for cpr; `old` and `life` in days. Its signature is none. */
+/** A cpr service account token with a fake signature; `old` and `life` are in days. */
 export function ownToken({ old = 0, life = 30, ...claims }: Record<string, unknown> = {}): string {
   const iat = Math.floor(Date.now() / 1000) - Number(old) * daySeconds;
   const sub = 'system:serviceaccount:control-plane-recovery:cpr';

@@ -1,6 +1,6 @@
 import type { NodeScriptCall } from '../../../activities/connections/node/transport.ts';
 
-/** What a node script prints, as shell text. `$nonce` is the nonce that it was sent. */
+/** Shell code that imitates node script output. `$nonce` is the nonce of the call. */
 
 export const call: NodeScriptCall = {
   node: 'master-1',

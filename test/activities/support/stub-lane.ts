@@ -1,7 +1,7 @@
 import type { NodeScriptCall, NodeTransport } from '../../../activities/connections/node/transport.ts';
 import { failure } from '../../../activities/failure.ts';
 
-/** What `observe-kubelet.sh` says of a healthy master-1 of the lab. */
+/** The output of `observe-kubelet.sh` on a healthy master-1 in the lab. */
 export function healthyWords(change: Record<string, string> = {}): Record<string, string> {
   return {
     nodeName: 'master-1',
@@ -15,7 +15,7 @@ export function healthyWords(change: Record<string, string> = {}): Record<string
     accepted: 'unknown',
     acceptedDetail: '',
     'identity.accepted': 'unknown',
-    'identity.detail': 'there is no file to ask with',
+    'identity.detail': 'the file does not exist',
     journal: '',
     journalCounted: 'yes',
     journalWindow: '15',
@@ -36,12 +36,12 @@ export function healthyWords(change: Record<string, string> = {}): Record<string
   };
 }
 
-/** A transport without ssh: what each call is answered with. */
+/** A transport that returns the result of `answer` instead of running ssh. */
 export function stubLane(answer: (call: NodeScriptCall) => Promise<Record<string, string>>): NodeTransport {
   return { run: answer, stream: answer };
 }
 
-/** For what is done through the API alone. */
+/** For activities that use only the API. */
 export function noLane(): NodeTransport {
-  return stubLane(() => Promise.reject(failure('NodeUnreachable', 'nothing is asked of a node')));
+  return stubLane(() => Promise.reject(failure('NodeUnreachable', 'no node access is expected')));
 }

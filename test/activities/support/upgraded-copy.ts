@@ -8,8 +8,8 @@ const project = join(import.meta.dirname, '../../..');
 const copied = ['activities', 'domain', 'simulator', 'worker', 'workflows', 'scripts/keep-node-scripts.ts'];
 
 /**
- * The next release: all node scripts have another text, and the present ones were kept. A new text that changes a node
- * fails at once, so that nothing works unless the kept ones are sent.
+ * Builds a next release in which every node script has changed and the current ones are archived. The new
+ * mutating scripts fail immediately, so a run only works if the archived ones are sent.
  */
 export function makeUpgradedCopy(): string {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-upgraded-'));

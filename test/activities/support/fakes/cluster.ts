@@ -14,16 +14,16 @@ import {
 } from './api.ts';
 import { clusterWith } from './node.ts';
 
-/** A cluster's API as far as KubeletAuthRecovery needs it, with state, and a hook to make any call go wrong. */
+/** A stateful fake of the API that KubeletAuthRecovery uses, with a hook to make any call fail. */
 export interface FakeCluster {
   connection: ClusterConnection;
   api: FakeApi;
   csrs: CsrObject[];
-  /** Tokens that it has given out. */
+  /** The tokens issued so far. */
   minted: string[];
   durableToken: string;
   interfere: Interfere;
-  /** Approved requests get their certificate at once. */
+  /** Whether approved CSRs are signed immediately. */
   signs: boolean;
 }
 
@@ -38,7 +38,7 @@ export async function fakeCluster(t: TestContext, node = 'master-1'): Promise<Fa
     durableToken: token({ iss: 'kubernetes/serviceaccount', sub: bootstrapRequester }),
     interfere: () => undefined,
     signs: true,
-    // Replaced in a moment; the server needs the cluster, and the cluster the server.
+    // A placeholder, because the server and the cluster refer to each other.
     api: { kubeconfig: '', server: '', calls: [], connections: () => 0 },
   };
   cluster.api = await fakeApi(
@@ -60,7 +60,7 @@ function route(cluster: FakeCluster, { method, path, body }: FakeCall): FakeAnsw
   }
   if (path === csrRoot) return { body: { items: cluster.csrs } };
   if (path.startsWith(`${csrRoot}/`)) return csrCall(cluster, method, path.slice(csrRoot.length + 1), body);
-  return refused(404, `the fake knows no ${path}`);
+  return refused(404, `the fake does not serve ${path}`);
 }
 
 function mint(cluster: FakeCluster): FakeAnswer {
@@ -77,7 +77,7 @@ function csrCall(cluster: FakeCluster, method: string, rest: string, body: unkno
   const [name = '', subresource] = rest.split('/');
   const index = cluster.csrs.findIndex(({ metadata }) => metadata?.name === name);
   const csr = cluster.csrs[index];
-  if (!csr) return refused(404, `no request ${name}`);
+  if (!csr) return refused(404, `no CSR ${name}`);
   if (method === 'GET') return { body: csr };
   const sent = body as CsrObject;
   if (subresource !== 'approval') return refused(405, 'not allowed');
@@ -92,7 +92,7 @@ function csrCall(cluster: FakeCluster, method: string, rest: string, body: unkno
   return { body: next };
 }
 
-/** A request as the kubelet files it. */
+/** A CSR as the kubelet creates it. */
 export async function kubeletRequest(
   name: string,
   change: { subject?: string; dnsName?: string; username?: string } = {},

@@ -12,7 +12,7 @@ import { stubLane } from '../stub-lane.ts';
 import { type FakeAnswer, fakeApi, type FakeApi, type FakeCall, refused } from './api.ts';
 import { clusterWith } from './node.ts';
 
-/** The three masters of the lab that `etcd-words.ts` was taken from: name, address, member id in decimal. */
+/** The masters of the lab that the etcdctl fixtures came from: name, address, decimal member ID. */
 const masters = [
   ['master-0', '10.79.0.11', '4989362199670072499'],
   ['master-1', '10.79.0.12', '8452567673654210949'],
@@ -21,7 +21,7 @@ const masters = [
 const names = masters.map(([name]) => name);
 export const secretKey = 'the-private-key-of-etcd';
 
-/** A whole cluster's API and masters, healthy but for what `change` and `transport` answer instead. */
+/** The API and masters of a healthy cluster; `change` overrides individual responses. */
 export interface FakeEtcd {
   cluster: ClusterConnection;
   api: FakeApi;
@@ -59,7 +59,7 @@ export function hashWords(id: string, revision: string, hash = '77'): string {
   return `[{"Endpoint":"https://localhost:2379","HashKV":{${header},"hash":${hash},"compact_revision":4}}]`;
 }
 
-/** What `observe-etcd.sh` says of a healthy master. */
+/** The output of `observe-etcd.sh` on a healthy master. */
 export function lookWords(node: string, change: Record<string, string> = {}): Record<string, string> {
   const id = masters.find(([name]) => name === node)?.[2] ?? '';
   const own = (text: string) => text.replace('"member_id":8452567673654210949', `"member_id":${id}`);
@@ -138,10 +138,10 @@ function route({ path }: FakeCall, secrets: Record<string, Record<string, string
   };
   const body = Object.entries(objects).find(([end]) => path.endsWith(end))?.[1];
   if (body !== undefined) return { body };
-  return refused(404, `the fake knows no ${path}`);
+  return refused(404, `the fake does not serve ${path}`);
 }
 
-/** As the API server says that an object is missing, and not its kind. */
+/** The 404 response for a missing object, as opposed to a missing kind. */
 export function gone(name: string): FakeAnswer {
   return { status: 404, body: { kind: 'Status', reason: 'NotFound', code: 404, details: { name } } };
 }

@@ -5,9 +5,7 @@ import type { Duplex } from 'node:stream';
 
 const GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 
-/**
- * `exec` of a kubelet as the API server hands it on: this shell text is what runs, with the streams of the WebSocket.
- */
+/** Simulates a pod exec: runs this shell code with its streams connected to the WebSocket. */
 export function execInShell(shell: string): (request: IncomingMessage, socket: Duplex) => void {
   return (request, socket) => {
     accept(request, socket);
@@ -18,7 +16,7 @@ export function execInShell(shell: string): (request: IncomingMessage, socket: D
     readFrames(socket, ([channel, ...data]) => {
       if (channel === 0) child.stdin.write(Buffer.from(data));
     });
-    // The connection may go before its process does, and the other way round.
+    // Either the connection or the process may close first.
     socket.on('error', () => {});
     child.stdin.on('error', () => {});
     socket.on('close', () => child.kill('SIGKILL'));
@@ -28,7 +26,7 @@ export function execInShell(shell: string): (request: IncomingMessage, socket: D
   };
 }
 
-/** As the API server answers when the kubelet does not let it in. */
+/** The API server response when the kubelet rejects an exec. */
 export function refuseExec(status: number): (request: IncomingMessage, socket: Duplex) => void {
   return (_request, socket) => socket.end(`HTTP/1.1 ${status} No\r\nContent-Length: 0\r\n\r\n`);
 }
@@ -40,7 +38,7 @@ function accept({ headers }: IncomingMessage, socket: Duplex): void {
     'Upgrade: websocket',
     'Connection: Upgrade',
     `Sec-WebSocket-Accept: ${key}`,
-    // What API servers before 1.30 speak; newer ones do too.
+    // The protocol of API servers before 1.30; newer ones also support it.
     'Sec-WebSocket-Protocol: v4.channel.k8s.io',
   ];
   socket.write(`${lines.join('\r\n')}\r\n\r\n`);
@@ -71,7 +69,7 @@ function readFrames(socket: Duplex, take: (data: Buffer) => void): void {
       if (!read) return;
       pending = pending.subarray(read.end);
       if (read.opcode === 2) take(read.data);
-      // The other side has said good-bye.
+      // A close frame.
       if (read.opcode === 8) socket.end();
     }
   });

@@ -8,7 +8,7 @@ import { clusterWith } from './node.ts';
 export const mebibyte = 1024 ** 2;
 export const names = Object.keys(memberIds);
 
-/** Three masters whose databases have reached their quota with history; master-1 leads, and has raised the alarm. */
+/** Three masters whose history has filled the quota. master-1 is the leader and has raised the alarm. */
 export function fullEtcd(t: TestContext) {
   const masters = fakeMasters(t);
   for (const name of names) {
@@ -24,7 +24,7 @@ export function fullEtcd(t: TestContext) {
   return { masters, reach: { cluster, transport: masters.transport, signal: new AbortController().signal } };
 }
 
-/** What is in use once the history is gone. */
+/** Sets the bytes in use after compaction. */
 export function hasInUse(masters: FakeMasters, mebibytes: number): void {
   for (const name of names) masters.of(name).write('fake/space/used', String(mebibytes * mebibyte));
 }

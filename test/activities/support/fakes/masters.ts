@@ -10,21 +10,21 @@ import { fakeNode, type FakeNode } from './node.ts';
 
 export const runId = 'er-7f3a-master-2';
 const clusterId = 'cdf818194e3a8c32';
-/** More than 2^63, so that a float or a signed number would name another. */
+/** Greater than 2^63, to catch conversions to a float or a signed integer. */
 export const memberIds: Record<string, string> = {
   'master-0': '9e73c4c6d0f1a2b3',
   'master-1': 'a1b2c3d4e5f60718',
   'master-2': 'ff00ff00ff00ff01',
 };
 
-/** Three masters in directories, one cluster of etcd between them; a transport to all of them. */
+/** Three fake masters that share one etcd cluster, and a transport to all of them. */
 export interface FakeMasters {
   transport: NodeTransport;
   of(name: string): FakeNode;
-  /** Lines `id name peers`, ids in hexadecimal. */
+  /** Lines of `id name peers`, with hexadecimal IDs. */
   members(): string[];
   setMembers(lines: string[]): void;
-  /** A file below the cluster's own directory: `loses-reply`, `refuses`, `revision`. */
+  /** Writes a cluster-wide control file, such as `loses-reply`, `refuses` or `revision`. */
   tell(file: string, content?: string): void;
 }
 
@@ -33,7 +33,7 @@ export function fakeMasters(t: TestContext): FakeMasters {
   t.after(() => rmSync(shared, { recursive: true }));
   const tell = (file: string, content = '') => writeFileSync(join(shared, file), content);
   const nodes = new Map<string, FakeNode>();
-  // Made when it is asked for: most tests need one or two.
+  // Created lazily, because most tests need only one or two.
   const of = (name: string) => {
     const node = nodes.get(name) ?? fakeMaster(t, name, shared);
     nodes.set(name, node);
@@ -75,7 +75,7 @@ export function peerOf(name: string): string {
   return `https://10.0.0.1${name.slice(-1)}:2380`;
 }
 
-/** To replace the member of master-2, whose address is 10.0.0.22 now, through master-0. */
+/** Plan parameters for replacing the member on master-2, now at 10.0.0.22, through master-0. */
 export function pins(change: Partial<EtcdParameters> = {}): EtcdParameters {
   const pin = (node: string) => ({ node, memberId: memberIds[node] ?? '', peerUrls: [peerOf(node)] });
   return {

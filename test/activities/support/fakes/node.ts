@@ -10,10 +10,7 @@ import type { NodeTransport } from '../../../../activities/connections/node/tran
 import { defaultEtcdPolicy } from '../../../../domain/run/etcd-policy.ts';
 import { defaultPolicy } from '../../../../domain/run/policy.ts';
 
-/**
- * A master in a directory: the files that a kubelet leaves, and commands that behave like systemctl, kubectl and the
- * rest.
- */
+/** A fake master in a directory: the kubelet's files, and fake commands such as systemctl and kubectl. */
 export interface FakeNode {
   root: string;
   transport: NodeTransport;
@@ -23,11 +20,11 @@ export interface FakeNode {
   remove(path: string): void;
   /** Lines that the fake commands wrote: `systemctl restart --no-block kubelet`. */
   calls(): string[];
-  /** What `systemctl show` says. */
+  /** Sets properties that `systemctl show` prints. */
   unit(change: Record<string, string>): void;
-  /** The API, asked on the node, accepts these tokens. */
+  /** Sets the tokens that the API accepts from this node. */
   acceptTokens(...tokens: string[]): void;
-  /** The API, asked with the kubeconfig of this file name, takes it for this user. */
+  /** Sets the identity that the API returns for the kubeconfig with this file name. */
   knows(kubeconfig: string, username: string, ...groups: string[]): void;
 }
 
@@ -118,7 +115,7 @@ export function kubeconfigText(server: string, user: object): string {
   );
 }
 
-/** A transport whose ssh is this shell text; the script arrives on its standard input. */
+/** A transport whose ssh runs this shell code, with the script on stdin. */
 export function laneBy(t: TestContext, name: string, ssh: string): NodeTransport {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-ssh-'));
   const command = join(directory, 'ssh');

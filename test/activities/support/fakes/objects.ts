@@ -10,13 +10,13 @@ export interface FakeObject {
   [part: string]: unknown;
 }
 
-/** An API server with some objects by path, which are read, patched and deleted as the real one does. */
+/** A fake API server that gets, patches and deletes objects by path. */
 export interface FakeObjects {
   connection: ClusterConnection;
   objects: Map<string, FakeObject>;
-  /** Somebody puts an object there, or another one in its place. */
+  /** Creates or replaces an object, as another client would. */
   put(path: string, content: Record<string, unknown>): void;
-  /** All but reads. */
+  /** All calls except reads. */
   writes(): FakeCall[];
   interfere: Interfere;
 }

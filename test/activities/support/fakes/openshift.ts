@@ -6,7 +6,7 @@ import { type FakeAnswer, type FakeCall, refused } from './api.ts';
 import { nodeServer } from './node.ts';
 import { table } from './tables.ts';
 
-/** An OpenShift cluster of three masters and two workers where nothing is wrong, as its API server answers. */
+/** API responses for a healthy OpenShift cluster with three masters and two worker nodes. */
 
 export const masters = ['master-0', 'master-1', 'master-2'];
 export const workers = ['worker-0', 'worker-1'];
@@ -75,11 +75,11 @@ const objects: Record<string, () => unknown> = {
 
 function lease(holderIdentity: string) {
   const spec = { holderIdentity, renewTime: new Date().toISOString(), leaseDurationSeconds: 40 };
-  // The lease of a node has its name.
+  // A node's Lease has the name of the node.
   return { metadata: { name: holderIdentity }, spec };
 }
 
-/** `change` answers instead, where it has an answer. */
+/** `change` overrides individual responses. */
 export function openshift(change: (call: FakeCall) => FakeAnswer | undefined = () => undefined) {
   return (call: FakeCall): FakeAnswer => {
     const { path, query, asTable } = call;
@@ -104,7 +104,7 @@ function mirrorPods(fieldSelector: string): FakeAnswer {
   return { body: { kind: 'Table', columnDefinitions, rows: [{ cells, object: { metadata } }] } };
 }
 
-/** Masters whose kubelet, API server and member of etcd are well. `looks` counts how often each was looked at. */
+/** Masters with a healthy kubelet, API server and etcd member. Also records each observed node. */
 export function wellMasters(change: Record<string, string> = {}): {
   transport: NodeTransport;
   looks: string[];
