@@ -4,16 +4,17 @@ import type { ApprovalResponse } from '../../../domain/approvals/approval.ts';
 import { statementFor } from '../../../domain/approvals/statement.ts';
 import { stateQuery, voteSignal } from '../../../workflows/messages.ts';
 import { brokenCluster } from '../../simulator/state.ts';
-import { seeded } from '../../support/seeded.ts';
 import { ended, untilGate } from '../support/recoveries.ts';
 import { serveClusters } from '../support/served-clusters.ts';
 import {
-  askAnything,
-  type Barrage,
+  type Message,
   noTaskFailed,
-  signalAnything,
-  signalTooMuch,
-  updateAnything,
+  randomMessages,
+  sendOversizedSignal,
+  sendQuery,
+  sendSignal,
+  sendUpdate,
+  type Target,
 } from './random-messages.ts';
 
 /** Temporal accepts 2,000 updates for a run, and 10 at once, so the messages are spread over several runs. */
@@ -26,6 +27,7 @@ const runs = [
 
 /** Each round is 60 signals, 10 updates and 10 queries at once; with four runs that makes 5,000 messages. */
 const rounds = 16;
+const roundSize = 80;
 
 describe('Random messages', { concurrency: 4, timeout: 600_000 }, () => {
   const recoveries = serveClusters(runs.map(({ name }) => name));
@@ -36,13 +38,14 @@ describe('Random messages', { concurrency: 4, timeout: 600_000 }, () => {
       const policy = { approvals, gateDeadlineMs: 3_600_000 };
       const { cluster } = recoveries.host(brokenCluster(name, policy));
       const recovery = await recoveries.start(cluster);
-      const barrage: Barrage = { recoveries, recovery, random: seeded(20_261_122 + seed), good: {} };
+      const target = { recoveries, recovery };
       const vote = goodVote(await untilGate(recovery));
       // The simulator accepts only the signature `good`; any other is checked and refused.
-      barrage.good = { ...vote, signature: 'of a stranger' };
-      if (approvals === 'open') delete barrage.good['cluster'];
-      for (let round = 0; round < rounds; round++) await fire(barrage);
-      await signalTooMuch(barrage);
+      const invalid: Record<string, string> = { ...vote, signature: 'of a stranger' };
+      if (approvals === 'open') delete invalid['cluster'];
+      const messages = await randomMessages(invalid, 20_261_122 + seed, rounds * roundSize);
+      while (messages.length > 0) await sendRound(target, messages.splice(0, roundSize));
+      await sendOversizedSignal(target);
       await Promise.all(Array.from({ length: 60 }, () => recovery.signal(voteSignal, 7 as never)));
 
       const state = await recovery.query(stateQuery);
@@ -65,11 +68,11 @@ describe('Random messages', { concurrency: 4, timeout: 600_000 }, () => {
   }
 });
 
-async function fire(barrage: Barrage): Promise<void> {
+async function sendRound(target: Target, messages: Message[]): Promise<void> {
   await Promise.all([
-    ...Array.from({ length: 60 }, () => signalAnything(barrage)),
-    ...Array.from({ length: 10 }, () => updateAnything(barrage)),
-    ...Array.from({ length: 10 }, () => askAnything(barrage)),
+    ...messages.slice(0, 60).map((message) => sendSignal(target, message)),
+    ...messages.slice(60, 70).map((message) => sendUpdate(target, message)),
+    ...messages.slice(70).map((message) => sendQuery(target, message)),
   ]);
 }
 

@@ -1,37 +1,63 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import type { Payload } from '@temporalio/common';
+import * as fc from 'fast-check';
 import type { Recovery } from '../support/recoveries.ts';
 import type { Recoveries } from '../support/served-clusters.ts';
 
-/** Random messages, sent through gRPC as no client of ours would: under any name, with any bytes as payload. */
-export interface Barrage {
+/** The run under test. Messages are sent over raw gRPC, because cpr's own client would never send them. */
+export interface Target {
   recoveries: Recoveries;
   recovery: Recovery;
-  random: () => number;
-  /** The fields of a valid vote, of which one is then made wrong. */
-  good: Record<string, string>;
+}
+
+export interface Message {
+  name: string;
+  payloads: Payload[];
 }
 
 const completed = 3 as never;
 
-export async function signalAnything({ recoveries, recovery, random, good }: Barrage): Promise<void> {
-  const { workflowService } = recoveries.temporal.client;
+/** Messages with any name and any payload, the same for each `seed`. Some are `approval` with one field corrupted. */
+export function randomMessages(
+  approval: Record<string, string>,
+  seed: number,
+  count: number,
+): Promise<Message[]> {
+  const payload = anyPayload(approval);
+  const payloads = fc.oneof(
+    { weight: 18, arbitrary: payload.map((only) => [only]) },
+    { weight: 1, arbitrary: fc.array(payload, { maxLength: 0 }) },
+    { weight: 1, arbitrary: fc.array(payload, { minLength: 2, maxLength: 2 }) },
+  );
+  const message = fc
+    .tuple(fc.constantFrom(...names), payloads)
+    .map(([name, all]) => ({ name, payloads: all }));
+  // Without `unbiased`, fast-check favors the first and last choices.
+  return fc.sample(message, { seed, numRuns: count, plugins: [fc.unbiased()] });
+}
+
+export async function sendSignal(
+  { recoveries, recovery }: Target,
+  { name, payloads }: Message,
+): Promise<void> {
   await settled(
-    workflowService.signalWorkflowExecution({
+    recoveries.temporal.client.workflowService.signalWorkflowExecution({
       namespace: 'default',
       workflowExecution: { workflowId: recovery.workflowId },
-      signalName: pick(names, random),
-      input: anyInput(good, random),
+      signalName: name,
+      input: { payloads },
     }),
   );
 }
 
-export async function updateAnything({ recoveries, recovery, random, good }: Barrage): Promise<void> {
-  const { workflowService } = recoveries.temporal.client;
-  const input = { name: pick(names, random), args: anyInput(good, random), header: { fields: {} } };
+export async function sendUpdate(
+  { recoveries, recovery }: Target,
+  { name, payloads }: Message,
+): Promise<void> {
+  const input = { name, args: { payloads }, header: { fields: {} } };
   await settled(
-    workflowService.updateWorkflowExecution({
+    recoveries.temporal.client.workflowService.updateWorkflowExecution({
       namespace: 'default',
       workflowExecution: { workflowId: recovery.workflowId },
       waitPolicy: { lifecycleStage: completed },
@@ -40,27 +66,22 @@ export async function updateAnything({ recoveries, recovery, random, good }: Bar
   );
 }
 
-export async function askAnything({ recoveries, recovery, random, good }: Barrage): Promise<void> {
+export async function sendQuery(
+  { recoveries, recovery }: Target,
+  { name, payloads }: Message,
+): Promise<void> {
   const { workflowService } = recoveries.temporal.client;
-  const query = { queryType: pick(names, random), queryArgs: anyInput(good, random) };
+  const query = { queryType: name, queryArgs: { payloads } };
   const execution = { workflowId: recovery.workflowId };
   await settled(workflowService.queryWorkflow({ namespace: 'default', execution, query }));
 }
 
-/** A payload that is larger than the server accepts. Whatever the server does with it, the run must go on. */
-export async function signalTooMuch({ recoveries, recovery }: Barrage): Promise<void> {
-  const data = Buffer.from(JSON.stringify('x'.repeat(3_000_000)));
-  await settled(
-    recoveries.temporal.client.workflowService.signalWorkflowExecution({
-      namespace: 'default',
-      workflowExecution: { workflowId: recovery.workflowId },
-      signalName: 'vote',
-      input: { payloads: [{ metadata: { encoding: Buffer.from('json/plain') }, data }] },
-    }),
-  );
+/** Sends a payload above the server's size limit. However the server handles it, the run must continue. */
+export async function sendOversizedSignal(target: Target): Promise<void> {
+  await sendSignal(target, { name: 'vote', payloads: [jsonPayload('x'.repeat(3_000_000))] });
 }
 
-/** Temporal repeats a failed workflow task for ever, so a run that has ended may still have had one. */
+/** Temporal retries a failed workflow task indefinitely, so even a finished run may have had one. */
 export async function noTaskFailed(recovery: Recovery): Promise<void> {
   const { events } = await recovery.fetchHistory();
   const failed = (events ?? []).filter((event) => event.workflowTaskFailedEventAttributes);
@@ -70,7 +91,7 @@ export async function noTaskFailed(recovery: Recovery): Promise<void> {
   );
 }
 
-/** The server or the run may refuse it in any way, but must answer. */
+/** The server or the run may refuse the message in any way, but must respond. */
 async function settled(sent: Promise<unknown>): Promise<void> {
   await sent.catch(() => {});
 }
@@ -90,44 +111,66 @@ const names = [
   '__proto__',
 ];
 
-function anyInput(good: Record<string, string>, random: () => number): { payloads: Payload[] } {
-  if (random() < 0.05) return { payloads: [] };
-  if (random() < 0.05) return { payloads: [anyPayload(good, random), anyPayload(good, random)] };
-  return { payloads: [anyPayload(good, random)] };
-}
-
 const encodings = ['json/plain', 'json/plain', 'binary/plain', 'binary/null', 'json/protobuf', 'no/such', ''];
 
-function anyPayload(good: Record<string, string>, random: () => number): Payload {
-  if (random() < 0.4) {
-    const data = Buffer.from(JSON.stringify(spoilt(good, random)));
-    return { metadata: { encoding: Buffer.from('json/plain') }, data };
-  }
-  const data = pick(shapes, random)(random);
-  return { metadata: { encoding: Buffer.from(pick(encodings, random)) }, data };
-}
-
-/** A valid vote with one field changed to any type, left out, or added. */
-function spoilt(good: Record<string, string>, random: () => number): Record<string, unknown> {
-  const name = pick([...Object.keys(good), 'force', '__proto__', 'toString', 'stepId', 'action'], random);
-  const value = pick(
-    [undefined, null, 0, 1e308, true, [], {}, [good], '', ' ', '\u202E', '\uD800', 'x'.repeat(20_000), good],
-    random,
-  );
-  return Object.fromEntries([...Object.entries(good), [name, value]]);
-}
-
-const shapes: ((random: () => number) => Buffer)[] = [
-  () => Buffer.from('{"gate":"plan-1"'),
-  () => Buffer.from('{"__proto__":{"decision":"approve"},"by":null}'),
-  (random) => (random() < 0.1 ? Buffer.from(JSON.stringify({ by: 'x'.repeat(200_000) })) : Buffer.from('[]')),
-  () => Buffer.from('['.repeat(5_000)),
-  () => Buffer.from('1e999'),
-  () => Buffer.from('"\\ud800"'),
-  (random) => Buffer.from(Array.from({ length: 64 }, () => Math.floor(random() * 256))),
-  () => Buffer.alloc(0),
+const malformedTexts = [
+  '{"gate":"plan-1"',
+  '{"__proto__":{"decision":"approve"},"by":null}',
+  '['.repeat(5_000),
+  '1e999',
+  '"\\ud800"',
+  '',
 ];
 
-function pick<T>(from: readonly T[], random: () => number): T {
-  return from[Math.floor(random() * from.length)]!;
+const malformedData = fc.oneof(
+  { weight: 60, arbitrary: fc.constantFrom(...malformedTexts).map((text) => Buffer.from(text)) },
+  {
+    weight: 10,
+    arbitrary: fc.uint8Array({ minLength: 64, maxLength: 64 }).map((bytes) => Buffer.from(bytes)),
+  },
+  { weight: 9, arbitrary: fc.constant(Buffer.from('[]')) },
+  // Rare, to keep the history small.
+  { weight: 1, arbitrary: fc.constant(Buffer.from(JSON.stringify({ by: 'x'.repeat(200_000) }))) },
+);
+
+function anyPayload(approval: Record<string, string>): fc.Arbitrary<Payload> {
+  const malformed = fc
+    .tuple(fc.constantFrom(...encodings), malformedData)
+    .map(([encoding, data]): Payload => ({ metadata: { encoding: Buffer.from(encoding) }, data }));
+  return fc.oneof(
+    { weight: 2, arbitrary: corrupted(approval).map(jsonPayload) },
+    { weight: 3, arbitrary: malformed },
+  );
+}
+
+/** The approval with one field changed to any type, omitted, or added. */
+function corrupted(approval: Record<string, string>): fc.Arbitrary<Record<string, unknown>> {
+  const name = fc.constantFrom(
+    ...Object.keys(approval),
+    'force',
+    '__proto__',
+    'toString',
+    'stepId',
+    'action',
+  );
+  const texts = ['', ' ', '\u202E', '\uD800', 'x'.repeat(20_000)];
+  const value = fc.constantFrom<unknown>(
+    undefined,
+    null,
+    0,
+    1e308,
+    true,
+    [],
+    {},
+    [approval],
+    approval,
+    ...texts,
+  );
+  return fc
+    .tuple(name, value)
+    .map((field) => Object.fromEntries<unknown>([...Object.entries(approval), field]));
+}
+
+function jsonPayload(value: unknown): Payload {
+  return { metadata: { encoding: Buffer.from('json/plain') }, data: Buffer.from(JSON.stringify(value)) };
 }
