@@ -71,7 +71,7 @@ describe('Aborting EtcdRecovery', { concurrency: 4, timeout: 540_000 }, () => {
     await abort(recovery, { by: 'ada', reason: 'the disk is replaced first' });
     const { outcome, report } = await recovery.result();
     assert.equal(outcome.status, 'aborted');
-    assert.match(outcome.handOver ?? '', /Still to do: Wait for the new member on master-2 to be added/);
+    assert.match(outcome.handOver ?? '', /Still to do: Wait for the new member on master-2[;.]/);
     assert.equal(etcdMasterIn(cluster, 'master-2').data, 'aside');
     assert.ok(!cluster.effects.some((effect) => effect.startsWith('restore')), String(cluster.effects));
     assert.deepEqual(cluster.model.paused, [{ name: 'masters' }]);

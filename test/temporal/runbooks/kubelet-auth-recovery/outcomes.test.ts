@@ -58,7 +58,7 @@ describe('KubeletAuthRecovery ends as', { concurrency: 4, timeout: 540_000 }, ()
       outcome.votes.map((vote) => vote.by),
       ['grace'],
     );
-    assert.match(report, /healed/);
+    assert.match(report, /\| outcome \| recovered\b/);
     assert.doesNotMatch(report, /endpoint/);
     const { searchAttributes } = await recovery.describe();
     assert.deepEqual(
