@@ -46,7 +46,7 @@ export const bootstrapAbsent: Fault = {
   name: 'bootstrap-absent',
   onWorkers: true,
   sentence: 'The bootstrap kubeconfig is missing; the running kubelet does not need it.',
-  symptom: `${BOOTSTRAP_KUBECONFIG} does not exist; no other symptom until the kubelet restarts without a certificate.`,
+  symptom: `The file ${BOOTSTRAP_KUBECONFIG} does not exist; no other symptom until the kubelet restarts without a certificate.`,
   heal: 'Restore the bootstrap kubeconfig from the off-node backup.',
   break: (lab, node, { progress }) =>
     during(progress, `${node}: bootstrap kubeconfig removed`, async () => {
