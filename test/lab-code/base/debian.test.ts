@@ -17,7 +17,7 @@ describe("the host's Debian mirror", () => {
       { main: 'http://mirror.corp/debian', security: 'http://mirror.corp/debian-security' },
     ],
     [
-      'is read from one-line sources, with options or without',
+      'is read from one-line sources, with or without options',
       'deb [signed-by=/k.gpg] https://ftp.example/debian/ trixie main\ndeb https://ftp.example/debian-security trixie-security main\n',
       { main: 'https://ftp.example/debian/', security: 'https://ftp.example/debian-security' },
     ],
@@ -30,19 +30,19 @@ describe("the host's Debian mirror", () => {
       },
     ],
     [
-      'has its security archive beside it where the sources name none',
+      'derives the security archive if the sources list none',
       'deb http://mirror.corp/debian trixie main\n',
       { main: 'http://mirror.corp/debian', security: 'http://mirror.corp/debian-security' },
     ],
     [
-      "is Debian's own where the sources name only others",
+      'defaults to deb.debian.org if the sources list no Debian mirror',
       '# deb http://old.example/debian trixie main\ndeb http://archive.ubuntu.com/ubuntu noble main\ndeb https://download.docker.com/linux/ubuntu noble stable\n',
       { main: 'http://deb.debian.org/debian', security: 'http://deb.debian.org/debian-security' },
     ],
   ];
   for (const [claim, sources, mirror] of cases) it(claim, () => assert.deepEqual(mirrorIn(sources), mirror));
 
-  it('becomes sources for another suite, its updates and its security archive', () => {
+  it('produces sources for another suite, including updates and security', () => {
     const text = debianSources(
       { main: 'http://m/debian', security: 'http://m/sec', signedBy: '/k.gpg' },
       'trixie',
@@ -55,7 +55,7 @@ describe("the host's Debian mirror", () => {
   });
 });
 
-describe('apt', { skip: existsSync('/usr/bin/apt-get') ? false : 'there is none here' }, () => {
+describe('apt', { skip: existsSync('/usr/bin/apt-get') ? false : 'apt-get is not installed' }, () => {
   it('uses HTTP_PROXY, and fails when it cannot reach the mirror', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'cpr-apt-'));
     const proxy = createServer((_, response) => response.writeHead(503).end());
@@ -84,7 +84,7 @@ describe('apt', { skip: existsSync('/usr/bin/apt-get') ? false : 'there is none 
   });
 });
 
-describe('how far the installation of Debian is', () => {
+describe('Debian installation progress', () => {
   const cases: [string, string | undefined][] = [
     ['Get:12 http://m/debian trixie/main amd64 curl amd64 8.14 [269 kB]', 'downloading package 12: curl'],
     ['Unpacking libc6:amd64 (2.41-12) ...', 'unpacking libc6'],
@@ -92,6 +92,6 @@ describe('how far the installation of Debian is', () => {
     ['I: running apt-get update...', undefined],
   ];
   for (const [line, expected] of cases) {
-    it(`after "${line}" is ${expected ?? 'not known'}`, () => assert.equal(packageProgress(line), expected));
+    it(`after "${line}" is ${expected ?? 'unknown'}`, () => assert.equal(packageProgress(line), expected));
   }
 });

@@ -14,7 +14,7 @@ after(() => Promise.all(dirs.map((dir) => rm(dir, { recursive: true, force: true
 describe('an image archive', () => {
   for (const compress of [false, true]) {
     const how = compress ? 'compressed' : 'plain';
-    it(`has the same bytes whenever and by whomever it is packed: ${how}`, async () => {
+    it(`is byte-for-byte reproducible: ${how}`, async () => {
       const [first, second] = [await scratch(), await scratch()];
       await fill(join(first, 'rootfs'), ['a', 'b'], 0o755);
       await fill(join(second, 'rootfs'), ['b', 'a'], 0o700);
@@ -23,7 +23,7 @@ describe('an image archive', () => {
     });
   }
 
-  it('names the image for containerd, and its layer and configuration by their digests', async () => {
+  it('has a containerd image name and references its layer and configuration by digest', async () => {
     const { index, config, layer } = await packed();
     assert.equal(index.manifests[0]?.annotations['io.containerd.image.name'], 'lab.local/pause:1');
     assert.deepEqual(config.config.Entrypoint, ['/pause']);
@@ -37,7 +37,7 @@ describe('an image archive', () => {
     assert.deepEqual(docker, [{ Config, RepoTags: ['lab.local/pause:1'], Layers: [blob(layer.digest)] }]);
   });
 
-  it('names a compressed layer by its own digest, and its content by that of the uncompressed one', async () => {
+  it('uses the compressed digest for a compressed layer and the uncompressed digest as its diff ID', async () => {
     const { dir, config, layer } = await packed({ compress: true });
     assert.equal(layer.mediaType, 'application/vnd.oci.image.layer.v1.tar+gzip');
     const compressed = await readFile(join(dir, blob(layer.digest)));
@@ -45,7 +45,7 @@ describe('an image archive', () => {
     assert.equal(digestOf(gunzipSync(compressed)), config.rootfs.diff_ids[0]);
   });
 
-  it('lets everybody write only to the directories that are named, and no file runs as its owner', async () => {
+  it('makes only the listed directories world-writable and clears setuid bits', async () => {
     const { dir, layer } = await packed({ writable: ['bin'] });
     const { stdout } = await mustRun(['tar', '-tvf', join(dir, blob(layer.digest))]);
     const modes = stdout.split('\n').map((line) => line.split(/\s+/));
@@ -62,7 +62,7 @@ interface Descriptor {
   digest: string;
 }
 
-/** What an archive says of itself, unpacked in `dir`. */
+/** Packs an image, unpacks it into `dir`, and returns its metadata. */
 async function packed(options: Partial<ImageOptions> = {}) {
   const dir = await scratch();
   await fill(join(dir, 'rootfs'), ['pause'], 0o4755);

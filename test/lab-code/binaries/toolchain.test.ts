@@ -3,13 +3,13 @@ import { describe, it } from 'node:test';
 import { goProblem, goVersionIn } from '../../../lab/binaries/toolchain.ts';
 
 describe('Go', () => {
-  it('that is new enough for the module is used', () => {
+  it('is accepted if it is new enough for the module', () => {
     for (const version of ['1.24', '1.24.0', '1.24.11', '1.26.8', '2.0']) {
       assert.equal(goProblem('it', '1.24.0', version), undefined, version);
     }
   });
 
-  it('that is older is refused, with both versions and the remedy', () => {
+  it('is rejected if it is too old, with both versions and the fix', () => {
     assert.equal(
       goProblem("the lab's Kubernetes", '1.24.0', '1.19.8'),
       "Go 1.24 or newer is needed to build the lab's Kubernetes; the Go on the PATH is 1.19.8. " +
@@ -17,14 +17,14 @@ describe('Go', () => {
     );
   });
 
-  it('that is missing is reported with the remedy', () => {
+  it('is reported with the fix if it is missing', () => {
     assert.match(
       goProblem('it', '1.24.0', undefined) ?? '',
       /^Go 1\.24 or newer is needed to build it, and none was found/,
     );
   });
 
-  it('is required in the version of the go.mod', () => {
+  it('has its required version read from go.mod', () => {
     assert.equal(goVersionIn('module lab.test/x\n\ngo 1.24.0\n\ngodebug default=go1.24\n'), '1.24.0');
   });
 });

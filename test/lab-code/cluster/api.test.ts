@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApiError, untilReady } from '../../../lab/cluster/api/client.ts';
 
-/** Answers with each of the statuses in turn, then with `done`. */
+/** Rejects with each status in turn, then resolves to `done`. */
 function answering(...statuses: number[]) {
   let asked = 0;
   const ask = () => {
@@ -14,19 +14,19 @@ function answering(...statuses: number[]) {
 
 const patience = { attempts: 3, everyMs: 1 };
 
-test('a request is repeated while the API server answers that it is busy', async () => {
+test('a request is retried while the API server returns 429', async () => {
   const server = answering(429, 429);
   assert.equal(await untilReady(server.ask, patience), 'done');
   assert.equal(server.asked(), 3);
 });
 
-test('a request to a server that stays busy fails in the end', async () => {
+test('a request fails if the API server returns 429 on every attempt', async () => {
   const server = answering(429, 429, 429);
   await assert.rejects(untilReady(server.ask, patience), { status: 429 });
   assert.equal(server.asked(), 3);
 });
 
-test('after any other error a request is not repeated, since it may have been carried out', async () => {
+test('a request is not retried after any other error, because it may have been applied', async () => {
   for (const status of [404, 409, 500, 503]) {
     const server = answering(status);
     await assert.rejects(untilReady(server.ask, patience), { status });

@@ -12,7 +12,7 @@ const EVENT = JSON.stringify({
   requestReceivedTimestamp: '2026-11-22T20:07:56.756313Z',
 });
 
-test('an event says who did what to which object, on which master', () => {
+test('an audit event has the user, the object, the status code and the master', () => {
   const [event] = parseAuditLog(`${EVENT}\n`, 'master-2');
   assert.equal(event?.user, 'system:serviceaccount:control-plane-recovery:cpr');
   assert.equal(event?.subresource, 'approval');
@@ -21,11 +21,11 @@ test('an event says who did what to which object, on which master', () => {
   assert.equal(event?.master, 'master-2');
 });
 
-test('an incomplete last line is not read yet', () => {
+test('an incomplete last line is ignored', () => {
   assert.equal(parseAuditLog(`${EVENT}\n${EVENT.slice(0, 40)}`, 'master-0').length, 1);
 });
 
-test('a request without object or answer is an event with empty names', () => {
+test('a request without an object or a response is parsed with empty names', () => {
   const bare = JSON.stringify({
     auditID: 'b',
     verb: 'create',

@@ -10,11 +10,11 @@ const made = staticPods({ settings, images, platform: 'main' }, 'master-1')['kub
 const etcd = MASTERS.map((node) => addressOf(settings, node));
 const own = addressOf(settings, 'master-1');
 
-test('an API server that knows where etcd is stays as it is, byte for byte', () => {
+test('an API server manifest with current etcd addresses is unchanged', () => {
   assert.equal(withAddresses(made, { own, etcd }), made);
 });
 
-test('after a move an API server is told the new address, and nothing else changes', () => {
+test('after an address change, only the addresses in the API server manifest are updated', () => {
   const [first = '', , third = ''] = etcd;
   const moved = withAddresses(made, { own: '10.9.9.9', etcd: [first, '10.9.9.9', third] });
   assert.ok(

@@ -19,7 +19,7 @@ function apiWith(...items: object[]): Api {
   return { get: answer, send: answer };
 }
 
-test('a pod that keeps ending is not Ready, and is recognised as such', async () => {
+test('a crash-looping pod is detected and is not Ready', async () => {
   const looping = { containerStatuses: [{ state: { waiting: { reason: 'CrashLoopBackOff' } } }] };
   const starting = { containerStatuses: [{ state: { waiting: { reason: 'PodInitializing' } } }] };
   const api = apiWith(pod('a', ready), pod('b', looping), pod('c', starting));

@@ -22,16 +22,16 @@ before(async () => {
 });
 after(() => rmSync(home, { recursive: true }));
 
-test('every file that a static pod or a kubeconfig of a master names is written to the master', () => {
+test("every file referenced by a master's static pods or kubeconfigs is written to the master", () => {
   const written = new Set(files.map(({ path }) => `/${path}`));
   const named = manifests().flatMap(
     (text) => text.match(/\/etc\/kubernetes\/[\w./-]+?(?:\.\w+|\/kubeconfig)\b/g) ?? [],
   );
-  assert.ok(named.length > 40, 'the manifests name files');
+  assert.ok(named.length > 40, 'the manifests reference files');
   for (const path of named) assert.ok(written.has(path), path);
 });
 
-test('the pods have the names and namespaces of OpenShift', () => {
+test("the pods use OpenShift's names and namespaces", () => {
   const pods = manifests().map((text) => parse(text) as { metadata: { namespace: string; name: string } });
   assert.deepEqual(
     pods.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
@@ -44,7 +44,7 @@ test('the pods have the names and namespaces of OpenShift', () => {
   );
 });
 
-test('a manifest names only its own node where that matters', () => {
+test("node-specific etcd flags refer only to the manifest's own node", () => {
   const [etcd = ''] = manifests();
   const flags = (parse(etcd) as { spec: { containers: { name: string; args?: string[] }[] } }).spec.containers
     .find(({ name }) => name === 'etcd')
@@ -53,13 +53,13 @@ test('a manifest names only its own node where that matters', () => {
   for (const flag of flags) assert.match(flag, /master-1/);
 });
 
-test('nobody but root reads a key, a certificate or a kubeconfig', () => {
+test('keys, certificates and kubeconfigs are readable only by root', () => {
   const secrets = files.filter(({ path }) => /\.(key|crt)$|kubeconfig/.test(path));
   assert.ok(secrets.length > 20);
   for (const file of secrets) assert.equal('mode' in file ? file.mode : undefined, 0o600, file.path);
 });
 
-test('a worker has its kubelet and the bootstrap credential, and no other secret of the cluster', async () => {
+test('a worker node gets the kubelet CA and the bootstrap credential, and no other cluster secret', async () => {
   const input = { settings, images, platform: 'none' } as const;
   await makeSshFiles(settings);
   const written = filesOf(input, pki, 'worker-0').map(({ path }) => path);
@@ -72,7 +72,7 @@ test('a worker has its kubelet and the bootstrap credential, and no other secret
   );
 });
 
-test('a cluster keeps its certificates when they are requested again', async () => {
+test('existing cluster certificates are reused', async () => {
   const first = pki.read('csr-signer.crt');
   assert.equal((await makePki(settings)).read('csr-signer.crt'), first);
 });

@@ -6,8 +6,7 @@ import { issue, loadSigner, makeSigner } from '../../../lab/cluster/certificates
 const BOOTSTRAPPER = 'system:serviceaccount:openshift-machine-config-operator:node-bootstrapper';
 
 for (const kind of ['EC', 'RSA'] as const) {
-  test(`a certificate is signed by its ${kind} signer, also after that was read from disk`, () =>
-    signed(kind));
+  test(`a certificate is signed by an ${kind} signer that was reloaded from PEM`, () => signed(kind));
 }
 
 async function signed(kind: 'EC' | 'RSA'): Promise<void> {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { faults } from '../../../lab/faults/index.ts';
 
-test('docs/lab.md lists every fault in its own words, and no other', () => {
+test("docs/lab.md lists exactly the lab's faults, with their descriptions", () => {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/lab.md'), 'utf8');
   const [, rest = ''] = page.split('\n## Faults\n');
   const [section = ''] = rest.split('\n## ');

@@ -11,13 +11,13 @@ import {
 } from '../../../lab/faults/shared/data-backup.ts';
 import type { Lab } from '../../../lab/lab.ts';
 
-const dir = mkdtempSync(join(tmpdir(), 'kept-data-'));
+const dir = mkdtempSync(join(tmpdir(), 'data-backup-'));
 after(() => rmSync(dir, { recursive: true }));
 const lab = { dir, settings: { dir } } as Lab;
 const data = join(dir, 'nodes/master-1/data/etcd');
 const database = join(data, 'member/snap/db');
 
-test('the first copy of the data stays, whatever becomes of the data, until it is forgotten', async () => {
+test('the first data backup is never overwritten and remains until it is deleted', async () => {
   mkdirSync(join(data, 'member/snap'), { recursive: true });
   writeFileSync(database, 'good');
   await backUpData(lab, 'a-fault', 'master-1');

@@ -11,23 +11,23 @@ async function pemOf(change: Partial<Request> = {}, by = signer): Promise<string
   return `${cert}${key}`;
 }
 
-test("a fault saves a node's own certificate with its key", async () => {
+test("a node's own certificate with its key qualifies for backup", async () => {
   assert.equal(isCertificateOf(await pemOf(), 'master-1', signer.cert), true);
 });
 
-test('a fault never saves a broken certificate over a good one', async (t) => {
+test('an invalid certificate does not qualify, so it never overwrites a valid backup', async (t) => {
   const past = { notBefore: new Date('2026-01-01'), notAfter: new Date('2026-01-02') };
   const { cert } = await issue(signer, own);
   const { key } = await issue(signer, own);
   const broken = {
-    nothing: '',
+    empty: '',
     'no key': cert,
-    'the key of another': `${cert}${key}`,
+    'mismatched key': `${cert}${key}`,
     expired: await pemOf(past),
     'another node': await pemOf({ commonName: 'system:node:master-2' }),
-    'the administrator': await pemOf({ commonName: 'system:admin', organizations: ['system:masters'] }),
-    'more than a node': await pemOf({ organizations: ['system:nodes', 'system:masters'] }),
-    'a signer of the same name': await pemOf({}, await makeSigner('csr-signer')),
+    'admin identity': await pemOf({ commonName: 'system:admin', organizations: ['system:masters'] }),
+    'extra group': await pemOf({ organizations: ['system:nodes', 'system:masters'] }),
+    'another signer with the same name': await pemOf({}, await makeSigner('csr-signer')),
   };
   for (const [what, pem] of Object.entries(broken)) {
     await t.test(what, () => assert.equal(isCertificateOf(pem, 'master-1', signer.cert), false));

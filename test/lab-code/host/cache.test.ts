@@ -10,8 +10,8 @@ const options = { what: 'a thing', progress: silentProgress() };
 const dirs: string[] = [];
 after(() => Promise.all(dirs.map((dir) => rm(dir, { recursive: true, force: true }))));
 
-describe('what is built once', () => {
-  it('is built by the first call, and found by the second', async () => {
+describe('a cached build', () => {
+  it('is built by the first call and reused by the second', async () => {
     const target = join(await scratch(), 'v1', 'thing');
     let builds = 0;
     const build = (path: string) => {
@@ -24,13 +24,13 @@ describe('what is built once', () => {
     assert.equal(await readFile(target, 'utf8'), 'content');
   });
 
-  it('does not exist after a failed build, and neither do incomplete files', async () => {
+  it('leaves no result and no partial files after a failure', async () => {
     const dir = await scratch();
     await assert.rejects(buildOnce(join(dir, 'thing'), failHalfWay, options), /compiler crashed/);
     assert.deepEqual(await readdir(dir), []);
   });
 
-  it('is built after the remains of an interrupted build were removed', async () => {
+  it('removes the leftovers of an interrupted build first', async () => {
     const dir = await scratch();
     await mkdir(join(dir, 'thing.tmp-999999'));
     await writeFile(join(dir, 'thing.tmp-999999.work'), '');
@@ -39,7 +39,7 @@ describe('what is built once', () => {
     assert.deepEqual((await readdir(dir)).sort(), ['thing', 'thing-else.tmp-1']);
   });
 
-  it('is built only once by two processes at the same time', async () => {
+  it('runs only once for concurrent calls', async () => {
     const target = join(await scratch(), 'thing');
     let builds = 0;
     const build = (path: string) => {
@@ -50,26 +50,26 @@ describe('what is built once', () => {
     assert.equal(builds, 1);
   });
 
-  it('says which disk is full and how much space is needed, instead of an error code', async () => {
+  it('reports the full disk and the required space instead of an error code', async () => {
     const target = join(await scratch(), 'thing');
-    const ofTar = new Error('tar ended with exit code 2\n    tar: x: Wrote only 4096 of 10240 bytes');
+    const ofTar = new Error('tar exited with code 2\n    tar: x: Wrote only 4096 of 10240 bytes');
     for (const fault of [Object.assign(new Error('write failed'), { code: 'ENOSPC' }), ofTar]) {
       await assert.rejects(
         buildOnce(target, () => Promise.reject(fault), { ...options, needs: 1000 }),
-        /^Error: The disk filled up while making a thing at \/.*it needs about 1 MB.*XDG_CACHE_HOME/,
+        /^Error: The disk filled up while creating a thing at \/.*it needs about 1 MB.*XDG_CACHE_HOME/,
       );
     }
   });
 
-  it('is not started where the directory cannot be written, and the error has the remedy', async () => {
+  it('does not start if the directory is not writable, and suggests a fix', async () => {
     const file = join(await scratch(), 'file');
     await writeFile(file, '');
     await assert.rejects(buildOnce(join(file, 'dir', 'thing'), failHalfWay, options), {
-      message: `${file}/dir cannot be written (ENOTDIR). Make it writable for this user, or set XDG_CACHE_HOME to a directory that is.`,
+      message: `Cannot write to ${file}/dir (ENOTDIR). Make it writable for this user, or set XDG_CACHE_HOME to a writable directory.`,
     });
   });
 
-  it('is not started when the disk has too little space', async () => {
+  it('does not start if there is not enough disk space', async () => {
     const target = join(await scratch(), 'thing');
     const needs = Number.MAX_SAFE_INTEGER;
     await assert.rejects(
@@ -80,11 +80,11 @@ describe('what is built once', () => {
 });
 
 describe('the cache', () => {
-  it('is below XDG_CACHE_HOME where that is set', () => {
+  it('is under XDG_CACHE_HOME if that is set', () => {
     assert.equal(cacheDir({ XDG_CACHE_HOME: '/big/disk' }), '/big/disk/control-plane-recovery');
   });
 
-  it('has different keys for parts that only look the same when joined', () => {
+  it('has different keys for different parts with the same concatenation', () => {
     assert.notEqual(keyOf('ab', 'c'), keyOf('a', 'bc'));
     assert.match(keyOf('ab', 'c'), /^[0-9a-f]{8}$/);
   });

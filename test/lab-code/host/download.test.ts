@@ -33,7 +33,7 @@ describe('a download', () => {
     await rm(dir, { recursive: true });
   });
 
-  /** The address of a server on loopback that answers so. */
+  /** Starts a server on loopback and returns its URL. */
   async function serve(answer: RequestListener): Promise<string> {
     const server = createServer(answer);
     servers.push(server);
@@ -44,14 +44,14 @@ describe('a download', () => {
   const fetch = (url: string, env: NodeJS.ProcessEnv = {}, expected = digest) =>
     download({ url, digest: expected }, path, { step, env });
 
-  it('exists once it is complete and matches its published checksum', async () => {
+  it('is saved once it is complete and matches its published checksum', async () => {
     await fetch(`${await serve((_, response) => response.end(content))}/file`);
     assert.deepEqual(await readFile(path), content);
     assert.deepEqual(await readdir(dir), ['file']);
   });
 
-  it('with another checksum is deleted, and does not affect the next one', async () => {
-    let sent = Buffer.from('a page of the company: please log in');
+  it('is deleted on a checksum mismatch, and does not affect the next attempt', async () => {
+    let sent = Buffer.from('captive portal: please log in');
     const url = `${await serve((_, response) => response.end(sent))}/file`;
     await assert.rejects(fetch(url), /does not match its published checksum .*so it was deleted/);
     assert.deepEqual(await readdir(dir), []);
@@ -60,14 +60,14 @@ describe('a download', () => {
     assert.deepEqual(await readFile(path), content);
   });
 
-  it('continues at the byte where the connection broke', async () => {
+  it('resumes at the byte where the connection was lost', async () => {
     const asked: (string | undefined)[] = [];
     const url = await serve((request, response) => {
       asked.push(request.headers.range);
       if (asked.length > 1) return sendRange(request, response);
       response.writeHead(200, { 'content-length': content.length });
       response.write(content.subarray(0, 100_000));
-      // What is still on its way is lost with the connection.
+      // Data in flight is lost with the connection, so wait until some is on disk.
       void somethingIn(`${path}.part`).then(() => response.destroy());
     });
     await fetch(url);
@@ -76,7 +76,7 @@ describe('a download', () => {
     assert.match(asked[1] ?? '', /^bytes=[1-9]\d*-$/);
   });
 
-  it('continues where an earlier process was killed, also just before the end', async () => {
+  it('resumes after an earlier process was killed, even if the partial file is complete', async () => {
     const url = await serve(sendRange);
     for (const there of [1000, content.length]) {
       await writeFile(`${path}.part`, content.subarray(0, there));
@@ -86,30 +86,30 @@ describe('a download', () => {
     }
   });
 
-  it('starts again when the server cannot send a part of the file', async () => {
+  it('restarts if the server does not support range requests', async () => {
     await writeFile(`${path}.part`, content.subarray(0, 1000));
     await fetch(await serve((_, response) => response.end(content)));
     assert.deepEqual(await readFile(path), content);
   });
 
-  it('of a missing file fails at once, with its address', async () => {
+  it('of a missing file fails without retries and reports the URL', async () => {
     let asked = 0;
     const url = await serve((_, response) => {
       asked += 1;
       response.writeHead(404).end();
     });
     await assert.rejects(fetch(`${url}/v1/file`), {
-      message: `${url}/v1/file cannot be downloaded: the server answers 404 Not Found.`,
+      message: `Cannot download ${url}/v1/file: the server returned 404 Not Found.`,
     });
     assert.equal(asked, 1);
   });
 
-  it('from a server that does not answer says what to check', async () => {
+  it('from an unreachable server suggests what to check', async () => {
     const url = await serve(() => {});
     await new Promise((done) => servers.pop()?.close(done));
     await assert.rejects(
       fetch(url),
-      /cannot be downloaded: .*ECONNREFUSED.* Check the network, and HTTPS_PROXY/,
+      /Cannot download \S+: .*ECONNREFUSED.* Check the network, and HTTPS_PROXY/,
     );
   });
 
@@ -119,7 +119,7 @@ describe('a download', () => {
     assert.deepEqual(await readFile(path), content);
   });
 
-  it('uses the proxy of the environment, except for the hosts in NO_PROXY', async () => {
+  it('uses the proxy from the environment, except for hosts in NO_PROXY', async () => {
     const seen: (string | undefined)[] = [];
     const proxy = await serve((request, response) => {
       seen.push(request.url);
@@ -133,14 +133,14 @@ describe('a download', () => {
     assert.equal(seen.length, 1);
   });
 
-  it("works with a certificate authority that only this machine trusts, such as a company's", async () => {
+  it('trusts a CA from the system trust store, such as a corporate CA', async () => {
     const { pem, key } = await serverCertificate();
     const server = createSecureServer({ cert: pem, key }, (_, response) => response.end(content));
     servers.push(server);
     await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
     const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
     await writeFile(join(dir, 'authorities.pem'), pem);
-    // A process of its own: Node reads the machine's authorities once.
+    // Needs a separate process, because Node reads the system CAs only once.
     const program = `
       import { download } from ${JSON.stringify(join(import.meta.dirname, '../../../lab/host/downloads/download.ts'))};
       const step = { update() {}, done() {}, fail() {} };
@@ -151,7 +151,7 @@ describe('a download', () => {
     assert.deepEqual(await readFile(path), content);
   });
 
-  /** An archive with two commands of this version; every version's has the same name. */
+  /** Serves an archive with two binaries. The archive name is the same for every version. */
   async function release(version: string): Promise<PinnedFile> {
     const commands = join(dir, version, 'kubernetes/server/bin');
     await mkdir(commands, { recursive: true });
@@ -168,13 +168,13 @@ describe('a download', () => {
       env: { XDG_CACHE_HOME: join(dir, 'cache') },
     });
 
-  it('of an archive leaves the requested files, and not the archive', async () => {
+  it('of an archive keeps the requested files and deletes the archive', async () => {
     await unpack(await release('v1'));
     assert.deepEqual(await readdir(join(dir, 'out')), ['kubelet']);
     assert.deepEqual(await readdir(join(dir, 'cache/control-plane-recovery/downloads')), []);
   });
 
-  it('of an archive does not use that of another version, which was never unpacked', async () => {
+  it('of an archive does not reuse a leftover archive of another version', async () => {
     await assert.rejects(unpack(await release('v1'), 'not-in-it'));
     await unpack(await release('v2'));
     assert.equal(await readFile(join(dir, 'out/kubelet'), 'utf8'), 'v2');
@@ -189,7 +189,7 @@ async function somethingIn(file: string): Promise<void> {
   while (!(await stat(file).catch(() => undefined))?.size) await setTimeout(5);
 }
 
-/** As a server of files answers: from the byte that is asked for, and 416 behind the last one. */
+/** Responds like a file server: from the requested byte, or with 416 if it is past the end. */
 const sendRange: RequestListener = (request: IncomingMessage, response) => {
   const from = Number(/^bytes=(\d+)-$/.exec(request.headers.range ?? '')?.[1]);
   if (from >= content.length) return void response.writeHead(416).end();

@@ -10,7 +10,7 @@ const only = { skip: process.platform === 'linux' ? false : 'locks are used on L
 const lockModule = join(import.meta.dirname, '../../../lab/host/lock.ts');
 
 describe('a lock', only, () => {
-  it('runs one holder after the other, and reports no waiting within a process', async () => {
+  it('serializes its holders, and does not report waiting within one process', async () => {
     const name = unique();
     const seen: string[] = [];
     const told: string[] = [];
@@ -25,7 +25,7 @@ describe('a lock', only, () => {
     assert.deepEqual(told, []);
   });
 
-  it('is free again when the work has thrown', async () => {
+  it('is released when the work throws', async () => {
     const name = unique();
     await assert.rejects(
       withLock(name, options(), () => Promise.reject(new Error('no'))),
@@ -34,7 +34,7 @@ describe('a lock', only, () => {
     assert.equal(await withLock(name, options(), async () => 'in'), 'in');
   });
 
-  it('goes to a waiting process when its holder is killed; that process was told whom it waited for', async () => {
+  it('passes to a waiting process when its holder is killed, after reporting the holder', async () => {
     const name = unique();
     const holder = await holderOf(name);
     const told: string[] = [];
@@ -47,7 +47,7 @@ describe('a lock', only, () => {
     ]);
   });
 
-  it('is no longer waited for after an abort', async () => {
+  it('stops waiting after an abort', async () => {
     const name = unique();
     const holder = await holderOf(name);
     const controller = new AbortController();
@@ -70,7 +70,7 @@ function options(told: string[] = []) {
   return { what: 'holding', progress };
 }
 
-/** Another process that holds the lock until it is killed. */
+/** Starts a process that holds the lock until it is killed. */
 async function holderOf(name: string): Promise<ChildProcess> {
   const program = `
     import { withLock } from ${JSON.stringify(lockModule)};

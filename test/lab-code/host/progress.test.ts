@@ -6,7 +6,7 @@ import { during, elapsed, type Output, type Progress, terminalProgress } from '.
 const ESC = '\u001b';
 
 describe('progress without a terminal', () => {
-  it('is plain lines with what, how long it usually takes and how long it took', () => {
+  it('prints plain lines with the step, its usual duration and its actual duration', () => {
     const { progress, written, clock } = reporter({});
     const step = progress.step('Building kubelet', { usually: '30 s' });
     clock.now += 65_000;
@@ -14,7 +14,7 @@ describe('progress without a terminal', () => {
     assert.deepEqual(written(), ['… Building kubelet (usually 30 s)', '✓ Building kubelet, 1 min 05 s', '']);
   });
 
-  it('says now and then how far a long step is, but not for every package', () => {
+  it('reports a long step periodically, not on every update', () => {
     const { progress, written, clock } = reporter({});
     const step = progress.step('Building kubelet');
     for (let second = 1; second <= 70; second += 1) {
@@ -29,7 +29,7 @@ describe('progress without a terminal', () => {
     ]);
   });
 
-  it('has no colour', () => {
+  it('has no color', () => {
     const { progress, written } = reporter({});
     progress.step('a').done();
     assert.ok(!written().join('').includes(ESC));
@@ -37,7 +37,7 @@ describe('progress without a terminal', () => {
 });
 
 describe('progress on a terminal', () => {
-  it('rewrites one line, never longer than the terminal is wide', () => {
+  it('rewrites one line that fits the terminal width', () => {
     const { progress, written } = reporter({ isTTY: true, columns: 20 });
     const step = progress.step('Building a thing with a long name');
     assert.equal(stripVTControlCharacters(written().join('')).replaceAll('\r', '').length, 19);
@@ -45,7 +45,7 @@ describe('progress on a terminal', () => {
     assert.match(written().at(-2) ?? '', /✓.* Building a thing with a long name/);
   });
 
-  it('has no colour where NO_COLOR is set', () => {
+  it('has no color if NO_COLOR is set', () => {
     const { progress, written } = reporter({ isTTY: true }, { NO_COLOR: '1' });
     progress.step('a').done();
     const sequences = written().join('').split(ESC).slice(1);
@@ -69,7 +69,7 @@ describe('progress on a terminal', () => {
     assert.match(written().at(-1) ?? '', /second/);
   });
 
-  it('keeps an older step when a newer one has ended', () => {
+  it('keeps showing an outer step after an inner step finishes', () => {
     const { progress, written } = reporter({ isTTY: true });
     progress.step('outer');
     progress.step('inner').done();
@@ -78,7 +78,7 @@ describe('progress on a terminal', () => {
 });
 
 describe('a step', () => {
-  it('fails when its work throws, and passes the error on', async () => {
+  it('fails and rethrows when its work throws', async () => {
     const { progress, written } = reporter({});
     await assert.rejects(
       during(progress, 'Packing', () => Promise.reject(new Error('no'))),
@@ -87,7 +87,7 @@ describe('a step', () => {
     assert.match(written().join('\n'), /✗ Packing/);
   });
 
-  it('ends once', () => {
+  it('finishes only once', () => {
     const { progress, written } = reporter({});
     const step = progress.step('Packing');
     step.done();
@@ -96,7 +96,7 @@ describe('a step', () => {
   });
 });
 
-describe('a time', () => {
+describe('a duration', () => {
   for (const [ms, text] of [
     [0, '0.0 s'],
     [3449, '3.4 s'],

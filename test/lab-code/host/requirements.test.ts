@@ -9,36 +9,36 @@ import {
 
 const fit: Machine = { platform: 'linux', uid: 0, has: () => true };
 
-describe('what a machine lacks for the lab', () => {
-  it('is nothing on Linux as root with every command', () => {
+describe("the lab's host requirements", () => {
+  it('are met on Linux as root with every command installed', () => {
     assert.equal(unsupportedHostReason(fit), undefined);
     assert.equal(missingPackages(fit).size, 0);
   });
 
-  it('is Linux, on another system', () => {
+  it('include Linux', () => {
     assert.match(
       unsupportedHostReason({ ...fit, platform: 'darwin' }) ?? '',
-      /needs Linux.*runs darwin\. Use a Linux machine/,
+      /requires Linux.*runs darwin\. Use a Linux machine/,
     );
   });
 
-  it('is Debian, on a Linux without apt-get', () => {
-    assert.match(unsupportedHostReason({ ...fit, has: () => false }) ?? '', /needs Debian or Ubuntu/);
+  it('include apt-get', () => {
+    assert.match(unsupportedHostReason({ ...fit, has: () => false }) ?? '', /requires Debian or Ubuntu/);
   });
 
-  it('is root, for anybody else', () => {
+  it('include root', () => {
     assert.match(
       unsupportedHostReason({ ...fit, uid: 1000 }) ?? '',
-      /needs root.*run the same command as root/,
+      /requires root.*Run the same command as root/,
     );
   });
 
-  it('is the package that brings a missing command, named once for several', () => {
+  it('list a missing package once, even if it provides several commands', () => {
     const bare: Machine = { ...fit, has: (command) => !['ip', 'ssh', 'ssh-keygen'].includes(command) };
     assert.deepEqual([...missingPackages(bare).keys()], ['iproute2', 'openssh-client']);
   });
 
-  it('is reported with the reason where it cannot be installed', () => {
+  it('explain why a package is needed if it cannot be installed', () => {
     const bare: Machine = { ...fit, has: (command) => command !== 'ip' };
     assert.match(
       cannotInstall(missingPackages(bare)),

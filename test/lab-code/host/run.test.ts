@@ -3,29 +3,29 @@ import { describe, it } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { mustRun, run } from '../../../lab/host/run.ts';
 
-describe('a command that is run', () => {
-  it('gives its exit code and both outputs, and gets its input', async () => {
+describe('running a command', () => {
+  it('passes input and returns the exit code, stdout and stderr', async () => {
     const result = await run(['sh', '-c', 'cat; echo oops >&2; exit 3'], { input: 'hello' });
     assert.deepEqual(result, { code: 3, stdout: 'hello', stderr: 'oops\n' });
   });
 
-  it('and must succeed fails with the command, its exit code and the end of stderr', async () => {
+  it('with mustRun reports the command, its exit code and the end of stderr on failure', async () => {
     const failing = mustRun(['sh', '-c', 'echo first >&2; echo last >&2; exit 7']);
     await assert.rejects(failing, (error: Error) => {
-      assert.match(error.message, /^sh -c .* ended with exit code 7\n/);
+      assert.match(error.message, /^sh -c .* exited with code 7\n/);
       assert.match(error.message, / {4}last$/);
       return true;
     });
   });
 
-  it('but is not installed is reported as such', async () => {
+  it('reports that the command is not installed', async () => {
     await assert.rejects(
       run(['no-such-command-anywhere']),
       /^Error: no-such-command-anywhere is not installed$/,
     );
   });
 
-  it('passes its lines on as they come', async () => {
+  it('streams output lines', async () => {
     const lines: string[] = [];
     await run(['sh', '-c', 'echo a; echo b >&2'], {
       onLine: (line, stream) => lines.push(`${stream} ${line}`),
@@ -33,7 +33,7 @@ describe('a command that is run', () => {
     assert.deepEqual(lines.sort(), ['stderr b', 'stdout a']);
   });
 
-  it('dies with everything it started when it is aborted', async () => {
+  it('kills the command and its children on abort', async () => {
     const controller = new AbortController();
     let grandchild = 0;
     const onLine = (line: string) => {
@@ -45,19 +45,19 @@ describe('a command that is run', () => {
     while (await isAlive(grandchild)) await setTimeout(5);
   });
 
-  it('is stopped when it takes too long, and the error says after how long', async () => {
+  it('kills the command on timeout and reports the limit', async () => {
     await assert.rejects(
       run(['sleep', '100'], { timeoutMs: 50 }),
-      /^Error: sleep 100 was stopped after 0.05 s$/,
+      /^Error: sleep 100 timed out after 0.05 s$/,
     );
   });
 
-  it('is not started after the signal was aborted', async () => {
+  it('does not start if the signal is already aborted', async () => {
     await assert.rejects(run(['true'], { signal: AbortSignal.abort(new Error('Ctrl-C')) }), /Ctrl-C/);
   });
 });
 
-/** A process that nobody has reaped yet is dead all the same. */
+/** A zombie process counts as dead. */
 async function isAlive(pid: number): Promise<boolean> {
   const { stdout } = await run(['ps', '-o', 'stat=', '-p', String(pid)]);
   return stdout.trim() !== '' && !stdout.includes('Z');

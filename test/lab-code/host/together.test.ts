@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { together } from '../../../lab/host/together.ts';
 
-/** Works until it is cut, and then has something to clean up. */
+/** Runs until it is aborted, then cleans up. */
 function endless(log: string[]): (signal: AbortSignal) => Promise<never> {
   return async (signal) => {
     await new Promise((cut) => signal.addEventListener('abort', cut));
@@ -15,18 +15,18 @@ function endless(log: string[]): (signal: AbortSignal) => Promise<never> {
 const late = () => new Promise<string>((resolve) => setImmediate(resolve, 'late'));
 const fails = () => Promise.reject(new Error('no network'));
 
-describe('things that are done at the same time', () => {
-  it('give their results in the order in which they were named', async () => {
+describe('concurrent tasks', () => {
+  it('return their results in input order', async () => {
     assert.deepEqual(await together<[string, number]>(undefined, [late, async () => 1]), ['late', 1]);
   });
 
-  it('have all ended when one has failed, and throw its error', async () => {
+  it('all finish before the first error is rethrown', async () => {
     const log: string[] = [];
     await assert.rejects(together(undefined, [endless(log), fails]), /no network/);
     assert.deepEqual(log, ['cleaned up']);
   });
 
-  it('have all ended after Ctrl-C', async () => {
+  it('all finish after Ctrl-C', async () => {
     const log: string[] = [];
     const person = new AbortController();
     const running = together(person.signal, [endless(log), endless(log)]);

@@ -10,7 +10,7 @@ const V2 =
   '29 23 0:26 / /sys/fs/cgroup rw,nosuid shared:4 - cgroup2 cgroup2 rw,nsdelegate,memory_recursiveprot';
 const HYBRID = `${V1}\n41 31 0:38 / /sys/fs/cgroup/unified rw,relatime - cgroup2 cgroup2 rw`;
 
-test('a v1 hierarchy is mounted again with only its controllers as options', () => {
+test('a v1 hierarchy is remounted with only its controllers as options', () => {
   assert.deepEqual(
     parseHierarchies(V1).map(({ version, options }) => `${version} ${options}`),
     ['v1 cpu,cpuacct', 'v1 cpuset', 'v1 none,name=systemd'],

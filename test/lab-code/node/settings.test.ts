@@ -16,7 +16,7 @@ test('a second lab shares no name, directory or routing table with the first', (
   }
 });
 
-test('an invalid subnet, or a name that is too long for an interface, is refused in a sentence', () => {
+test('an invalid subnet, or a name that is too long for an interface, is rejected with a clear error', () => {
   assert.throws(() => labSettings({ CPR_LAB_SUBNET: '10.79.3.0/24' }), /CPR_LAB_SUBNET: expected/);
   assert.throws(() => labSettings({ CPR_LAB_SUBNET: '10.79.300' }), /CPR_LAB_SUBNET: expected/);
   assert.throws(() => labSettings({ CPR_LAB_NAME: 'a-very-long-name' }), /CPR_LAB_NAME: expected/);

@@ -14,14 +14,14 @@ import { master, status, three } from './support.ts';
 const signer = await makeSigner('etcd-signer', 'RSA');
 
 function nothing(): Promise<never> {
-  return Promise.reject(new Error('not asked'));
+  return Promise.reject(new Error('unexpected call'));
 }
 
 function base64(text: string): string {
   return Buffer.from(text).toString('base64');
 }
 
-/** A roll-out is in progress, and one key was taken out of etcd-all-certs. */
+/** A rollout is in progress, and one key was removed from etcd-all-certs. */
 function world(addressOf: (index: number) => string) {
   const masters = three((index) => ({ ...master(index), address: addressOf(index) }));
   const secrets = new Map<string, DataObject>();
@@ -86,14 +86,14 @@ test('when a key is missing in etcd-all-certs, stale certificates are renewed be
   assert.ok(!written.includes('etcd-all-certs'));
 });
 
-test('with all certificates current the missing key is put back', async () => {
+test('if all certificates are current, the missing key is restored', async () => {
   const { operator, view, written } = world((index) => master(index).address);
   await syncCertificates(view, operator);
   assert.ok(!written.includes('etcd-peer-master-2'));
   assert.ok(written.includes('etcd-all-certs'));
 });
 
-test('without the signer of the members that run nothing is signed', async () => {
+test('nothing is signed if the existing signer is missing', async () => {
   const { operator, view, written } = world((index) => master(index).address);
   const without = { ...view, object: () => undefined };
   await assert.rejects(async () => syncCertificates(without, operator), /secrets "etcd-signer" not found/);

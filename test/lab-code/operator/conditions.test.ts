@@ -11,13 +11,13 @@ import {
 import { OVERRIDE } from '../../../lab/operator/rules/quorum-guard.ts';
 import { master } from './support.ts';
 
-test('an empty object of overrides blocks upgrades as a set one does', () => {
+test('an empty overrides object blocks upgrades like a non-empty one', () => {
   assert.equal(overridesCondition(null).status, 'True');
   assert.equal(overridesCondition({}).message, 'setting: []');
   assert.equal(overridesCondition({ [OVERRIDE]: true, other: 1 }).message, `setting: [other ${OVERRIDE}]`);
 });
 
-test('a condition keeps its time while only its message changes', () => {
+test('a condition keeps its transition time if only its message changes', () => {
   const [before] = withCondition([], { type: 'X', status: 'True', message: 'a' }, '2026-11-22T17:00:00Z');
   assert.ok(before);
   const [same] = withCondition([before], { type: 'X', status: 'True', message: 'b' }, '2026-11-22T18:00:00Z');
@@ -26,7 +26,7 @@ test('a condition keeps its time while only its message changes', () => {
   assert.equal(other?.lastTransitionTime, '2026-11-22T18:00:00Z');
 });
 
-test('an installer pod on a dead kubelet is never reported as pending; one that a kubelet has seen is, after 5 minutes', () => {
+test('an installer pod is reported as pending after 5 minutes, but only if a kubelet has started it', () => {
   const now = new Date('2026-11-22T18:00:00Z');
   const pending = { name: 'installer-3-master-2', node: 'master-2', startedAt: undefined };
   assert.equal(pendingInstallerCondition([pending], now).status, 'False');
@@ -38,7 +38,7 @@ test('an installer pod on a dead kubelet is never reported as pending; one that 
   );
 });
 
-test('a node that is not ready is named, though the reason is MasterNodesReady', () => {
+test('a node that is not ready is listed, although the reason is MasterNodesReady', () => {
   const bad = {
     ...master(1),
     ready: false,
@@ -54,7 +54,7 @@ test('a node that is not ready is named, though the reason is MasterNodesReady',
   );
 });
 
-test('ClusterOperator turns Degraded ten minutes after its cause and False at once', () => {
+test('the ClusterOperator becomes Degraded only ten minutes after the cause', () => {
   assert.equal(degraded('2026-11-22T17:51:00Z')?.status, 'False');
   assert.deepEqual(degraded('2026-11-22T17:49:00Z'), {
     type: 'Degraded',
@@ -64,7 +64,7 @@ test('ClusterOperator turns Degraded ten minutes after its cause and False at on
   });
 });
 
-test('of many events five are sent at once, and one more after five minutes', () => {
+test('events are rate-limited to a burst of five, then one every five minutes', () => {
   let bucket: ReturnType<typeof takeToken>['bucket'] | undefined;
   const send = (at: number) => {
     const answer = takeToken(bucket, at);

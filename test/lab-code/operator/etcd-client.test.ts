@@ -14,7 +14,7 @@ const client = await issue(signer, { commonName: 'client', use: ['client'] });
 const servers: Server[] = [];
 after(() => servers.forEach((server) => server.close()));
 
-/** A member that answers everything with this; resolves to its client URL. */
+/** Starts a member that returns this response to every request. Resolves to its client URL. */
 async function answering(status: number, body: object): Promise<string> {
   const tls = { cert: serving.cert, key: serving.key, ca: signer.cert, requestCert: true };
   const server = createServer(tls, (_request, response) => {
@@ -36,13 +36,13 @@ const LIST = {
   ],
 };
 
-test('a member list keeps every digit of an id, and what etcd leaves out is empty', async () => {
+test('a member list keeps every digit of an ID, and omitted fields default to empty', async () => {
   const [first, second] = await etcdAt(await answering(200, LIST)).members();
   assert.deepEqual([first?.id, first?.learner], ['2955203424586857209', false]);
   assert.deepEqual([second?.name, second?.clientUrls, second?.learner], ['', [], true]);
 });
 
-test('a member that cannot serve is skipped, but a refusal is final', async () => {
+test('an unavailable member is skipped, but a rejection is final', async () => {
   const busy = await answering(503, { message: 'etcdserver: no leader' });
   const refusing = await answering(400, {
     message: 'can only promote a learner member which is in sync with leader',
@@ -55,7 +55,7 @@ test('a member that cannot serve is skipped, but a refusal is final', async () =
   });
 });
 
-test('a member is healthy when it answers, and one that has never started is not asked', async () => {
+test('a member that responds is healthy, and an unstarted member is not probed', async () => {
   const url = await answering(200, {});
   const asked = await etcdAt(url).health([
     { ...member(0), clientUrls: [url] },
@@ -67,7 +67,7 @@ test('a member is healthy when it answers, and one that has never started is not
   );
 });
 
-test('the member cache has no answer while it is refreshed, and keeps the error of a list that fails', async () => {
+test('the member cache is empty during a refresh, and keeps the error of a failed list', async () => {
   const failing = etcdAt();
   const { promise: looked, resolve: release } = Promise.withResolvers<void>();
   const cache = memberCache({

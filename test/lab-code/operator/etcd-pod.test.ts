@@ -28,7 +28,7 @@ function pod(profile: ProfileName) {
   };
 }
 
-test('the pod has the containers, labels and variables that the platform gives it', () => {
+test('the pod has the same containers, labels and variables as on OpenShift', () => {
   const { metadata, spec } = pod('main');
   assert.deepEqual(metadata.labels, { app: 'etcd', 'k8s-app': 'etcd', etcd: 'true', revision: '7' });
   assert.deepEqual(names(spec.initContainers), ['setup', 'etcd-ensure-env-vars', 'etcd-resources-copy']);
@@ -50,7 +50,7 @@ const REFUSALS = {
 } as const;
 
 for (const profile of ['main', '4.16'] as const) {
-  test(`${profile}: the init container refuses an address that the node no longer has, in the words of its release`, async () => {
+  test(`${profile}: the init container rejects an outdated node address with that release's message`, async () => {
     const init = pod(profile).spec.initContainers.find(({ name }) => name === 'etcd-ensure-env-vars');
     const given = Object.fromEntries((init?.env ?? []).map(({ name, value = '' }) => [name, value]));
     const check = (NODE_IP: string) =>

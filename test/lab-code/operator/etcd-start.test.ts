@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { run } from '../../../lab/host/run.ts';
 
-/** The table of discover-etcd-initial-cluster, row by row, on the script that stands for it. */
+/** Tests the stand-in script against each row of the decision table of discover-etcd-initial-cluster. */
 const SCRIPT = join(import.meta.dirname, '../../../lab/operator/pods/etcd-start.sh');
 const OTHERS = [
   'b, started, master-0, https://10.0.0.11:2380, https://10.0.0.11:2379, false',
@@ -37,7 +37,7 @@ test('an unstarted member without data joins with the names of the others', asyn
   );
 });
 
-test('an unstarted member with data archives it and comes back clean', async () => {
+test('an unstarted member with data archives the data and exits', async () => {
   const { code, stdout, left } = await start({ members: [...OTHERS, UNSTARTED], data: true });
   assert.equal(code, 1);
   assert.match(stdout, /is unstarted but previous members dataDir exists/);
@@ -45,19 +45,19 @@ test('an unstarted member with data archives it and comes back clean', async () 
   assert.match(left[0] ?? '', /^member-removed-archive-/);
 });
 
-test('a started member with data starts as it is', async () => {
+test('a started member with data starts normally', async () => {
   const { code, stdout } = await start({ members: [...OTHERS, STARTED], data: true });
   assert.equal(code, 0);
   assert.match(stdout, /etcd of master-2 in \[\] with --x/);
 });
 
-test('a started member without data refuses: its data has been destroyed', async () => {
+test('a started member without data fails and reports that its data was destroyed', async () => {
   const { code, stdout } = await start({ members: [...OTHERS, STARTED], data: false });
   assert.equal(code, 1);
   assert.match(stdout, /dataDir has been destroyed and must be removed from the cluster/);
 });
 
-test('a member that is not listed under its address waits, with data and without, and never starts', async () => {
+test('a member that is not listed under its address waits indefinitely, with or without data', async () => {
   for (const data of [true, false]) {
     const { killed, stdout, left } = await start({ members: [...OTHERS, ELSEWHERE], data, waits: true });
     assert.ok(killed);
@@ -69,13 +69,13 @@ test('a member that is not listed under its address waits, with data and without
   }
 });
 
-test('without an answer from its peers, a member with data starts and one without does not', async () => {
+test('if its peers do not respond, a member starts only if it has data', async () => {
   assert.match((await start({ members: undefined, data: true })).stdout, /etcd of master-2 in \[\] with --x/);
   assert.equal((await start({ members: undefined, data: false })).code, 1);
 });
 
-test('etcd waits for a closed connection to its ports only where it is told to', async () => {
-  // As the kernel keeps it for a minute.
+test('etcd waits for closed connections on its ports only if configured to', async () => {
+  // The kernel keeps a closed connection in TIME_WAIT for a minute.
   const netstat = `[ "$1" = -ltn ] || echo 'tcp 0 0 10.0.0.13:2379 10.0.0.11:40312 TIME_WAIT'`;
   const started = { members: [...OTHERS, STARTED], data: true, netstat };
   assert.equal((await start({ ...started, sockets: '-ltn' })).code, 0);
@@ -91,14 +91,14 @@ test('from 4.18 on, etcd fails if it has neither data nor revision.json', async 
 
 interface Case {
   needsClusterId?: boolean;
-  /** What `etcdctl member list` answers; undefined: nobody answers. */
+  /** The output of `etcdctl member list`, or undefined if no member responds. */
   members: readonly string[] | undefined;
   data: boolean;
-  /** The script is expected to go on for ever. */
+  /** The script is expected to wait indefinitely. */
   waits?: boolean;
-  /** Those that must be gone, as an option of netstat. */
+  /** The netstat option that selects the sockets that must be gone. */
   sockets?: string;
-  /** What stands for netstat. */
+  /** The body of the fake netstat. */
   netstat?: string;
 }
 

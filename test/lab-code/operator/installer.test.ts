@@ -10,7 +10,7 @@ import { operand, status, three } from './support.ts';
 
 const settled = three((index) => status(index, 2));
 
-test('the node whose pod is not ready gets a revision first, then the others one by one', () => {
+test('a node whose pod is not ready gets a revision first, then the others one at a time', () => {
   const ready = three((index) => operand(index));
   assert.equal(nodeToInstall(settled, 3, ready)?.nodeName, 'master-0');
   assert.equal(
@@ -22,7 +22,7 @@ test('the node whose pod is not ready gets a revision first, then the others one
   assert.equal(nodeToInstall(settled, 2, ready.slice(0, 2)), undefined);
 });
 
-test("a newer revision replaces a node's target at once, and a failed installer is counted and named", () => {
+test("a newer revision replaces a node's target immediately, and a failed installer is counted and retried under a new name", () => {
   const going = status(2, 2, 3);
   const progress = { status: going, latest: 3, installer: 'running', operand: operand(2) } as const;
   assert.equal(progressOf({ ...progress, latest: 4 }).targetRevision, 4);
@@ -33,7 +33,7 @@ test("a newer revision replaces a node's target at once, and a failed installer 
   assert.equal(installerName(going), 'installer-3-master-2');
 });
 
-test('a node has a revision only once the pod of exactly that revision is ready', () => {
+test('a node reaches a revision only when the pod of that revision is ready', () => {
   const progress = { status: status(2, 2, 3), latest: 3, installer: 'succeeded' } as const;
   assert.equal(progressOf({ ...progress, operand: { ...operand(2), revision: 2 } }).currentRevision, 2);
   assert.equal(
@@ -45,7 +45,7 @@ test('a node has a revision only once the pod of exactly that revision is ready'
   assert.deepEqual([arrived.currentRevision, arrived.targetRevision], [3, 0]);
 });
 
-test("the progress of a roll-out has the real operator's words", () => {
+test("rollout progress uses the real operator's messages", () => {
   const text = (statuses: typeof settled, latest: number) => {
     const [progressing, , available] = installerConditions(statuses, latest, three(operand));
     return [progressing?.status, progressing?.reason, progressing?.message, available?.message];

@@ -12,7 +12,10 @@ import type { View } from '../../../lab/operator/view.ts';
 import { DEFAULT_DELAYS } from '../../../lab/platform/delays.ts';
 import { healthy, machine, master, member, operand, three } from './support.ts';
 
-/** What the operator does not know at once: each test sets the clock on. Only the parts that these controllers read. */
+/**
+ * Tests the operator's delayed reactions by advancing the clock. The view has only the fields that these controllers
+ * read.
+ */
 const view = {
   etcd: {},
   masters: three(master),
@@ -37,7 +40,7 @@ function operatorWith(more: Partial<Operator>): { operator: Operator; written: s
     record: () => {},
     ...more,
   };
-  // Without what these controllers do not use.
+  // Omits the fields that these controllers do not use.
   return { operator: operator as unknown as Operator, written };
 }
 
@@ -57,7 +60,7 @@ test('etcd-endpoints follows a removal after 15 to 50 seconds', async (t) => {
   assert.equal(written.length, 1);
 });
 
-test('members that are well again stay degraded for 45 seconds more', async (t) => {
+test('the members stay degraded for 45 seconds after they become healthy', async (t) => {
   t.mock.timers.enable({ apis: ['Date'] });
   let members: MemberHealth[] = three(healthy).with(2, { ...healthy(2), healthy: false });
   const { operator } = operatorWith({ cache: { now: () => members, run: async () => {} } });
@@ -73,7 +76,7 @@ test('members that are well again stay degraded for 45 seconds more', async (t) 
   assert.equal(statusOf(operator, 'EtcdMembersDegraded'), 'False');
 });
 
-test('a refused promotion degrades the member controller for half a minute, though the next one goes well', async (t) => {
+test('a rejected promotion degrades the member controller for 30 seconds, even if the next one succeeds', async (t) => {
   t.mock.timers.enable({ apis: ['Date'], now: Date.parse('2026-11-22T18:00:00Z') });
   let learner = true;
   const etcd = {

@@ -34,7 +34,7 @@ const addition = {
   operands: [operand(0), operand(1), { ...operand(2), ready: false, etcdRunsNotReady: true }],
 };
 
-test('a learner is added for a pod that runs and is not ready, with a Machine of that address and the hook', () => {
+test('a learner is added for a running, unready pod whose Machine has that address and the hook', () => {
   assert.deepEqual(additionOf(addition), { add: 'https://10.0.0.23:2380', node: 'master-2' });
   const refused: [Partial<typeof addition>, RegExp][] = [
     [{ anyUnhealthy: true }, /a member is unhealthy/],
@@ -63,7 +63,7 @@ test('a learner is added for a pod that runs and is not ready, with a Machine of
   );
 });
 
-test('only a learner that has started and whose Machine agrees is promoted', () => {
+test('a learner is promoted only if it has started and its Machine has the same address', () => {
   const learner = { ...member(2), learner: true, peerUrls: ['https://10.0.0.23:2380'] };
   assert.deepEqual(promotableOf([member(0), learner], removal.machines), [learner]);
   assert.deepEqual(promotableOf([{ ...learner, name: '' }], removal.machines), []);

@@ -38,7 +38,7 @@ test('only a mirror pod of etcd is an operand', () => {
   assert.equal(operandOf({ ...mirrorPod(running), metadata: guard }), undefined);
 });
 
-test('a container that waits for init containers is not reported, one that crashes is', () => {
+test('a crash-looping container is reported, but one that is waiting for init containers is not', () => {
   assert.deepEqual(operandOf(mirrorPod(waiting('PodInitializing')))?.failures, []);
   assert.deepEqual(operandOf(mirrorPod(waiting('CrashLoopBackOff')))?.failures, [
     'pod/etcd-master-2 container "etcd" is waiting: CrashLoopBackOff: ',
@@ -47,7 +47,7 @@ test('a container that waits for init containers is not reported, one that crash
   assert.equal(operandOf(mirrorPod(ended(0)))?.failures.length, 0);
 });
 
-test('a container that starts is reported, and degrades nothing', () => {
+test('a starting container is reported without degrading the operator', () => {
   const starting = { ...running, ready: false, state: { running: { startedAt: '2026-11-22T17:39:16Z' } } };
   const seen = operandOf(mirrorPod(starting));
   assert.ok(seen);
@@ -60,7 +60,7 @@ test('a container that starts is reported, and degrades nothing', () => {
   assert.equal(staticPodsCondition([seen, { ...operand(1), failures: ['it crashes'] }]).status, 'True');
 });
 
-test('an etcd that runs and is not ready waits to be added', () => {
+test('a running but unready etcd is a candidate for a new member', () => {
   const seen = operandOf(mirrorPod({ ...running, ready: false }));
   assert.deepEqual([seen?.ready, seen?.etcdRunsNotReady], [false, true]);
 });
@@ -83,7 +83,7 @@ test('an installed pod that is missing is reported after three minutes', () => {
   );
 });
 
-test('a need is due once it has lasted long enough, and starts again after it has ended', () => {
+test('a debounced action is due once its condition has lasted long enough, and resets when the condition clears', () => {
   const due = createDebouncer();
   assert.equal(due('pod', 'a', 0), true);
   assert.equal(due('pod', 'b', 60_000), false);
@@ -91,10 +91,10 @@ test('a need is due once it has lasted long enough, and starts again after it ha
   assert.equal(due('pod', 'b', 0), true);
 });
 
-test('the status is written only when it has changed; only the newer release writes zero fields, at even revisions', async () => {
+test('the status is written only when it changes, and the newer release writes zero fields only at even revisions', async () => {
   const written: { nodeStatuses: object[] }[] = [];
   const api: Api = {
-    get: () => Promise.reject(new Error('not asked')),
+    get: () => Promise.reject(new Error('unexpected call')),
     send: async <T>(_method: string, _path: string, body: unknown) => {
       written.push((body as { status: { nodeStatuses: object[] } }).status);
       return body as T;

@@ -14,7 +14,7 @@ test('three healthy members open the quorum guard', () => {
   assert.deepEqual(quorumGuardOf({ ...guard, members: allHealthy }), { open: true, by: 'members' });
 });
 
-test('one dead member closes it, in the words of each release', () => {
+test("one dead member closes the quorum guard, with each release's message", () => {
   const main = quorumGuardOf({ ...guard, members: oneDead });
   const older = quorumGuardOf({ ...guard, profile: PROFILES['4.16'], members: oneDead });
   assert.deepEqual(main, {
@@ -28,7 +28,7 @@ test('one dead member closes it, in the words of each release', () => {
   );
 });
 
-test('two members, both healthy, keep it closed: only the override opens it then', () => {
+test('with two healthy members, only the override opens the quorum guard', () => {
   const two = allHealthy.slice(0, 2);
   assert.equal(quorumGuardOf({ ...guard, members: two }).open, false);
   assert.equal(quorumGuardOf({ ...guard, profile: PROFILES['4.16'], members: two }).open, false);
@@ -41,7 +41,7 @@ test('two members, both healthy, keep it closed: only the override opens it then
     assert.equal(quorumGuardOf({ ...guard, members: two, overrides }).open, false);
 });
 
-test('a revision in progress opens the quorum guard whatever the members are, also when they cannot be asked', () => {
+test('a revision in progress opens the quorum guard, even if members are unhealthy or unreachable', () => {
   const nodeStatuses = settled.with(1, status(1, 1));
   for (const members of [oneDead, 'context deadline exceeded'])
     assert.deepEqual(quorumGuardOf({ ...guard, nodeStatuses, members }), {
@@ -51,7 +51,7 @@ test('a revision in progress opens the quorum guard whatever the members are, al
   assert.equal(quorumGuardOf({ ...guard, members: 'context deadline exceeded' }).open, false);
 });
 
-test("the member conditions have the real operator's words", () => {
+test("the member conditions use the real operator's messages", () => {
   const unstarted = { ...healthy(2), member: { ...member(2), name: '', clientUrls: [] }, healthy: false };
   assert.deepEqual(said(allHealthy, 'EtcdMembersAvailable'), [
     'True',
@@ -84,7 +84,7 @@ test('after a removal two members look healthy: only the quorum guard shows that
   );
 });
 
-test('etcd-endpoints holds voters by hex id, and node names only where the newer operator falls back to them', () => {
+test('etcd-endpoints lists voters by hex ID, and only the newer operator falls back to node names', () => {
   const learner = { ...member(2), learner: true };
   assert.deepEqual(endpointsOf([member(0), member(1), learner], three(master), true), {
     b: '10.0.0.11',

@@ -19,7 +19,7 @@ import { status, three } from './support.ts';
 const NAMES = ['master-0', 'master-1', 'master-2'] as const;
 const settled = three((index) => status(index, 2));
 
-test('a certificate is renewed because of its annotations, never because of its content', () => {
+test('certificate renewal depends on the annotations, not on the content', () => {
   const now = new Date('2026-11-22T18:00:00Z');
   const annotations = {
     'auth.openshift.io/certificate-hostnames': hostnamesOf('10.77.0.12').join(','),
@@ -41,7 +41,7 @@ test('a certificate is renewed because of its annotations, never because of its 
   );
 });
 
-test('during a roll-out certificates stay stale until a key is missing in etcd-all-certs', () => {
+test('during a rollout, certificates stay stale until a key is missing from etcd-all-certs', () => {
   const keys = NAMES.flatMap(allCertsKeysOf);
   const state = {
     waitsForStableRevision: true,
@@ -67,7 +67,7 @@ const OBJECTS: Record<string, Content> = {
   'secret/etcd-all-certs': { key: 'x' },
 };
 
-test('a change of data makes a revision that says what changed; none is made while an object is missing', () => {
+test('a data change creates a revision with the reason, unless an object is missing', () => {
   const copies = Object.fromEntries(Object.entries(OBJECTS).map(([name, data]) => [`${name}-2`, data]));
   assert.deepEqual(nextRevision(2, lookup({ ...OBJECTS, ...copies })), { needed: false });
   const changed = { ...OBJECTS, ...copies, 'configmap/etcd-pod': {}, 'secret/etcd-all-certs': {} };
@@ -85,7 +85,7 @@ test('a change of data makes a revision that says what changed; none is made whi
   assert.ok(first.needed && first.revision === 1);
 });
 
-test('the newest five revisions are kept, and those that a node needs', () => {
+test('the newest five revisions and those in use by a node are kept', () => {
   assert.deepEqual(keptRevisions([status(0, 9), status(1, 3), status(2, 9, 10)], 10), [3, 6, 7, 8, 9, 10]);
   assert.deepEqual(keptRevisions(settled, 2), [1, 2]);
 });

@@ -7,7 +7,7 @@ import type {
   Operand,
 } from '../../../lab/operator/rules/types.ts';
 
-/** A healthy cluster, from which a test takes one thing away. */
+/** Builders for a healthy cluster, which each test then modifies. */
 export function three<T>(make: (index: number) => T): T[] {
   return [0, 1, 2].map((index) => make(index));
 }

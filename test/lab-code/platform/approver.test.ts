@@ -60,11 +60,11 @@ function csr(changed: Partial<Csr> = {}, asked = request): Csr {
   };
 }
 
-test('a kubelet gets its serving certificate when its Machine has every name in the request', () => {
+test('a serving CSR is approved if the Machine has every requested name', () => {
   assert.equal(reasonNotToApprove(csr(), [machine]), undefined);
 });
 
-test('a request for an address that the Machine does not have stays pending', () => {
+test('a CSR for an address that the Machine does not have stays pending', () => {
   const old = { ...machine.status, addresses: [{ type: 'InternalIP', address: '10.78.0.13' }] };
   assert.match(
     reasonNotToApprove(csr(), [{ ...machine, status: old }]) ?? '',
@@ -72,19 +72,19 @@ test('a request for an address that the Machine does not have stays pending', ()
   );
 });
 
-test('a name that is not the node’s own stays pending', async () => {
+test('a CSR for a name that does not belong to the node stays pending', async () => {
   const asked = await requestFor(ADDRESS, 'master-2', 'api-int.lab.test');
   assert.match(reasonNotToApprove(csr({}, asked), [machine]) ?? '', /does not have api-int/);
 });
 
-test('a request in the name of another node is refused', () => {
+test('a CSR for another node is not approved', () => {
   assert.match(
     reasonNotToApprove(csr({ requester: 'system:node:master-1' }), [machine]) ?? '',
-    /in the name of master-2/,
+    /system:node:master-1 requested a certificate for master-2/,
   );
 });
 
-test('a node without a Machine, and one whose Machine is being deleted, is refused', () => {
+test('a CSR is not approved if the Machine is missing or being deleted', () => {
   assert.match(reasonNotToApprove(csr(), []) ?? '', /no Machine/);
   const metadata = { ...machine.metadata, deletionTimestamp: '2026-11-22T20:00:00Z' };
   assert.match(reasonNotToApprove(csr(), [{ ...machine, metadata }]) ?? '', /being deleted/);

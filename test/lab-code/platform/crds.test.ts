@@ -32,7 +32,7 @@ function schemaOf(name: string, part: 'spec' | 'status'): Schema {
   return found;
 }
 
-test('every kind that a recovery reads is defined, once', () => {
+test('every kind that a recovery reads is defined exactly once', () => {
   const names = all.map(({ metadata }) => metadata.name);
   assert.equal(new Set(names).size, kinds.length);
   for (const name of [
@@ -65,7 +65,7 @@ test('conditions and node statuses are merged by name', () => {
   assert.deepEqual(properties?.['nodeStatuses']?.['x-kubernetes-list-map-keys'], ['nodeName']);
 });
 
-test('a status has a subresource, except where the real kind has none', () => {
+test('every kind has a status subresource unless the real kind has none', () => {
   const without = all.filter(({ spec }) => spec.versions[0]?.subresources === undefined);
   assert.deepEqual(
     without.map(({ metadata }) => metadata.name),

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import type { Lab } from '../../../lab/handle.ts';
 import { type Loop, runLoops } from '../../../lab/platform/loops.ts';
 
-// No loop here looks at it.
+// These loops do not use the lab.
 const lab = {} as Lab;
 
-test('a loop that fails continues, and logs its error once and its success afterwards', async () => {
+test('a failing loop continues, logs its error once, and logs its recovery', async () => {
   const stop = new AbortController();
   const lines: string[] = [];
   let steps = 0;
@@ -23,7 +23,7 @@ test('a loop that fails continues, and logs its error once and its success after
   assert.equal(steps, 5);
   assert.deepEqual(
     lines.map((line) => line.replace(/^\S+ /, '')),
-    ['broken: no API', 'broken: works again'],
+    ['broken: no API', 'broken: recovered from the last error'],
   );
 });
 

@@ -55,14 +55,14 @@ function lab(): Lab {
       return Promise.resolve({});
     },
   };
-  // Only these two are used.
+  // The loop uses only these two fields.
   return { api, settings } as Partial<Lab> as Lab;
 }
 
 const at = (second: number) => new Date(Date.UTC(2026, 10, 22, 20, 0, second));
 const log = () => {};
 
-test('a Machine keeps the old address until the delay is over, and then has the new one', async () => {
+test('a Machine gets the new address only after the delay', async () => {
   const loop = machineStatusFollower();
   await loop.step({ lab: lab(), now: at(0), log });
   await loop.step({ lab: lab(), now: at(9), log });
@@ -73,7 +73,7 @@ test('a Machine keeps the old address until the delay is over, and then has the 
   assert.deepEqual(first?.addresses, ['10.78.0.23', 'master-2', 'master-2']);
 });
 
-test('a Machine that never follows is never written', async () => {
+test('a Machine is never updated if the delay is "never"', async () => {
   changeDelays(settings, { machineFollowsAfterSeconds: 'never' });
   const loop = machineStatusFollower();
   await loop.step({ lab: lab(), now: at(0), log });
@@ -81,7 +81,7 @@ test('a Machine that never follows is never written', async () => {
   assert.deepEqual(written, []);
 });
 
-test('after a change was undone, the delay of the next one starts again', async () => {
+test('the delay restarts after an address change is reverted', async () => {
   const loop = machineStatusFollower();
   await loop.step({ lab: lab(), now: at(0), log });
   nodeAddress = machineAddress;
@@ -91,7 +91,7 @@ test('after a change was undone, the delay of the next one starts again', async 
   assert.deepEqual(written, []);
 });
 
-test('a Machine that agrees with its node is left alone', async () => {
+test('a Machine that matches its Node is not updated', async () => {
   machineAddress = nodeAddress;
   await machineStatusFollower().step({ lab: lab(), now: at(0), log });
   assert.deepEqual(written, []);

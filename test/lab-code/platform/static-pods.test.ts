@@ -35,7 +35,7 @@ function statusOf(type: string, ...args: Parameters<typeof operatorConditions>) 
   return found;
 }
 
-test('with every master Ready and every operand there, nothing is degraded', () => {
+test('nothing is degraded if every master is Ready and every operand is present', () => {
   const bad = operatorConditions(masters(), operands()).filter(
     ({ type, status }) => type.endsWith('Degraded') && status !== 'False',
   );
