@@ -15,7 +15,7 @@ import { recoverFrom } from './support/etcd-cases.ts';
 import { openEtcdStage } from './support/etcd-recoveries.ts';
 import { ownLab } from './support/own-lab.ts';
 
-/** A lab of its own, with an etcd operator that is quick, as in test/lab-etcd. */
+/** A dedicated lab with a fast etcd operator, as in test/lab-etcd. */
 const { lab, close } = await ownLab('aro', '10.89.0', 'main');
 changeDelays(lab.settings, { installerWaitSeconds: 3, etcdWaitsForClosedConnections: false });
 const names = { subscription: '0b1f6471-1bf0-4dda-aec3-cb9272f09590', group: 'prod', cluster: 'prod-eu-1' };
@@ -29,7 +29,7 @@ after(async () => {
   await close();
 });
 
-test('the documented request recovers a real member of etcd, on one vote, and its operation succeeds', async (t) => {
+test('the documented request recovers a real etcd member with one approval, and its operation succeeds', async (t) => {
   let address = '';
   await recoverFrom(t, stage, {
     fault: 'etcd-data-lost',
@@ -43,7 +43,7 @@ test('the documented request recovers a real member of etcd, on one vote, and it
       return client.workflow.getHandle(recoveryWorkflowId(lab.name), idIn(address)) as Recovery;
     },
   });
-  // The run has told its result a moment before Temporal shows it as closed.
+  // The run reports its result shortly before Temporal shows it as closed.
   for (let tries = 0; (await read(address)).status === 'InProgress' && tries < 30; tries++) await sleep(1000);
   const { status, error } = await read(address);
   assert.deepEqual([status, error], ['Succeeded', undefined]);
@@ -54,7 +54,7 @@ async function read(address: string): Promise<{ status: string; error?: object }
   return JSON.parse(stdout) as { status: string; error?: object };
 }
 
-/** `cpr serve`, as it is installed on the worker's host. */
+/** Starts `cpr serve` as it would run on the worker's host. */
 async function startServing(): Promise<{ port: number; stop(): Promise<unknown> }> {
   const directory = dirname(stage.inventory);
   const { pem, key } = await serverCertificate();

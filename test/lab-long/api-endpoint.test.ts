@@ -17,7 +17,7 @@ before(async () => {
 });
 after(() => stage[Symbol.asyncDispose]());
 
-test('with the endpoint down from the start, the incident is diagnosed whole through a master, decided on, and nothing is written', async (t) => {
+test('with the API endpoint down, diagnosis and planning go through a master and write nothing', async (t) => {
   const { lab } = stage;
   await stage.startWorker();
   await whileBroken(lab, 'kubelet-anonymous', node, () =>
@@ -27,8 +27,8 @@ test('with the endpoint down from the start, the incident is diagnosed whole thr
       t.diagnostic(`${cost.apiCalls} API calls, ${cost.milliseconds} ms`);
       const codes = findings.map(({ code, node: on }) => `${code} ${on ?? ''}`.trim());
       assert.ok(codes.includes('ApiEndpointDown'), codes.join());
-      // Whether its bootstrap credential is good is asked on the node, over the endpoint: so it depends on the moment how much
-      // of its fault is named, and never is it a lost credential, which nobody could see.
+      // The bootstrap credential is checked from the node through the endpoint, so the exact finding depends on timing.
+      // It must never be a lost credential, because that cannot be observed.
       assert.ok(
         codes.some((code) => code.endsWith(` ${node}`)),
         codes.join(),
@@ -36,7 +36,7 @@ test('with the endpoint down from the start, the incident is diagnosed whole thr
       assert.ok(!codes.includes(`KubeletClientCredentialLost ${node}`), codes.join());
       assert.ok(!codes.includes('ApiUnreachable') && !codes.includes('SignerDown'), codes.join());
       const endpoint = findings.find(({ code }) => code === 'ApiEndpointDown');
-      assert.match(endpoint?.sentence ?? '', /the API server on master-\d does/);
+      assert.match(endpoint?.sentence ?? '', /the API server on master-\d responds/);
       assert.match(JSON.stringify(endpoint?.evidence), /ECONNREFUSED/);
 
       const dryRun = await stage.recover({ dryRun: true });
@@ -45,15 +45,15 @@ test('with the endpoint down from the start, the incident is diagnosed whole thr
       assert.ok(['dry-run', 'refused'].includes(outcome.status), outcome.sentence);
       assert.ok(
         !['ApiUnreachable', 'EvidenceIncomplete'].includes(outcome.reason ?? ''),
-        'all that was asked for was read',
+        'all required data was read',
       );
-      assert.match(report, /read through the API server on master-\d/);
+      assert.match(report, /reading the cluster through the API server on master-\d/);
       assert.deepEqual(await writesByCpr(lab, since), []);
     }),
   );
 });
 
-test('killed while it goes through a master, a worker leaves no connection behind', async () => {
+test('a worker that is killed while tunneling through a master leaves no connection behind', async () => {
   const { lab } = stage;
   await whileAlso(lab, 'api-endpoint-down', node, async () => {
     const worker = await stage.startWorker();
@@ -66,7 +66,7 @@ test('killed while it goes through a master, a worker leaves no connection behin
   });
 });
 
-test('with an endpoint that comes and goes, a recovery ends healed: each act once, and no decision on half a look', async (t) => {
+test('with a flapping API endpoint, a recovery succeeds, makes each change once, and never plans from a partial observation', async (t) => {
   const { lab } = stage;
   await requireHealthy(lab);
   const healthy = await rememberHealthy(lab, node);
@@ -87,7 +87,9 @@ test('with an endpoint that comes and goes, a recovery ends healed: each act onc
   });
 });
 
-/** A look that falls into an outage cannot ask on the node what it must know, and refuses: a person asks again. */
+/**
+ * An observation during an outage cannot complete its checks on the node, so the run refuses. Retry as a user would.
+ */
 async function atItsGate(say: (text: string) => void): Promise<Recovery> {
   for (let tries = 1; ; tries++) {
     const recovery = await stage.recover();
@@ -101,8 +103,8 @@ async function atItsGate(say: (text: string) => void): Promise<Recovery> {
 }
 
 /**
- * What runs on the node uses the kubelet's own way to the API, which is the endpoint: such a step may meet an outage and block.
- * A person looks and says "retry".
+ * Node scripts reach the API through the endpoint, like the kubelet, so a step can block during an outage. Retry it as
+ * a user would.
  */
 async function endedWithHelp(recovery: Recovery, say: (text: string) => void): Promise<RecoveryResult> {
   for (let helped = 0; ; helped++) {
@@ -119,7 +121,7 @@ async function endedWithHelp(recovery: Recovery, say: (text: string) => void): P
   }
 }
 
-/** ssh processes that carry a connection to an API server of this lab. */
+/** The ssh processes that tunnel to an API server of this lab. */
 function connections(): string[] {
   return globSync('/proc/[0-9]*/cmdline').filter((file) => {
     try {

@@ -25,7 +25,7 @@ after(() => shim.remove());
 const options = { progress: silentProgress() };
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
-/** Breaks the healthy lab, works, and empties etcd again whatever happened. */
+/** Applies the fault to a healthy lab, runs `work`, and always frees the space in etcd afterward. */
 async function whileFull(fault: string, work: () => Promise<void>): Promise<void> {
   await requireHealthy(lab);
   const known = faultNamed(fault);
@@ -48,7 +48,7 @@ async function assertTakesWrites(): Promise<void> {
   await lab.api.send('DELETE', `${CONFIG_MAPS}/${name}`);
 }
 
-test('full of history: named, approved once, and healed by three workers of whom two were killed', async () => {
+test('etcd full of history is diagnosed and recovered with one approval, although two workers are killed', async () => {
   const writer = await startWriter(lab);
   after(() => writer.stop());
   await whileFull('etcd-full', async () => {
@@ -58,7 +58,7 @@ test('full of history: named, approved once, and healed by three workers of whom
       const { findings } = JSON.parse(stdout) as HealthCheckResult;
       return findings.some(({ code }) => code === 'EtcdOutOfSpace') || `found: ${stdout}`;
     };
-    await waitUntil('cpr diagnose names it', named, { withinMs: 60_000 });
+    await waitUntil('cpr diagnose reports EtcdOutOfSpace', named, { withinMs: 60_000 });
     const recovery = await recover();
     shim.killAt({ script: 'compact-etcd', when: 'ended' });
     await approve(recovery);
@@ -79,7 +79,7 @@ test('full of history: named, approved once, and healed by three workers of whom
   assert.deepEqual(lost, []);
 });
 
-test('a large database without an alarm starts nothing', async () => {
+test('a large database without an alarm is refused', async () => {
   await requireHealthy(lab);
   const data = { text: 'x'.repeat(700_000) };
   const names = Array.from({ length: 40 }, (_, index) => `large-${index}`);
@@ -99,15 +99,15 @@ test('a large database without an alarm starts nothing', async () => {
   }
 });
 
-test('full of objects: the run waits with the largest kinds until a person has deleted some', async () => {
+test('etcd full of live objects: the run blocks and lists the largest resource types until some are deleted', async () => {
   await whileFull('etcd-full-of-objects', async () => {
     await stage.startWorker();
     const recovery = await recover();
     await approve(recovery);
     const { blocked } = await untilState(recovery, (state) => state.blocked !== undefined);
     assert.ok(blocked);
-    assert.match(blocked.error, /objects alone take .* Most is in configmaps \(\d+ objects/);
-    // Under the alarm etcd takes deletions.
+    assert.match(blocked.error, /objects alone use .* Largest resource types: configmaps \(\d+ objects/);
+    // etcd accepts deletions while the alarm is raised.
     await lab.api.send('DELETE', `${CONFIG_MAPS}?fieldSelector=metadata.name!=kube-root-ca.crt`);
     const again = { stepId: blocked.stepId, action: 'retry', by: 'grace', reason: 'deleted' } as const;
     await recovery.executeUpdate(resolveStepUpdate, { args: [again] });
@@ -117,7 +117,7 @@ test('full of objects: the run waits with the largest kinds until a person has d
   });
 });
 
-test('full, with expired kubelet certificates: two runbooks in turn, and no abort', async (t) => {
+test('etcd full and kubelet certificates expired: two runbooks run in sequence without an abort', async (t) => {
   await requireHealthy(lab);
   await stage.startWorker();
   const [expired, full] = [faultNamed('all-masters-off-for-weeks'), faultNamed('etcd-full')];
@@ -143,7 +143,7 @@ test('full, with expired kubelet certificates: two runbooks in turn, and no abor
   await expired.healByForce(lab, 'master-1', options);
 });
 
-test('full, with a member down: the manual procedure works as the documentation has it', async () => {
+test('etcd full with a member down: the documented manual procedure works', async () => {
   const page = readFileSync(new URL('../../docs/runbooks/etcd-space.md', import.meta.url), 'utf8');
   const [define, compact] = [...page.matchAll(/```bash\n([^`]+)```/g)].map(([, code]) => code);
   const type = (node: string, command?: string) => on(lab, node, 'bash', '-c', `${define}${command}`);

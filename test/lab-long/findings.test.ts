@@ -15,8 +15,8 @@ import { assertCalm } from './support/calm.ts';
 import { ownStage } from './support/kubelet-lab.ts';
 
 /**
- * What `cpr diagnose` names first while a fault is there. `node --test --test-name-pattern=kubelet-hung` runs one line, and
- * uses a lab that is up.
+ * The first finding that `cpr diagnose` must report for each fault. `node --test --test-name-pattern=kubelet-hung` runs
+ * one row, and reuses a running lab.
  */
 const FIRST: readonly [fault: string, code: FindingCode][] = [
   ['kubelet-stopped', 'KubeletStopped'],
@@ -51,19 +51,22 @@ const FIRST: readonly [fault: string, code: FindingCode][] = [
 const NODE = 'master-1';
 const options = { progress: silentProgress() };
 const NAMED_WITHIN_MS = 3 * 60_000;
-/** Operators and conditions follow a healed master late. */
+/** Operators and conditions lag behind a repaired master. */
 const QUIET_WITHIN_MS = 5 * 60_000;
 
 const stage = await ownStage('main');
 const { lab } = stage;
 let worker = await stage.startWorker();
 
-test('a roll-out and a cordoned worker are no alarm, for ten minutes', (t) =>
+test('a rollout and a cordoned worker node cause no false alarm for ten minutes', (t) =>
   assertCalm(t, stage, 10 * 60_000));
 
 for (const [name, code] of FIRST) {
-  test(`${name}: the first finding is ${code}, and healed there is none`, async (t) => {
-    await waitUntil('nothing is wrong before', nothingWrong, { withinMs: QUIET_WITHIN_MS, everyMs: 5000 });
+  test(`${name}: the first finding is ${code}, and it clears after the repair`, async (t) => {
+    await waitUntil('no findings before the fault', nothingWrong, {
+      withinMs: QUIET_WITHIN_MS,
+      everyMs: 5000,
+    });
     const fault = faultNamed(name);
     try {
       await fault.break(lab, NODE, options);
@@ -71,12 +74,15 @@ for (const [name, code] of FIRST) {
     } finally {
       await fault.healByForce(lab, NODE, options);
     }
-    await waitUntil('nothing is wrong after', nothingWrong, { withinMs: QUIET_WITHIN_MS, everyMs: 5000 });
+    await waitUntil('no findings after the repair', nothingWrong, {
+      withinMs: QUIET_WITHIN_MS,
+      everyMs: 5000,
+    });
   });
 }
 
-test('all masters have moved: nothing answers at the addresses of the inventory, and at the new ones the cause is named', async (t) => {
-  await waitUntil('nothing is wrong before', nothingWrong, { withinMs: QUIET_WITHIN_MS, everyMs: 5000 });
+test('all masters changed address: the cluster is unreachable with the old inventory, and the cause is reported with the new one', async (t) => {
+  await waitUntil('no findings before the fault', nothingWrong, { withinMs: QUIET_WITHIN_MS, everyMs: 5000 });
   const fault = faultNamed('all-addresses-changed');
   const before = readFileSync(stage.inventory, 'utf8');
   try {
@@ -92,17 +98,17 @@ test('all masters have moved: nothing answers at the addresses of the inventory,
     await useInventory(before);
     await fault.healByForce(lab, NODE, options);
   }
-  await waitUntil('nothing is wrong after', nothingWrong, { withinMs: QUIET_WITHIN_MS, everyMs: 5000 });
+  await waitUntil('no findings after the repair', nothingWrong, { withinMs: QUIET_WITHIN_MS, everyMs: 5000 });
 });
 
-/** Only a worker that starts reads it. */
+/** A worker reads the inventory only at startup. */
 async function useInventory(text: string): Promise<void> {
   writeFileSync(stage.inventory, text);
   await worker.kill();
   worker = await stage.startWorker();
 }
 
-/** Some show late: a lease grows old first, and a request is nobody's business for two minutes. */
+/** Some findings are delayed: a Lease must become stale, and a pending CSR is ignored for two minutes. */
 async function assertNamed(t: TestContext, code: FindingCode): Promise<void> {
   const named = async (): Promise<true | string> => {
     const asked = performance.now();
@@ -112,7 +118,7 @@ async function assertNamed(t: TestContext, code: FindingCode): Promise<void> {
     t.diagnostic(`${took.toFixed(1)} s: ${codes}`);
     return findings[0]?.code === code || `found: ${codes}`;
   };
-  await waitUntil(`${code} is named first`, named, { withinMs: NAMED_WITHIN_MS, everyMs: 5000 });
+  await waitUntil(`${code} is reported first`, named, { withinMs: NAMED_WITHIN_MS, everyMs: 5000 });
   await assertSameWhenGathered(code);
 }
 
@@ -122,7 +128,7 @@ async function diagnose(target = lab.name): Promise<HealthCheckResult> {
   return JSON.parse(stdout) as HealthCheckResult;
 }
 
-/** What a check has seen, written to a file, gives what the check found. */
+/** Asserts that diagnosing a health check's saved diagnostics gives the same findings as the check. */
 async function assertSameWhenGathered(code: FindingCode): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-gathered-'));
   try {
@@ -132,20 +138,20 @@ async function assertSameWhenGathered(code: FindingCode): Promise<void> {
       taskQueue: runbookQueue,
       args: [{ cluster: lab.name, propose: false }],
     });
-    const path = join(directory, 'look.tar.gz');
+    const path = join(directory, 'diagnostics.tar.gz');
     await cpr(stage, ['gather', lab.name, '--check', workflowId, '--out', path]);
     const { findings } = await diagnose(path);
     assert.deepEqual(findings, live.findings);
     assert.ok(
       findings.some((finding) => finding.code === code),
-      `${code} is among them`,
+      `the findings include ${code}`,
     );
   } finally {
     rmSync(directory, { recursive: true });
   }
 }
 
-/** Not even a roll-out: it would mend some faults by itself. */
+/** A rollout counts too, because it would repair some faults. */
 async function nothingWrong(): Promise<true | string> {
   const { healthy, findings } = await diagnose();
   const others = findings.filter(({ code }) => code !== 'NoRecentSnapshot');

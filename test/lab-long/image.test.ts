@@ -26,13 +26,13 @@ const { lab, temporal } = stage;
 const reachable = await openToLab(lab, temporal.server.address);
 after(() => reachable.close());
 
-test('a recovery goes through the worker in its image, which is an ordinary user and can write nowhere but in /tmp', async (t) => {
+test('the worker image completes a recovery as a non-root user that can write only to /tmp', async (t) => {
   t.diagnostic(`the archive has ${Math.round(image.bytes / 1e6)} MB`);
   await importImage(lab, carrier, image.file);
   t.after(() => removeWorkerPod(lab));
   await runWorkerPod(stage, carrier, reachable.address);
 
-  await t.test('it has no right of root, and a current OpenSSH that works for it', async () => {
+  await t.test('the container has no root privileges and has a working OpenSSH client', async () => {
     const status = await inWorkerPod(lab, ['cat', '/proc/self/status']);
     assert.match(status, /^Uid:\t1000650000\t/m);
     assert.match(status, /^CapEff:\t0+$/m);
@@ -55,6 +55,6 @@ test('a recovery goes through the worker in its image, which is an ordinary user
       const started = event.activityTaskStartedEventAttributes ?? event.workflowTaskStartedEventAttributes;
       return started?.identity ? [started.identity.replace(/\d+\/[^/]+$/, '')] : [];
     });
-    assert.deepEqual([...new Set(workers)], [`cpr-worker/${carrier}/`], 'no other worker had a hand in it');
+    assert.deepEqual([...new Set(workers)], [`cpr-worker/${carrier}/`], 'no other worker took part');
   });
 });

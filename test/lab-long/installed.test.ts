@@ -6,8 +6,8 @@ import { afterEach, beforeEach, describe, it } from 'node:test';
 import { mustRun } from '../../lab/host/run.ts';
 import { installed, type Installed, packed, root } from '../installed/support/install.ts';
 
-/** What is committed is what is installed: git clones it. */
-describe('cpr demo, installed where there is no checkout any more', () => {
+/** Installs from a git clone, so only committed files are tested. */
+describe('cpr demo, installed without a checkout', () => {
   let place: string;
   let clone: string;
 
@@ -18,11 +18,11 @@ describe('cpr demo, installed where there is no checkout any more', () => {
   });
   afterEach(() => rm(place, { recursive: true, force: true }));
 
-  it('heals the real kubelet from the packed file', async () => {
+  it('recovers the real kubelet when installed from the tarball', async () => {
     await heals(await installed(await packed(clone, place), join(place, 'global')));
   });
 
-  it('heals the real kubelet from a git address', async () => {
+  it('recovers the real kubelet when installed from a git URL', async () => {
     await heals(await installed(`git+file://${clone}`, join(place, 'global')));
   });
 

@@ -25,11 +25,13 @@ after(() => {
   shim.remove();
 });
 
-const kept = /^kept the traces of the kubelet in /;
+const kept = /^saved kubelet diagnostics in /;
 const started = /^started the kubelet$/;
 const concluded = /^concluded: healed$/;
 
-/** What breaks, where; the act whose worker dies twice, and what the run notes in the node's journal, each once. */
+/**
+ * Each case has a fault, a node, the script during which the worker is killed twice, and the expected journal entries.
+ */
 const cases = [
   {
     fault: 'kubelet-hung',
@@ -58,16 +60,16 @@ const cases = [
 ];
 
 for (const { fault, node, script, acts } of cases) {
-  test(`${fault} on ${node}: named, approved once, and healed once although its worker is killed twice`, async (t) => {
+  test(`${fault} on ${node} is diagnosed and repaired exactly once with one approval, although the worker is killed twice`, async (t) => {
     await stage.endRecovery();
     const isMaster = lab.masters.includes(node);
     const containers = await containersOn(node);
     await (isMaster ? whileBroken : whileAlso)(lab, fault, node, async () => {
       const first = await stage.startWorker({ path: shim.directory });
-      // Of a worker nothing is seen before its Node turns Unknown.
+      // A worker node is not inspected until its Node becomes Unknown.
       const isNamed = async () =>
-        (await remediesOf(node)).join() === 'KubeletRestart' || 'no runbook is named yet';
-      await waitUntil(`${node} is to be mended by KubeletRestart`, isNamed, { withinMs: 120_000 });
+        (await remediesOf(node)).join() === 'KubeletRestart' || 'no runbook is suggested yet';
+      await waitUntil(`KubeletRestart is suggested for ${node}`, isNamed, { withinMs: 120_000 });
       shim.killAt({ script, when: 'begun', address: lab.address(node) });
       const recovery = await recover(node);
       const approvedAt = await approve(recovery);
@@ -77,23 +79,23 @@ for (const { fault, node, script, acts } of cases) {
       await reached(shim, recovery);
       const last = await stage.startWorker();
       const { outcome } = await ended(recovery);
-      t.diagnostic(`healed ${(nodeNow() - approvedAt).toFixed(0)} s after the vote`);
+      t.diagnostic(`recovered ${(nodeNow() - approvedAt).toFixed(0)} s after approval`);
       await Promise.all([first.kill(), last.kill()]);
       assert.equal(outcome.status, 'healed', outcome.sentence);
       const said = (await notes(lab, node, approvedAt)).map(({ message }) => message);
       assert.equal(said.length, acts.length, said.join('\n'));
       for (const [index, act] of acts.entries()) assert.match(said[index] ?? '', act);
-      assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 1, 'starts of the kubelet');
-      assert.deepEqual(await containersOn(node), containers, 'every container has run on');
+      assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 1, 'number of kubelet starts');
+      assert.deepEqual(await containersOn(node), containers, 'every container kept running');
     });
   });
 }
 
 for (const [fault, what] of [
-  ['kubelet-busy', 'a kubelet that is only busy'],
-  ['api-connection-frozen', 'a connection that is only frozen'],
+  ['kubelet-busy', 'a busy kubelet'],
+  ['api-connection-frozen', 'a frozen API connection'],
 ] as const) {
-  test(`${what} starts nothing`, async () => {
+  test(`${what} does not cause a restart`, async () => {
     await stage.endRecovery();
     await requireHealthy(lab);
     await whileAlso(lab, fault, 'master-1', async () => {
@@ -102,12 +104,12 @@ for (const [fault, what] of [
       const { outcome } = await ended(await recover('master-1'));
       await served.kill();
       assert.equal(outcome.status, 'refused', outcome.sentence);
-      assert.match(outcome.sentence, /answer/);
+      assert.match(outcome.sentence, /are responding/);
     });
   });
 }
 
-test('a stopped container runtime is started, and the kubelet with it', async () => {
+test('a stopped container runtime is started together with the kubelet', async () => {
   await stage.endRecovery();
   await whileBroken(lab, 'kubelet-stopped', 'master-1', async () => {
     await on(lab, 'master-1', 'systemctl', 'stop', 'containerd');
@@ -124,7 +126,7 @@ test('a stopped container runtime is started, and the kubelet with it', async ()
   });
 });
 
-test('a kubelet that somebody has masked stays as it is', async () => {
+test('a masked kubelet is not changed', async () => {
   await stage.endRecovery();
   await requireHealthy(lab);
   await whileBroken(lab, 'kubelet-masked', 'master-2', async () => {
@@ -136,7 +138,7 @@ test('a kubelet that somebody has masked stays as it is', async () => {
   });
 });
 
-test('a writer that went on all the time has lost nothing that was acknowledged', async (t) => {
+test('a writer that ran throughout lost no acknowledged write', async (t) => {
   const { acknowledged, failed, lost } = await writer.finish();
   t.diagnostic(`${acknowledged} acknowledged, ${failed.length} failed`);
   assert.ok(acknowledged > 100);
@@ -147,7 +149,7 @@ function recover(node: string): Promise<Recovery> {
   return startRecovery(stage.temporal, { cluster: lab.name, node }, 'KubeletRestart');
 }
 
-/** The runbooks that a diagnosis names for this node. */
+/** The runbooks that `cpr diagnose` suggests for this node. */
 async function remediesOf(node: string): Promise<string[]> {
   const { stdout } = await runCpr(stage, ['diagnose', lab.name, '-o', 'json']);
   const { findings } = JSON.parse(stdout) as { findings: Finding[] };
@@ -157,7 +159,7 @@ async function remediesOf(node: string): Promise<string[]> {
   return [...new Set(named)];
 }
 
-/** Ids of those that run, as containerd's own directories show them: its answer would need it to be well. */
+/** The IDs of the running containers, read from the shim processes because containerd may be unresponsive. */
 async function containersOn(node: string): Promise<string[]> {
   const { stdout } = await lab.sh(node, ['pgrep', '-af', '^/usr/bin/containerd-shim']);
   return [...stdout.matchAll(/ -id ([0-9a-f]{64}) /g)].map(([, id = '']) => id).toSorted();

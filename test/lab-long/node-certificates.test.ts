@@ -26,18 +26,18 @@ const shim = makeSshShim();
 after(() => shim.remove());
 const options = { progress: silentProgress() };
 
-/** A lab that was brought up by an earlier release lacks it. */
+/** A lab started by an earlier release lacks this role. */
 await lab.kubectl(['apply', '-f', '-'], {
   input: readFileSync(new URL('../../deploy/rbac/21-node-certificates.yaml', import.meta.url), 'utf8'),
 });
 
-test('a cluster that was off for weeks is healed with one vote, although a rival asks too and the worker is killed twice', async () => {
+test('a cluster that was off for weeks is recovered with one approval, despite a rival CSR and two worker kills', async () => {
   await stage.endRecovery();
   await requireHealthy(lab);
   const fault = faultNamed(lab.workers.length > 0 ? 'cluster-off-for-weeks' : 'all-masters-off-for-weeks');
   const worker = { path: shim.directory };
   try {
-    // A worker needs as long to start as a Node to become Unknown.
+    // Starting a worker takes about as long as a Node takes to become Unknown, so do both in parallel.
     await Promise.all([
       fault.break(lab, 'master-0', { ...options, untilNodeNotReady: true }),
       ...[1, 2, 3].map(() => stage.startWorker(worker)),
@@ -64,7 +64,7 @@ test('a cluster that was off for weeks is healed with one vote, although a rival
       assert.ok(ofMaster1.length >= 2);
       assert.ok(
         ofMaster1.every(({ pending }) => pending),
-        'neither the rival nor what he cannot be told from',
+        'neither the rival CSR nor those indistinguishable from it are approved',
       );
     });
   } finally {
@@ -72,11 +72,11 @@ test('a cluster that was off for weeks is healed with one vote, although a rival
   }
 });
 
-test('200 nodes among 2,000 stale requests get their certificates, and other clients of the API server go on', async (t) => {
+test('200 nodes among 2,000 stale CSRs get their certificates without slowing down other API clients', async (t) => {
   await whileAlso(lab, 'nodes-with-stale-requests', 'master-0', async () => {
     const kubelets = await hollowKubelets(lab);
     const nodes = Array.from({ length: 200 }, (_, index) => `gone-${String(index).padStart(3, '0')}`);
-    // Those of every tenth node ran already when the others were made, and cannot tell their own from them.
+    // Every tenth kubelet started before the stale CSRs were created, so its own CSR is indistinguishable from them.
     await forEachConcurrently(nodes, 8, (node) =>
       node.endsWith('0') ? kubelets.start(node, 1, Date.now() - 3_600_000) : kubelets.start(node),
     );
@@ -96,16 +96,16 @@ test('200 nodes among 2,000 stale requests get their certificates, and other cli
     });
     const took = Math.round((Date.now() - began) / 1000);
     t.diagnostic(
-      `${took} s; another client's reads: median ${alone.median} ms before, ${beside.median} ms meanwhile`,
+      `${took} s; another client's reads: median ${alone.median} ms before, ${beside.median} ms during the run`,
     );
-    t.diagnostic(`nine of ten within ${alone.most} ms before, ${beside.most} ms meanwhile`);
+    t.diagnostic(`90th percentile: ${alone.most} ms before, ${beside.most} ms during the run`);
     assert.deepEqual(report?.left, []);
     assert.equal(kubelets.restarts(), 20);
-    assert.ok(beside.median < 3 * alone.median, 'the API server answers others as before');
+    assert.ok(beside.median < 3 * alone.median, 'the API server still responds promptly to other clients');
   });
 });
 
-/** How long another client waits for an answer, in ms, until it is over. */
+/** Measures another client's API latency, in ms, until the callback signals completion. */
 async function latencies(api: typeof lab.api, begin: (over: () => void) => void) {
   const end = new AbortController();
   begin(() => end.abort());

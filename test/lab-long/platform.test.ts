@@ -17,7 +17,7 @@ import { isPlatformRunning, stopPlatform } from '../../lab/platform/process.ts';
 import { setRelease } from '../../lab/platform/release.ts';
 import { hostState } from '../lab/support/proof/host-state.ts';
 
-/** A lab of its own: what follows takes ten minutes. */
+/** Needs a dedicated lab because the tests take ten minutes. */
 process.env['CPR_LAB_NAME'] = 'platform';
 process.env['CPR_LAB_SUBNET'] = '10.95.0';
 const NODE = 'master-2';
@@ -28,7 +28,7 @@ const host = await hostState();
 const lab = await labUp({ ...options, platform: '4.16' });
 after(() => labDown(options));
 
-test('a cluster of release 4.16 is there, settled, and may say another release', async () => {
+test('the cluster reports release 4.16, and the release can be changed', async () => {
   const version = () =>
     lab.api.get<{ status: { desired: { version: string } } }>(
       '/apis/config.openshift.io/v1/clusterversions/version',
@@ -38,11 +38,11 @@ test('a cluster of release 4.16 is there, settled, and may say another release',
   assert.equal((await version()).status.desired.version, '4.16.7');
 });
 
-test('every etcd pod answers readyz on 9980', async () => {
+test('every etcd pod serves readyz on port 9980', async () => {
   for (const node of lab.masters) assert.equal(await statusOf(lab.address(node)), 200, node);
 });
 
-test('a platform that was killed is started by the next lab up, and another platform is refused', async () => {
+test('lab up restarts a killed platform and refuses a different platform', async () => {
   await stopPlatform(lab.settings);
   assert.equal(isPlatformRunning(lab.settings), false);
   await labUp(options);
@@ -53,7 +53,7 @@ test('a platform that was killed is started by the next lab up, and another plat
 });
 
 for (const name of ['etcd-data-lost', 'etcd-data-corrupt', 'etcd-bad-certificate', 'etcd-bad-manifest']) {
-  test(`${name}: the member cannot start until it is healed, and the break may be done twice`, async () => {
+  test(`${name}: the fault is idempotent, and the member cannot start until it is reverted`, async () => {
     const fault = faultNamed(name);
     await fault.break(lab, NODE, options);
     await fault.break(lab, NODE, options);
@@ -76,7 +76,7 @@ const states: Record<string, [path: string, broken: RegExp]> = {
 };
 
 for (const [name, [path, broken]] of Object.entries(states)) {
-  test(`${name}: the object says so, twice too, and nothing of it when healed`, async () => {
+  test(`${name}: the fault is idempotent and visible in the object until it is reverted`, async () => {
     const fault = faultNamed(name);
     const text = async () => JSON.stringify(await lab.api.get(path));
     assert.doesNotMatch(await text(), broken);
@@ -88,7 +88,7 @@ for (const [name, [path, broken]] of Object.entries(states)) {
   });
 }
 
-test('override-foreign: healed, an override of somebody else is there as it was', async () => {
+test('override-foreign: reverting the fault preserves other overrides', async () => {
   const fault = faultNamed('override-foreign');
   const others = { controllers: { mine: 'kept' } };
   await lab.api.send('PATCH', ETCD, { spec: { unsupportedConfigOverrides: others } });
@@ -99,7 +99,7 @@ test('override-foreign: healed, an override of somebody else is there as it was'
   await lab.api.send('PATCH', ETCD, { spec: { unsupportedConfigOverrides: null } });
 });
 
-test('etcd-learner-left: a fourth member that never starts, until it is healed', async () => {
+test('etcd-learner-left: an unstarted fourth member exists until the fault is reverted', async () => {
   const fault = faultNamed('etcd-learner-left');
   const members = async () => (await lab.etcdctl('master-0', ['member', 'list'])).trim().split('\n');
   await fault.break(lab, NODE, options);
@@ -109,7 +109,7 @@ test('etcd-learner-left: a fourth member that never starts, until it is healed',
   assert.equal((await members()).length, 3);
 });
 
-test('etcd-no-space: no write is taken, until it is healed', async () => {
+test('etcd-no-space: writes are rejected until the fault is reverted', async () => {
   const fault = faultNamed('etcd-no-space');
   const write = () => lab.etcdctl('master-0', ['put', '/lab-test', 'x']);
   await fault.break(lab, NODE, options);
@@ -120,7 +120,7 @@ test('etcd-no-space: no write is taken, until it is healed', async () => {
   await lab.etcdctl('master-0', ['del', '/lab-test']);
 });
 
-test('after an address change the serving certificate waits for the Machine, and both come once it follows', async () => {
+test('after an address change, the serving CSR stays pending until the Machine is updated', async () => {
   const stuck = faultNamed('machine-status-stuck');
   await stuck.break(lab, NODE, options);
   await changeAddress(lab, NODE, { ...options, downMs: 0 });
@@ -128,15 +128,15 @@ test('after an address change the serving certificate waits for the Machine, and
     const csrs = await listCsrs(lab.api);
     return csrs.some((csr) => csr.signerName === SERVING_SIGNER && csr.node === NODE && csr.pending);
   };
-  const asked = async () => (await pending()) || 'no request';
-  await waitUntil('a request for the new address', asked, { withinMs: 120_000 });
+  const asked = async () => (await pending()) || 'no CSR';
+  await waitUntil('a CSR for the new address', asked, { withinMs: 120_000 });
   await sleep(15_000);
-  // Asked until it is answered: an API server that has just come back is not ready for every kind at once.
+  // Retry, because an API server that just restarted does not serve every kind immediately.
   const unchanged = async () => {
-    if (!(await pending())) return 'the request is no longer pending';
-    return !(await machineAddresses()).includes(lab.address(NODE)) || 'the Machine has followed';
+    if (!(await pending())) return 'the CSR is no longer pending';
+    return !(await machineAddresses()).includes(lab.address(NODE)) || 'the Machine was updated';
   };
-  await waitUntil('the Machine as it was, the request pending', unchanged, { withinMs: 60_000 });
+  await waitUntil('the Machine is unchanged and the CSR is pending', unchanged, { withinMs: 60_000 });
 
   await stuck.healByForce(lab, NODE, options);
   const followed = async () => {
@@ -146,13 +146,13 @@ test('after an address change the serving certificate waits for the Machine, and
   await waitUntil('Machine and certificate', followed, { withinMs: 120_000 });
 });
 
-test('etcd-address-change: healed by force, the node has its first address and its member is healthy', async () => {
+test('etcd-address-change: reverting the fault restores the original address and a healthy member', async () => {
   await faultNamed('etcd-address-change').healByForce(lab, NODE, options);
   assert.equal(lab.address(NODE), '10.95.0.13');
   assert.equal(await isEtcdHealthy(lab, NODE), true);
 });
 
-test('lab down ends the platform with the lab and leaves the machine as it was', async () => {
+test('lab down stops the platform and restores the machine to its previous state', async () => {
   await labDown(options);
   assert.equal(isPlatformRunning(lab.settings), false);
   assert.ok(!existsSync(lab.dir));
@@ -161,7 +161,7 @@ test('lab down ends the platform with the lab and leaves the machine as it was',
 
 function statusOf(address: string): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
-    // The guard pod's probe does not look at the certificate either.
+    // The guard pod's probe does not verify the certificate either.
     const request = get(`https://${address}:9980/readyz`, { rejectUnauthorized: false }, (response) => {
       response.resume();
       resolve(response.statusCode);

@@ -27,7 +27,7 @@ async function pods(): Promise<string[]> {
   return names.split('\n').filter(Boolean);
 }
 
-test('with ssh closed on every master, all three are looked at from pods, and none of those stays', async (t) => {
+test('with SSH closed on every master, all three are inspected from pods, and the pods are removed', async (t) => {
   const { lab } = stage;
   await stage.startWorker();
   await requireHealthy(lab);
@@ -39,7 +39,7 @@ test('with ssh closed on every master, all three are looked at from pods, and no
   });
 });
 
-test('a master whose kubelet is anonymous cannot be reached so, and is not taken for broken or well', async () => {
+test('a master with a stopped kubelet is reported as unreachable through pods, not as healthy or faulty', async () => {
   const { lab } = stage;
   await requireHealthy(lab);
   await whileAlso(lab, 'kubelet-stopped', 'master-1', async () => {
@@ -55,7 +55,7 @@ test('a master whose kubelet is anonymous cannot be reached so, and is not taken
   });
 });
 
-/** Each on top of the others. */
+/** Closes SSH on all of these masters while `work` runs. */
 async function closed(masters: readonly string[], work: () => Promise<void>): Promise<void> {
   const [first, ...rest] = masters;
   if (first === undefined) return await work();

@@ -54,8 +54,8 @@ after(async () => {
   await rm(place, { recursive: true, force: true });
 });
 
-/** All that a person does, in the order of docs/setup.md. */
-it('from a package and an administrator’s kubeconfig to an alert, one plan that waits, and somebody who is told', async (t) => {
+/** Follows the steps in docs/setup.md, in order. */
+it('after setup from a package and an admin kubeconfig, an alert leads to one plan and one approval notification', async (t) => {
   const { lab, temporal } = stage;
   const inventory = join(place, 'clusters.yaml');
   const env = { CPR_CONFIG: inventory, TEMPORAL_ADDRESS: temporal.server.address, HOME: place };
@@ -90,9 +90,7 @@ it('from a package and an administrator’s kubeconfig to an alert, one plan tha
   await whileBroken(lab, 'kubelet-anonymous', 'master-1', async () => {
     await Promise.all([alert(), alert()]);
     await until(() => told.some(({ event }) => event === 'approval-needed'), 120);
-    t.diagnostic(
-      `from the first command to the plan that waits: ${Math.round((Date.now() - began) / 1000)} s`,
-    );
+    t.diagnostic(`first command to approval request: ${Math.round((Date.now() - began) / 1000)} s`);
     const { command = '' } = told.at(-1) ?? {};
     assert.equal(command, `cpr approve ${cluster}`);
     const { stdout } = await own.cpr(['status', cluster, '-o', 'json'], env);
@@ -101,14 +99,14 @@ it('from a package and an administrator’s kubeconfig to an alert, one plan tha
     await cpr([...command.split(' ').slice(1), '--by', 'grace', '--digest', digest.slice(0, 12), '--wait']);
   });
   await until(() => told.some(({ event }) => event === 'ended'));
-  assert.match(told.at(-1)?.sentence ?? '', /is healed/);
+  assert.match(told.at(-1)?.sentence ?? '', /has recovered/);
   assert.deepEqual(
     told.map(({ event }) => event),
     ['test', 'approval-needed', 'ended'],
   );
 });
 
-/** What no program may choose: who approves, who is told, who may call, and who can read snapshots. */
+/** Adds the settings that setup leaves to the user: approvers, notifiers, callers and the snapshot recipient. */
 async function choose(inventory: string): Promise<void> {
   const { port } = service.address() as AddressInfo;
   await writeFile(join(place, 'oncall.address'), `http://127.0.0.1:${port}/`);
@@ -118,7 +116,7 @@ async function choose(inventory: string): Promise<void> {
     approvals: 'open',
     policy: { soak: '1s' },
     snapshots: { directory: './snapshots', recipient },
-    // As the recorded alert names it.
+    // The cluster name in the recorded alert.
     alerts: { cluster: 'simulated-eu-1' },
   });
   const { pem, key } = await serverCertificate();

@@ -25,7 +25,7 @@ interface NodeObject {
   metadata: { labels: Record<string, string> };
 }
 
-test('the worker is a Node of its own role, serves, runs no pods, and answers ssh by name and address', async () => {
+test('the worker node has the worker role, serves its API, runs no pods, and accepts SSH by name and address', async () => {
   const { metadata } = await lab.api.get<NodeObject>(`/api/v1/nodes/${WORKER}`);
   const roles = Object.keys(metadata.labels).filter((label) => label.startsWith('node-role'));
   assert.deepEqual(roles, ['node-role.kubernetes.io/worker']);
@@ -39,7 +39,7 @@ test('the worker is a Node of its own role, serves, runs no pods, and answers ss
 });
 
 for (const fault of faults.filter(({ onWorkers }) => onWorkers)) {
-  test(`${fault.name} can be broken and healed on the worker`, async () => {
+  test(`${fault.name} can be applied and reverted on the worker node`, async () => {
     try {
       await fault.break(lab, WORKER, options);
     } finally {
@@ -49,7 +49,7 @@ for (const fault of faults.filter(({ onWorkers }) => onWorkers)) {
   });
 }
 
-test('cluster-off-for-weeks: every kubelet asks for a client certificate, and nobody approves that', async () => {
+test('cluster-off-for-weeks: every kubelet submits a client CSR, and none is approved', async () => {
   const fault = faultNamed('cluster-off-for-weeks');
   const nodes = [...lab.masters, WORKER];
   try {
@@ -64,7 +64,7 @@ test('cluster-off-for-weeks: every kubelet asks for a client certificate, and no
   assert.equal(await notReady(lab.api, nodes), true);
 });
 
-test('nodes-with-stale-requests: 2,000 requests like those of kubelets, and nothing is left of them', async () => {
+test('nodes-with-stale-requests: creates 2,000 kubelet CSRs, and reverting removes them all', async () => {
   const fault = faultNamed('nodes-with-stale-requests');
   const gone = async () => (await listCsrs(lab.api)).filter(({ node }) => node?.startsWith('gone-'));
   try {
@@ -80,10 +80,10 @@ test('nodes-with-stale-requests: 2,000 requests like those of kubelets, and noth
   assert.equal(await notReady(lab.api, [WORKER]), true);
 });
 
-test('killed with kill -9 while it adds a worker, lab up --worker adds one all the same', async () => {
+test('lab up --worker succeeds after an earlier attempt was killed with SIGKILL', async () => {
   await withoutWorker();
   const killed = up();
-  await killed.said(/… worker-0 Ready/);
+  await killed.untilOutput(/… worker-0 Ready/);
   killed.child.kill('SIGKILL');
   await killed.ended;
   assert.ok(!(await labStatus()).nodes.some(({ name }) => name === WORKER));
@@ -94,10 +94,10 @@ test('killed with kill -9 while it adds a worker, lab up --worker adds one all t
   assert.ok((await readyNodes(lab.api)).includes(WORKER));
 });
 
-test('Ctrl-C while it adds a worker takes the worker away again, and leaves the masters', async () => {
+test('Ctrl-C while adding a worker node removes it and keeps the masters', async () => {
   await withoutWorker();
   const interrupted = up();
-  await interrupted.said(/… worker-0 Ready/);
+  await interrupted.untilOutput(/… worker-0 Ready/);
   interrupted.child.kill('SIGINT');
   assert.equal(await interrupted.ended, 2);
   await assert.rejects(lab.sh(WORKER, ['true']), /not running/);
@@ -105,7 +105,7 @@ test('Ctrl-C while it adds a worker takes the worker away again, and leaves the 
   assert.equal(await up().ended, 0);
 });
 
-/** No command takes a worker away alone. */
+/** No command removes only the worker node. */
 async function withoutWorker() {
   const { settings } = lab;
   await destroyNode(settings, WORKER);
@@ -120,9 +120,9 @@ function up() {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   const lines = createInterface({ input: child.stderr });
-  const said = async (pattern: RegExp) => {
+  const untilOutput = async (pattern: RegExp) => {
     for await (const line of lines) if (pattern.test(line)) return;
-    assert.fail(`ended without saying ${pattern.source}`);
+    assert.fail(`exited without printing ${pattern.source}`);
   };
-  return { child, said, ended: once(child, 'exit').then(([code]) => code) };
+  return { child, untilOutput, ended: once(child, 'exit').then(([code]) => code) };
 }

@@ -24,7 +24,7 @@ after(async () => {
   shim.remove();
 });
 
-test('repaired by hand after the approval: the run ends and has done nothing', () =>
+test('if the node is repaired manually after approval, the run resolves without changes', () =>
   whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
     const { recovery, since } = await approvedAndHeld();
     await faultNamed('kubelet-anonymous').healByForce(stage.lab, node, { progress: silentProgress() });
@@ -34,7 +34,7 @@ test('repaired by hand after the approval: the run ends and has done nothing', (
     await assertNothingDone(since);
   }));
 
-test('another master breaks after the approval: the run refuses and has done nothing', () =>
+test('if another master fails after approval, the run refuses without changes', () =>
   whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
     const { recovery, since } = await approvedAndHeld('master-2');
     await whileAlso(stage.lab, 'etcd-member-stopped', 'master-2', async () => {
@@ -42,29 +42,29 @@ test('another master breaks after the approval: the run refuses and has done not
       const { outcome } = await ended(recovery);
       assert.equal(outcome.reason, 'OtherMasterUnhealthy', outcome.sentence);
       assert.match(outcome.evidence.map(({ fact }) => fact).join(), /master-2/);
-      assert.equal(outcome.votes.length, 1, 'the report still says who had approved');
+      assert.equal(outcome.votes.length, 1, 'the outcome still records the approval');
     });
     await assertNothingDone(since);
     assert.deepEqual(await kubeletStarts(stage.lab, node, since), []);
   }));
 
-test('a file of the plan changes after the approval: the vote is void, and a new gate says what is different', () =>
+test('if a file in the plan changes after approval, the approval no longer counts and a new request shows the difference', () =>
   whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
     const { recovery, since } = await approvedAndHeld();
     const file = '/etc/kubernetes/kubeconfig';
-    await stage.lab.sh(node, ['sh', '-c', `echo '# by hand' >>${file}`]);
+    await stage.lab.sh(node, ['sh', '-c', `echo '# manual edit' >>${file}`]);
     shim.release();
     const { gate, timeline } = await untilGate(recovery, 'plan-2');
     assert.deepEqual(gate?.votes, []);
     const said = timeline.map(({ text }) => text).join('\n');
-    assert.match(said, /plan-1 is void/);
-    assert.match(said, /kubernetes\/kubeconfig|bootstrap file/);
+    assert.match(said, /plan-1 is outdated and its approvals no longer count/);
+    assert.match(said, /kubernetes\/kubeconfig|bootstrap kubeconfig/);
     await recovery.executeUpdate(abortUpdate, { args: [{ by: 'ada', reason: 'seen' }] });
     assert.equal((await ended(recovery)).outcome.status, 'aborted');
     await assertNothingDone(since);
   }));
 
-/** A run that has its vote, and whose look after the vote has not reached this master yet. */
+/** Returns an approved run whose recheck is held before it reaches this master. */
 async function approvedAndHeld(where = node): Promise<{ recovery: Recovery; since: number }> {
   const recovery = await stage.recover();
   await untilGate(recovery);
@@ -77,5 +77,5 @@ async function approvedAndHeld(where = node): Promise<{ recovery: Recovery; sinc
 async function assertNothingDone(since: number): Promise<void> {
   const { lab } = stage;
   assert.deepEqual(await writesByCpr(lab, new Date(since * 1000).toISOString()), []);
-  assert.deepEqual(await notes(lab, node, since), [], 'no act of ours on the node');
+  assert.deepEqual(await notes(lab, node, since), [], 'cpr made no change on the node');
 }

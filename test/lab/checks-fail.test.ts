@@ -25,7 +25,7 @@ before(async () => {
 });
 after(() => stage[Symbol.asyncDispose]());
 
-/** Both proofs of the end state: ours from the node, and the product's own activity. */
+/** Verifies the end state twice: with the test's independent checks, and with the product's activity. */
 async function proofs(restartedAt: number): Promise<{ ours: string[]; product: string }> {
   return {
     ours: await faultsOf(stage.lab, node, healthy, restartedAt),
@@ -33,22 +33,22 @@ async function proofs(restartedAt: number): Promise<{ ours: string[]; product: s
   };
 }
 
-test('both proofs are green on a node that is graduated', async () => {
-  assert.deepEqual(await proofs(0), { ours: [], product: 'proved' });
+test('both verifications pass on a node with finalized credentials', async () => {
+  assert.deepEqual(await proofs(0), { ours: [], product: 'verified' });
 });
 
-test('a planted admin certificate turns both red', async (t) => {
+test('a leftover admin certificate fails both verifications', async (t) => {
   for (const place of ['/var/lib/kubelet/pki', '/var/lib/kubelet-recovery/old-run']) {
     await t.test(place, async () => {
       await using planted = await plantAdminCertificate(stage.lab, node, place);
       const { ours, product } = await proofs(0);
       assert.deepEqual(ours, [`certificate of system:masters in ${planted.path}`]);
-      assert.match(product, new RegExp(`no certificate of system:masters .*${planted.path}`));
+      assert.match(product, new RegExp(`no system:masters certificate .*${planted.path}`));
     });
   }
 });
 
-test('an admin kubeconfig under the backups turns both red', async () => {
+test('an admin kubeconfig in the backups fails both verifications', async () => {
   await using planted = await plantAdminCertificate(
     stage.lab,
     node,
@@ -57,20 +57,17 @@ test('an admin kubeconfig under the backups turns both red', async () => {
   );
   const { ours, product } = await proofs(0);
   assert.deepEqual(ours, [`certificate of system:masters in ${planted.path}`]);
-  assert.match(product, /no certificate of system:masters/);
+  assert.match(product, /no system:masters certificate/);
 });
 
-test('a left-over token turns both red', async () => {
+test('a leftover temporary token fails both verifications', async () => {
   await using planted = await plantTemporaryToken(stage.lab, node);
   const { ours, product } = await proofs(0);
   assert.ok(ours.includes(`temporary token in ${planted.path}`), ours.join('\n'));
-  assert.match(
-    product,
-    /the credential in its bootstrap file does not expire|no temporary credential is left/,
-  );
+  assert.match(product, /the bootstrap credential does not expire|no temporary credential remains/);
 });
 
-test('a stale mirror pod turns both red: one of another manifest, and one of a kubelet that is silent', async () => {
+test('stale mirror pods, from another manifest or an unresponsive kubelet, fail both verifications', async () => {
   await withStaleMirrorPod(stage.lab, node, async ({ pod, silentSince }) => {
     const { ours, product } = await proofs(silentSince);
     assert.ok(
@@ -78,7 +75,7 @@ test('a stale mirror pod turns both red: one of another manifest, and one of a k
       ours.join('\n'),
     );
     assert.equal(ours.filter((fault) => fault.includes('its status is older than the restart')).length, 3);
-    assert.match(product, /not proved that each of its 4 manifests has its mirror pod/);
+    assert.match(product, /could not verify that each of the 4 manifests has a mirror pod/);
   });
 });
 
@@ -100,7 +97,7 @@ async function productSays(restartedAt: number): Promise<string> {
   const { signal } = new AbortController();
   try {
     await verifyKubeletRecovery(cluster, createSshTransport(cluster), input, signal);
-    return 'proved';
+    return 'verified';
   } catch (error) {
     return (error as Error).message;
   }

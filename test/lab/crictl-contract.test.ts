@@ -6,7 +6,7 @@ import { openLab } from '../../lab/lab.ts';
 import { fakeMasters } from '../activities/support/fakes/masters.ts';
 import { containerCases, inContainer } from '../activities/support/in-container.ts';
 
-/** The activity tests rely on a fake crictl. Here the same calls go to it and to the real one. */
+/** The activity tests rely on a fake crictl. These tests make the same calls to the fake and the real one. */
 const node = 'master-0';
 const lab = (await openLab()) ?? assert.fail('no lab is running');
 const { id } = (await lab.containers(node)).find(({ name }) => name === 'etcdctl')!;
@@ -51,13 +51,13 @@ for (const [runtime, arrange, message] of runtimes) {
   });
 }
 
-/** Every path in a JSON value, with the type at its end. */
+/** Lists every path in a JSON value with the type of its leaf. */
 function shapeOf(value: unknown, path = ''): string[] {
   if (typeof value !== 'object' || value === null) return [`${path}: ${typeof value}`];
   return Object.entries(value).flatMap(([key, inner]) => shapeOf(inner, `${path}/${key}`));
 }
 
-test('lists have only fields that the real ones have, and an empty list is an array', async (t) => {
+test('the fake lists have only fields that the real ones have, and an empty list is an array', async (t) => {
   for (const list of [['ps', '-a'], ['pods']]) {
     const args = ['--timeout', '30s', ...list, '-o', 'json'];
     const fields = shapeOf(JSON.parse((await real(...args)).stdout));

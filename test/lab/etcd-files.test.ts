@@ -10,9 +10,9 @@ import { testPrepareRestore } from './support/prepare-restore.ts';
 
 const lab = (await openLab()) ?? assert.fail('no lab is running');
 const node = 'master-0';
-const snapshot = '/var/lib/surveyed.db';
+const snapshot = '/var/lib/inspected.db';
 
-test('what a survey reads in the files of a real etcd is what etcd itself says', async (t) => {
+test('inspecting the files of a real etcd gives the same values that etcd reports', async (t) => {
   const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
   const ask = async () => parseStatus(await lab.etcdctl(node, ['endpoint', 'status', '-w', 'json']));
   t.after(() => on(lab, node, 'rm', '-f', snapshot));

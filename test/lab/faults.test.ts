@@ -10,7 +10,7 @@ import { openLab } from '../../lab/lab.ts';
 import { sshConfigPath } from '../../lab/node/ssh.ts';
 
 const lab = await openLab();
-assert.ok(lab, 'the lab is up; npm run test:lab brings it up');
+assert.ok(lab, 'no lab is running; npm run test:lab starts one');
 const options = { progress: silentProgress() };
 const node = 'master-1';
 let toHeal: string | undefined;
@@ -20,7 +20,7 @@ afterEach(async () => {
   toHeal = undefined;
 });
 
-test('kubelet-anonymous: the kubelet is nobody, its pods vanish from the API, its etcd goes on', async () => {
+test('kubelet-anonymous: the kubelet is unauthenticated and its mirror pods disappear, but etcd keeps running', async () => {
   const before = await etcdOf(node);
   const since = Math.floor(Date.now() / 1000);
   await breakWith('kubelet-anonymous');
@@ -44,31 +44,35 @@ test('kubelet-anonymous: the kubelet is nobody, its pods vanish from the API, it
   assert.equal(await output(whoami), `system:node:${node}`);
 });
 
-test('kubelet-anonymous, twice: what the first break kept outside the node is not lost', async () => {
+test('kubelet-anonymous: applying the fault twice keeps the first backup', async () => {
   await breakWith('kubelet-anonymous');
   await breakWith('kubelet-anonymous');
   await heal('kubelet-anonymous');
   assert.equal((await mirrorNames()).length, 4);
 });
 
-test('kubelet-stopped: the unit is inactive, and the mirror pods lie', async () => {
+test('kubelet-stopped: the unit is inactive, but the stale mirror pods remain', async () => {
   await breakWith('kubelet-stopped');
   assert.equal(await output('systemctl is-active kubelet || true'), 'inactive\n');
   assert.equal((await mirrorNames()).length, 4);
 });
 
-test('ssh-closed: ssh ends with 255, also over a connection that was shared before', async () => {
+test('ssh-closed: ssh exits with 255, even over an existing shared connection', async () => {
   const socket = `/tmp/cpr-test-${process.pid}.sock`;
   const shared = ['ssh', '-F', sshConfigPath(lab.settings), '-o', `ControlPath=${socket}`];
-  // The master keeps its output open: not ours, or we would wait for its end.
+  // The control master keeps its output open. Redirect it, or this call would wait for the master to exit.
   await run(['bash', '-c', `${shared.join(' ')} -fNM ${node} >/dev/null 2>&1`]);
-  assert.equal((await run([...shared, node, 'true'])).code, 0, 'the shared connection works before');
+  assert.equal(
+    (await run([...shared, node, 'true'])).code,
+    0,
+    'the shared connection works before the fault',
+  );
   await breakWith('ssh-closed');
   assert.equal((await lab.ssh(node, ['true'])).code, 255);
   assert.equal((await run([...shared, node, 'true'])).code, 255);
 });
 
-test('rival-csr: a second request like the kubelet’s own is pending, at any moment', async () => {
+test('rival-csr: a rival CSR for the node can be submitted at any time and stays pending', async () => {
   toHeal = 'rival-csr';
   const { uid } = await submitRivalCsr(lab, node);
   await breakWith('rival-csr');
@@ -77,7 +81,7 @@ test('rival-csr: a second request like the kubelet’s own is pending, at any mo
   assert.ok(pending.some((csr) => csr.uid === uid));
 });
 
-test('etcd-member-stopped: that member alone is unhealthy, and comes back with its data', async () => {
+test('etcd-member-stopped: only that member is unhealthy, and it rejoins with its data', async () => {
   await breakWith('etcd-member-stopped');
   await assert.rejects(lab.etcdctl(node, ['endpoint', 'health']));
   await lab.etcdctl('master-0', ['put', '/lab-test', 'written meanwhile']);
@@ -86,7 +90,7 @@ test('etcd-member-stopped: that member alone is unhealthy, and comes back with i
   await lab.etcdctl(node, ['del', '/lab-test']);
 });
 
-test('node-off: nothing answers at the address; the other two masters go on', async () => {
+test('node-off: the node is unreachable, and the other two masters keep serving', async () => {
   await breakWith('node-off');
   assert.equal((await lab.ssh(node, ['true'])).code, 255);
   await assert.rejects(lab.sh(node, ['true']), /not running/);
@@ -94,9 +98,9 @@ test('node-off: nothing answers at the address; the other two masters go on', as
   assert.match(await lab.etcdctl('master-0', ['endpoint', 'health']), /is healthy/);
 });
 
-test('node-frozen: ssh neither answers nor refuses', async () => {
+test('node-frozen: SSH connections hang', async () => {
   await breakWith('node-frozen');
-  await assert.rejects(lab.ssh(node, ['true'], { timeoutMs: 1500 }), /was stopped after 1.5 s/);
+  await assert.rejects(lab.ssh(node, ['true'], { timeoutMs: 1500 }), /timed out after 1.5 s/);
   await heal('node-frozen');
   assert.equal((await lab.ssh(node, ['true'])).code, 0);
 });

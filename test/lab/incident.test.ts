@@ -14,7 +14,7 @@ before(async () => {
 });
 after(() => stage[Symbol.asyncDispose]());
 
-test('the incident is named, healed on approval, and etcd never notices', async (t) => {
+test('the incident is diagnosed and recovered after approval without disrupting etcd', async (t) => {
   const { lab } = stage;
   await stage.startWorker();
   await requireHealthy(lab);
@@ -24,8 +24,9 @@ test('the incident is named, healed on approval, and etcd never notices', async 
 
   await whileBroken(lab, 'kubelet-anonymous', node, async () => {
     const { findings } = await healthCheckWorkflow(stage);
-    await t.test('one finding names node, missing certificate and rejected bootstrap credential', () =>
-      assertFinding(findings),
+    await t.test(
+      'one finding reports the node, the missing certificate and the rejected bootstrap credential',
+      () => assertFinding(findings),
     );
 
     const recovery = await stage.recover();
@@ -35,17 +36,17 @@ test('the incident is named, healed on approval, and etcd never notices', async 
     assert.equal(outcome.status, 'healed', outcome.sentence);
     const lastPod = (await lastMirrorPodAt(lab, node)) - approvedAt;
     t.diagnostic(`approval to the last mirror pod: ${lastPod.toFixed(1)} s`);
-    t.diagnostic(`approval to healed and proved: ${(endedAt - approvedAt).toFixed(1)} s`);
+    t.diagnostic(`approval to recovered and verified: ${(endedAt - approvedAt).toFixed(1)} s`);
 
     const starts = await kubeletStarts(lab, node, approvedAt);
     await t.test('the kubelet was restarted once', () => assert.equal(starts.length, 1));
-    await t.test('the node itself shows that it is healed', async () =>
+    await t.test('independent checks on the node confirm the recovery', async () =>
       assert.deepEqual(
         [...(await faultsOf(lab, node, healthy, approvedAt)), ...(await requestsLeft(lab, node, approvedAt))],
         [],
       ),
     );
-    await t.test('the report tells it', () => {
+    await t.test('the report records the node, the outcome and the approval', () => {
       for (const text of [node, 'healed', 'grace', 'as planned']) assert.match(report, new RegExp(text));
     });
   });
@@ -54,11 +55,14 @@ test('the incident is named, healed on approval, and etcd never notices', async 
   t.diagnostic(`the writer: ${acknowledged} writes acknowledged`);
   await t.test('no write to etcd failed, and every acknowledged one is read back', () => {
     assert.deepEqual({ failed, lost }, { failed: [], lost: [] });
-    assert.ok(acknowledged > 50, `${acknowledged} writes are enough to have noticed`);
+    assert.ok(
+      acknowledged > 50,
+      `only ${acknowledged} writes were acknowledged, too few to detect a problem`,
+    );
   });
 });
 
-test('with the certificate removed once more, the durable bootstrap file alone files a request', async () => {
+test('if the certificate is removed again, the kubelet submits a CSR with the durable bootstrap kubeconfig', async () => {
   const { lab } = stage;
   const { removeCertificateAndRestart, ownRequestSince } = await import('./support/once-more.ts');
   const since = new Date();

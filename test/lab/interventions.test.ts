@@ -26,7 +26,7 @@ after(async () => {
   shim.remove();
 });
 
-test('aborted before the restart: the bootstrap file from before is back, and the kubelet was left alone', () =>
+test('an abort before the restart restores the bootstrap kubeconfig and does not restart the kubelet', () =>
   whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
     const { lab } = stage;
     const filesBefore = await credentials();
@@ -34,7 +34,7 @@ test('aborted before the restart: the bootstrap file from before is back, and th
     const recovery = await stage.recover();
     const approvedAt = await approve(recovery);
     await reached(shim, recovery);
-    assert.notEqual(await credentials(), filesBefore, 'the new bootstrap file was there');
+    assert.notEqual(await credentials(), filesBefore, 'the new bootstrap kubeconfig was installed');
     await recovery.executeUpdate(abortUpdate, { args: [{ by: 'grace', reason: 'wrong node' }] });
     shim.release();
 
@@ -43,10 +43,10 @@ test('aborted before the restart: the bootstrap file from before is back, and th
     assert.equal(await credentials(), filesBefore);
     assert.deepEqual(await kubeletStarts(lab, node, approvedAt), []);
     const writes = await writesByCpr(lab, new Date(approvedAt * 1000).toISOString());
-    assert.deepEqual(writes, ['create serviceaccounts/token: 201'], 'no request was approved');
+    assert.deepEqual(writes, ['create serviceaccounts/token: 201'], 'no CSR was approved');
   }));
 
-test('after the restart an abort is refused; a rival request blocks the step, and a retry heals', async () => {
+test('after the restart, an abort is refused, a rival CSR blocks the step, and a retry succeeds', async () => {
   const { lab } = stage;
   await requireHealthy(lab);
   const healthy = await rememberHealthy(lab, node);
@@ -56,7 +56,7 @@ test('after the restart an abort is refused; a rival request blocks the step, an
     const approvedAt = await approve(recovery);
     await reached(shim, recovery);
     const abort = recovery.executeUpdate(abortUpdate, { args: [{ by: 'ada', reason: 'too late' }] });
-    assert.equal((await refusalOf(abort)).type, 'PastPointOfNoReturn', 'the way out is forward');
+    assert.equal((await refusalOf(abort)).type, 'PastPointOfNoReturn', 'the run cannot be rolled back');
     const rival = await submitRivalCsr(lab, node);
     shim.release();
 
@@ -64,7 +64,7 @@ test('after the restart an abort is refused; a rival request blocks the step, an
       const { blocked } = await untilState(recovery, (state) => state.blocked !== undefined);
       assert.equal(blocked?.errorType, 'TwoMatchingCsrs', blocked?.error);
       assert.match(blocked?.error ?? '', new RegExp(rival.name));
-      assert.deepEqual(blocked?.choices, ['retry'], 'after the restart there is no way back');
+      assert.deepEqual(blocked?.choices, ['retry'], 'retry is the only choice after the restart');
       const since = new Date(approvedAt * 1000).toISOString();
       assert.deepEqual(await writesByCpr(lab, since), ['create serviceaccounts/token: 201']);
 
@@ -79,14 +79,14 @@ test('after the restart an abort is refused; a rival request blocks the step, an
       assert.equal(outcome.status, 'healed', outcome.sentence);
       assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 2);
       assert.deepEqual(await faultsOf(lab, node, healthy, approvedAt), []);
-      assert.equal(await stateOf(rival.name), '', 'the rival request was never approved');
+      assert.equal(await stateOf(rival.name), '', 'the rival CSR was never approved');
     } finally {
       await faultNamed('rival-csr').healByForce(lab, node, { progress: silentProgress() });
     }
   });
 });
 
-test('an ssh that hangs is cut, and the node counts as not looked at', async () => {
+test('a hung SSH connection times out, and the node counts as not inspected', async () => {
   shim.holdAt({ script: 'observe-kubelet', when: 'begun', address: stage.lab.address(node) });
   const recovery = await stage.recover();
   const { outcome } = await ended(recovery);
@@ -99,7 +99,7 @@ test('an ssh that hangs is cut, and the node counts as not looked at', async () 
   assert.deepEqual(await notes(stage.lab, node, Date.now() / 1000 - 5), []);
 });
 
-/** Hashes of what a recovery replaces. */
+/** Hashes of the files that a recovery replaces. */
 async function credentials(): Promise<string> {
   const script = 'sha256sum /etc/kubernetes/kubeconfig /var/lib/kubelet/kubeconfig; ls /var/lib/kubelet/pki';
   return (await stage.lab.sh(node, ['sh', '-c', script])).stdout;

@@ -33,7 +33,7 @@ after(async () => {
   shim.remove();
 });
 
-test('terminated after the bootstrap step: all of it is found, the recovery goes on from there, and a cleanup leaves the backups alone', () =>
+test('terminated after the bootstrap step: all leftovers are reported, a new recovery succeeds, and Cleanup keeps the backups', () =>
   whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
     await terminatedAfter('install-bootstrap');
     const found = await check();
@@ -60,7 +60,7 @@ test('terminated after the bootstrap step: all of it is found, the recovery goes
     assert.deepEqual(await faultsOf(stage.lab, node, healthy, approvedAt), []);
   }));
 
-test('terminated after the restart, its request approved by hand: the check proposes the cleanup, which makes the node durable', () =>
+test('terminated after the restart, with the CSR approved manually: the health check proposes Cleanup, which finalizes the credentials', () =>
   whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
     const { lab } = stage;
     const since = new Date();
@@ -78,16 +78,20 @@ test('terminated after the restart, its request approved by hand: the check prop
     await until(async () => codes(await check()).length === 0, 60);
     assert.deepEqual(await wordsOnNode(), ['cleaned up']);
     assert.deepEqual(await faultsOf(lab, node, healthy, approvedAt), []);
-    assert.equal((await kubeletStarts(lab, node, approvedAt)).length, 1, 'tidying restarts nothing');
+    assert.equal(
+      (await kubeletStarts(lab, node, approvedAt)).length,
+      1,
+      'Cleanup does not restart the kubelet',
+    );
   }));
 
-/** Approves a recovery and terminates it when that script has just ended; the moment of the vote. */
+/** Approves a recovery and terminates it right after this script finishes. Returns the approval time. */
 async function terminatedAfter(script: 'install-bootstrap' | 'restart-kubelet'): Promise<number> {
   shim.holdAt({ script, when: 'ended' });
   const run = await stage.recover();
   const approvedAt = await approve(run);
   await reached(shim, run);
-  await run.terminate('somebody was in a hurry');
+  await run.terminate('terminated by the test');
   shim.release();
   return approvedAt;
 }
@@ -110,12 +114,12 @@ function clean(): Promise<Recovery> {
   });
 }
 
-/** Notes apart: nobody has ever taken a snapshot of this lab. */
+/** Ignores info findings, because this lab has no snapshot. */
 function codes({ findings }: HealthCheckResult): string[] {
   return findings.filter(({ severity }) => severity !== 'info').map(({ code }) => code);
 }
 
-/** How each run says that it ended; and there is nothing else of ours. */
+/** The recorded outcome of each run, plus any other cpr files, of which there should be none. */
 async function wordsOnNode(): Promise<string[]> {
   const script = `cd ${recovery} && ls -A | grep -v '^[0-9a-f]\\{12\\}$'; ls /etc/kubernetes | grep cpr; cat */concluded`;
   const { stdout } = await stage.lab.sh(node, ['sh', '-c', script]);

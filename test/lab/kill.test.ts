@@ -26,7 +26,7 @@ after(async () => {
   shim.remove();
 });
 
-/** What every act leaves in the node's journal, once, in an undisturbed recovery. */
+/** The journal entries of an uninterrupted recovery, one per change. */
 const everyActOnce = [
   /^backed up the kubelet's credentials to /,
   /^replaced \/etc\/kubernetes\/kubeconfig /,
@@ -35,8 +35,8 @@ const everyActOnce = [
   /^concluded: healed$/,
 ];
 
-/** Two of the worst moments; the others stand in test/lab-long/kubelet/bad-ground.test.ts. */
-test('killed between the approval and its reply: the request is found approved, once', async () => {
+/** Two of the worst moments. The others are in test/lab-long/kubelet/bad-ground.test.ts. */
+test('the worker is killed before it receives the CSR approval response: the CSR is approved only once', async () => {
   const held = proxy.holdNext('PUT', /certificatesigningrequests\/[^/]+\/approval$/);
   await recoverWithTwoWorkers(async (worker, recovery) => {
     await reached({ sprung: () => held.status() !== undefined }, recovery);
@@ -46,12 +46,12 @@ test('killed between the approval and its reply: the request is found approved, 
   });
 });
 
-test('killed when the durable bootstrap file is in place and nobody has heard of it: it is written once', async () => {
+test('the worker is killed right after installing the durable bootstrap kubeconfig: the file is written only once', async () => {
   shim.killAt({ script: 'install-bootstrap', when: 'ended', after: 'restart-kubelet' });
   await recoverWithTwoWorkers((_, recovery) => reached(shim, recovery));
 });
 
-/** One recovery whose first worker dies at the instruction that was set up; `killed` returns when it is dead. */
+/** Runs a recovery whose first worker is killed at the configured breakpoint. `killed` resolves once it is dead. */
 async function recoverWithTwoWorkers(
   killed: (worker: WorkerProcess, recovery: Recovery) => Promise<unknown>,
 ): Promise<void> {
@@ -84,7 +84,7 @@ async function assertEachActOnce(since: number): Promise<void> {
   const backup = backedUp?.message.split(' ').at(-1) ?? '';
   await assertNotWrittenAfter(`${backup}/manifest.sha256`, backedUp?.at);
   await assertNotWrittenAfter('/etc/kubernetes/kubeconfig', graduated?.at);
-  assert.equal((await kubeletStarts(lab, node, since)).length, 1, 'starts of the kubelet');
+  assert.equal((await kubeletStarts(lab, node, since)).length, 1, 'number of kubelet starts');
   const writes = await writesByCpr(lab, new Date(since * 1000).toISOString());
   assert.deepEqual(writes, [
     'create serviceaccounts/token: 201',
@@ -92,8 +92,11 @@ async function assertEachActOnce(since: number): Promise<void> {
   ]);
 }
 
-/** An act notes itself when it is done: a file that is newer was written a second time. */
+/** A change is logged when it completes, so a newer file was written twice. */
 async function assertNotWrittenAfter(path: string, noted = 0): Promise<void> {
   const written = await writtenAt(stage.lab, node, path);
-  assert.ok(written > 0 && written <= noted, `${path} was written at ${written}, its act noted at ${noted}`);
+  assert.ok(
+    written > 0 && written <= noted,
+    `${path} was written at ${written}, but the change was logged at ${noted}`,
+  );
 }

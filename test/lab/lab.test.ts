@@ -16,7 +16,7 @@ import { type Lab, labUp, openLab } from '../../lab/lab.ts';
 const lab = await running();
 const progress = silentProgress();
 
-test('every master runs four static pods, and each mirror pod carries the hash of what runs', async () => {
+test('every master runs four static pods, and each mirror pod has the hash of the running pod', async () => {
   const mirrors = await mirrorPods(lab.api);
   assert.equal(mirrors.length, 12);
   for (const node of lab.masters) {
@@ -29,7 +29,7 @@ test('every master runs four static pods, and each mirror pod carries the hash o
   }
 });
 
-test('the audit log names who wrote what, and leaves the endless leases out', async () => {
+test('the audit log records writes with their user, and omits Lease renewals', async () => {
   const name = `audit-${process.pid}-${Date.now()}`;
   const path = '/api/v1/namespaces/default/configmaps';
   await lab.api.send('POST', path, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
@@ -41,7 +41,7 @@ test('the audit log names who wrote what, and leaves the endless leases out', as
   assert.equal(events.filter(({ resource, user }) => resource === 'leases' && user !== CPR_USER).length, 0);
 });
 
-test("the audit log holds even the reads of cpr's identity, which has a token and no certificate", async () => {
+test("the audit log also records reads by cpr's identity, which uses a token and no certificate", async () => {
   const since = new Date().toISOString();
   const { users } = parse(readFileSync(join(lab.dir, 'cpr.kubeconfig'), 'utf8')) as {
     users: { user: Record<string, string> }[];
@@ -63,20 +63,20 @@ for (const [serverName, names] of Object.entries({
   localhost: 'DNS:localhost, IP Address:127.0.0.1',
   'localhost-recovery': 'DNS:localhost-recovery',
 })) {
-  test(`asked for as ${serverName}, the API shows a certificate that names nothing else`, async () => {
+  test(`for server name ${serverName}, the API server presents a certificate with only the matching names`, async () => {
     const { certificate, error } = await handshake(lab, serverName);
     assert.equal(certificate.subjectaltname, names);
     assert.equal(error, undefined);
   });
 }
 
-test("reached by a master's address, the API shows a certificate that does not name it", async () => {
+test("at a master's address, the API server presents a certificate that does not include that address", async () => {
   const { certificate, error } = await handshake(lab, undefined);
   assert.match(certificate.subjectaltname ?? '', /^DNS:kubernetes,.*IP Address:172\.30\.0\.1$/);
   assert.match(error ?? 'trusted', /ALTNAME_INVALID/);
 });
 
-test('nobody approves by itself what an existing node asks for', async () => {
+test('a client CSR for an existing node is not approved automatically', async () => {
   const { name, uid } = await submitRivalCsr(lab, 'master-2');
   try {
     assert.deepEqual(await approvePending(lab.api, { clientsOf: [] }), []);
@@ -91,7 +91,7 @@ test('nobody approves by itself what an existing node asks for', async () => {
   assert.ok(!(await listCsrs(lab.api)).some((csr) => csr.name === name));
 });
 
-test('a second lab up finds the lab that is up', async () => {
+test('a second lab up reuses the running lab', async () => {
   const said: string[] = [];
   await labUp({ progress: { ...progress, say: (text) => said.push(text) } });
   assert.deepEqual(said, ['The lab is already up.']);
@@ -99,7 +99,7 @@ test('a second lab up finds the lab that is up', async () => {
 
 async function running(): Promise<Lab> {
   const open = await openLab();
-  assert.ok(open, 'the lab is up; npm run test:lab brings it up');
+  assert.ok(open, 'no lab is running; npm run test:lab starts one');
   return open;
 }
 
@@ -109,7 +109,7 @@ interface Sandbox {
   state: string;
 }
 
-/** Pod name to the hash of the manifest that its sandbox was made from. */
+/** Maps each pod name to the hash of the manifest that its sandbox was created from. */
 async function runningHashes(of: Lab, node: string): Promise<Map<string, string>> {
   const { stdout } = await of.sh(node, ['crictl', '--timeout=60s', 'pods', '-o', 'json']);
   const { items } = JSON.parse(stdout) as { items: Sandbox[] };
@@ -122,7 +122,7 @@ async function runningHashes(of: Lab, node: string): Promise<Map<string, string>
   );
 }
 
-/** What master-0's API server shows, and why a client would not trust it under that name. */
+/** The certificate that master-0's API server presents for this name, and the validation error, if any. */
 function handshake(
   of: Lab,
   serverName: string | undefined,

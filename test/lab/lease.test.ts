@@ -13,7 +13,7 @@ import { spawnWorker, type WorkerProcess } from '../temporal/support/worker-proc
 import { writesByCpr } from './support/proof/audit.ts';
 import { openStage, type Stage } from './support/stage.ts';
 
-/** The resource of the etcd operator on a lab that has no such operator: the object, and the rights of cpr, are the real ones. */
+/** Uses the etcd operator's resource on a lab without the operator. The object and cpr's RBAC permissions are real. */
 const { object: path, key } = overrideTargets['etcd-unsafe-override'];
 const [collection = '', name = ''] = path.split(/\/(?=[^/]*$)/);
 const etcds = definition(operatorKinds.find(({ kind }) => kind === 'Etcd')!);
@@ -26,14 +26,14 @@ before(async () => {
   bundle = await leaseBundle();
   stage = await openStage();
   const { lab } = stage;
-  assert.equal(lab.platform, 'none', 'with a platform the object belongs to its operator');
+  assert.equal(lab.platform, 'none', 'with a platform, the operator would own the object');
   await lab.kubectl(['apply', '-f', '-'], { input: JSON.stringify(etcds) });
-  // Each request may reach another master, and each API server learns of a new kind by itself.
+  // Each request may reach a different master, and each API server discovers a new kind independently.
   const everywhere = async () => {
     for (let times = 0; times < 3 * lab.masters.length; times++) await lab.api.get(collection);
     return true as const;
   };
-  await waitUntil('every API server knows the kind', everywhere, { withinMs: 60_000 });
+  await waitUntil('every API server serves the kind', everywhere, { withinMs: 60_000 });
   worker = await startWorker();
 });
 after(async () => {
@@ -43,7 +43,7 @@ after(async () => {
   bundle.remove();
 });
 
-test('a lease is set and taken back, and what others keep in the object is not touched', async () => {
+test('an override is set and reverted without touching other fields of the object', async () => {
   const since = new Date().toISOString();
   await makeObject({ overrides: { theirs: 'a', more: 'b\n' }, annotations: { 'theirs/too': 'c' } });
   const found = await contents();
@@ -66,7 +66,7 @@ test('a lease is set and taken back, and what others keep in the object is not t
   assert.deepEqual(ours, ['patch etcds: 200', 'patch etcds: 200']);
 });
 
-test('`temporal workflow terminate` of the run: the watchdog puts back a field that was not there before', async () => {
+test('after `temporal workflow terminate`, the watchdog removes a field that did not exist before', async () => {
   await makeObject({});
   const run = await take('for-ever');
   await untilHeld();
@@ -74,7 +74,7 @@ test('`temporal workflow terminate` of the run: the watchdog puts back a field t
   await putBackAfter('owner-over', undefined);
 });
 
-test('the worker and its run killed: the next worker puts it back', async () => {
+test('after the worker is killed and its run is terminated, the next worker reverts the override', async () => {
   await makeObject({ overrides: { theirs: 'a' } });
   const run = await take('for-ever');
   await untilHeld();
@@ -84,7 +84,7 @@ test('the worker and its run killed: the next worker puts it back', async () => 
   await putBackAfter('owner-over', { theirs: 'a' });
 });
 
-test('the Temporal server killed: it is put back when the server is there again, at its deadline', async () => {
+test('after the Temporal server is killed and restarted, the override is reverted at its deadline', async () => {
   await makeObject({ overrides: { theirs: 'a' } });
   const run = await take('for-ever', 20_000);
   await untilHeld();
@@ -92,11 +92,11 @@ test('the Temporal server killed: it is put back when the server is there again,
   await stage.temporal.startServerAgain();
   await until(async () => (await contents()).overrides?.[key] === undefined, 120);
   assert.deepEqual(await contents(), { overrides: { theirs: 'a' }, annotations: {} });
-  // It ends a moment after its lease, and holds the cluster's lock until then.
+  // The run finishes shortly after its override and holds the cluster lock until then.
   await assert.rejects(run.result());
 });
 
-test("somebody else's change is reported and stays", async () => {
+test('a change by another client is reported and preserved', async () => {
   await makeObject({ overrides: { theirs: 'a' } });
   const run = await take('for-ever');
   await untilHeld();
@@ -131,7 +131,7 @@ async function untilHeld(): Promise<void> {
 }
 
 interface Contents {
-  /** Absent: the object has no such field. */
+  /** Undefined if the object has no such field. */
   overrides?: Record<string, unknown> | undefined;
   annotations: Record<string, string>;
 }
@@ -140,7 +140,7 @@ function overriding(overrides: Contents['overrides']) {
   return { spec: { unsupportedConfigOverrides: overrides } };
 }
 
-/** Anew for each test, so that nothing of the last one can pass for this one's. */
+/** Recreates the object for each test, so that leftovers cannot make the next test pass. */
 async function makeObject({ overrides, annotations }: Partial<Contents>): Promise<void> {
   await remove(stage.lab.api, path);
   await stage.lab.api.send('POST', collection, {

@@ -8,7 +8,7 @@ import { openLab } from '../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../worker/config/inventory.ts';
 import { renewToken } from '../../worker/credentials/renew-token.ts';
 
-test("with the roles of deploy/rbac a worker renews its own token, and the cluster's API accepts it", async (t) => {
+test('with the roles in deploy/rbac, a worker renews its own token through the real API server', async (t) => {
   const lab = await openLab();
   assert.ok(lab, 'no lab is running');
   const cluster = realClusters(await loadInventory(lab.inventory))[lab.name] ?? assert.fail();
@@ -20,8 +20,8 @@ test("with the roles of deploy/rbac a worker renews its own token, and the clust
   assert.equal(old?.account, 'control-plane-recovery/cpr');
 
   const { signal } = new AbortController();
-  assert.equal((await renewToken({ kubeconfig }, signal))?.renewed, false, 'it is not due');
-  // The API server's own clock does not move.
+  assert.equal((await renewToken({ kubeconfig }, signal))?.renewed, false, 'renewal is not due');
+  // Only the local clock advances, not the API server's.
   mock.timers.enable({ apis: ['Date'], now: Date.now() + 11 * 86_400_000 });
   t.after(() => mock.timers.reset());
   assert.equal((await renewToken({ kubeconfig }, signal))?.renewed, true);

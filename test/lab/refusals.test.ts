@@ -14,12 +14,12 @@ before(async () => {
 });
 after(() => stage[Symbol.asyncDispose]());
 
-test('a node that is healthy is left alone', async () => {
+test('a healthy node is not changed', async () => {
   await requireHealthy(stage.lab);
   await assertRefused('NodeHealthy');
 });
 
-test('a kubelet that does not run is another fault', () =>
+test('a stopped kubelet is refused as a different fault', () =>
   whileBroken(stage.lab, 'kubelet-stopped', node, () => assertRefused('KubeletStopped')));
 
 test('on a node whose kubelet is anonymous', (t) =>
@@ -27,14 +27,14 @@ test('on a node whose kubelet is anonymous', (t) =>
     const also = (name: string, fault: string, where: string, reason: string) =>
       t.test(name, () => whileAlso(stage.lab, fault, where, () => assertRefused(reason)));
 
-    await also('nothing is done blindly while ssh is closed', 'ssh-closed', node, 'NodeUnreachable');
+    await also('the run is refused while SSH is closed', 'ssh-closed', node, 'NodeUnreachable');
     await also(
-      'nothing is risked while the etcd of another master is down',
+      'the run is refused while etcd on another master is down',
       'etcd-member-stopped',
       'master-2',
       'OtherMasterUnhealthy',
     );
-    await t.test('nothing is chosen between two requests that match', () =>
+    await t.test('the run is refused if two CSRs match', () =>
       whileAlso(stage.lab, 'rival-csr', node, async () => {
         await submitRivalCsr(stage.lab, node);
         await assertRefused('TwoMatchingCsrs');
@@ -42,7 +42,7 @@ test('on a node whose kubelet is anonymous', (t) =>
     );
   }));
 
-/** The recovery is refused for this reason; cpr has written nothing to the API and nothing on the node has changed. */
+/** Asserts a refusal for this reason, with no API writes by cpr and no changes on the node. */
 async function assertRefused(reason: string): Promise<void> {
   const { lab } = stage;
   const since = new Date().toISOString();
@@ -54,9 +54,9 @@ async function assertRefused(reason: string): Promise<void> {
     { status: 'refused', reason },
     outcome.sentence,
   );
-  assert.ok(outcome.handOver, 'it says what to do instead');
+  assert.ok(outcome.handOver, 'the outcome includes a next step');
   assert.match(report, new RegExp(reason));
-  assert.ok((await requestsByCpr(lab, since)) > 0, 'cpr has looked, so the audit log would show a write');
+  assert.ok((await requestsByCpr(lab, since)) > 0, "the audit log has cpr's reads, so it would show a write");
   assert.deepEqual(await writesByCpr(lab, since), []);
   assert.equal(await fingerprint(lab, node), filesBefore);
 }

@@ -20,7 +20,7 @@ after(async () => {
   await stage[Symbol.asyncDispose]();
 });
 
-test('with a look every minute and nobody touching anything, exactly one recovery waits at its gate', async () => {
+test('a health check every minute starts exactly one recovery, which waits for approval', async () => {
   const { lab } = stage;
   const { client } = stage.temporal;
   const since = new Date().toISOString();
@@ -53,7 +53,7 @@ test('with a look every minute and nobody touching anything, exactly one recover
     assert.equal(
       await count('WorkflowType="KubeletAuthRecovery"'),
       1,
-      'one incident however often it is looked at',
+      'repeated health checks do not start another recovery',
     );
     assert.equal((await untilState(recovery, ({ gate }) => gate !== undefined)).gate?.id, 'plan-1');
     assert.deepEqual(await writesByCpr(lab, since), []);

@@ -15,7 +15,7 @@ clusters:
     masters: { m: { address: 10.9.9.9 } }
 `;
 
-/** In this order: each test goes on with what the one before has left. */
+/** The tests run in order, and each depends on the state that the previous one left. */
 describe('cpr setup', () => {
   let stage: Stage;
   let site: string;
@@ -28,7 +28,7 @@ describe('cpr setup', () => {
     inventory = join(site, 'clusters.yaml');
     await writeFile(inventory, others.replaceAll('\n', '\r\n'));
     await takeAccountAway(stage.lab);
-    // Tests before this one may have left some, and a worker would find them.
+    // Earlier tests may have left CSRs, which the health check would report.
     await stage.lab.kubectl(['delete', 'csr', '--all']);
     admin = await writeAdministrator(stage.lab, await mkdtemp(join(tmpdir(), 'cpr-admin-')));
   });
@@ -46,7 +46,7 @@ describe('cpr setup', () => {
   }
   const identity = () => join(stage.lab.dir, 'ssh', 'id');
 
-  it('shows what it would do, and changes nothing', async () => {
+  it('shows the planned changes in a dry run without making them', async () => {
     const { code, stdout } = await setup('--identity', identity(), '--dry-run');
     assert.equal(code, 0);
     assert.match(stdout, /create {4}role etcd-certificates in openshift-etcd/);
@@ -54,7 +54,7 @@ describe('cpr setup', () => {
     await assert.rejects(stage.lab.kubectl(['get', 'namespace', 'control-plane-recovery']), /NotFound/);
   });
 
-  it('makes account, credential, host keys, entry and schedule, with which a worker sees the cluster', async () => {
+  it('creates the account, credential, host keys, inventory entry and schedule that a worker needs', async () => {
     const { code, stderr, stdout } = await setup('--identity', identity(), '--yes', '--every', '1h');
     assert.equal(code, 0, stderr);
     assert.match(stdout, /prod is set up/);
@@ -65,11 +65,11 @@ describe('cpr setup', () => {
       healthy: boolean;
       findings: { code: string }[];
     };
-    // Nobody takes snapshots of the lab.
+    // The lab has no snapshots.
     assert.deepEqual([healthy, findings.map((one) => one.code)], [true, ['NoRecentSnapshot']], looked.stdout);
   });
 
-  it('has recorded the host keys that the nodes have', async () => {
+  it('records the actual host keys of the nodes', async () => {
     const known = await readFile(join(site, 'prod.known_hosts'), 'utf8');
     for (const master of stage.lab.masters) {
       const { stdout } = await stage.lab.sh(master, ['cat', '/etc/ssh/ssh_host_ed25519_key.pub']);
@@ -77,7 +77,7 @@ describe('cpr setup', () => {
     }
   });
 
-  it('keeps no credential of the administrator, and the authorities for the way through a master', async () => {
+  it('stores no admin credential, but stores the CAs needed to connect through a master', async () => {
     const { lab } = stage;
     const [, key = 'none'] = /client-key-data: (\S+)/.exec(await readFile(admin, 'utf8')) ?? [];
     for (const name of await readdir(site))
@@ -89,17 +89,17 @@ describe('cpr setup', () => {
       assert.ok(authorities.includes(lab.pki.read(`${signer}.crt`).trim()), signer);
   });
 
-  it('leaves every byte of the other clusters', async () => {
+  it("preserves the other clusters' entries byte for byte", async () => {
     const text = writtenTextOf(await readFile(inventory));
     assert.ok(text.bytes().toString().startsWith(others.replaceAll('\n', '\r\n')));
-    assert.ok(!/[^\r]\n/.test(text.bytes().toString()), 'each line ends as before');
+    assert.ok(!/[^\r]\n/.test(text.bytes().toString()), 'line endings are preserved');
   });
 
-  it('run again finds everything so already, and keeps what it was told the first time', async () => {
+  it('changes nothing on a second run, and keeps the options from the first', async () => {
     const made = await contents(site);
     const { code, stdout } = await setup();
     assert.equal(code, 0);
-    assert.match(stdout, /everything was so already/);
+    assert.match(stdout, /no changes needed/);
     assert.deepEqual(await contents(site), made);
   });
 
@@ -112,7 +112,7 @@ describe('cpr setup', () => {
     t.after(() => api.send('DELETE', `/api/v1/nodes/${name}`));
   }
 
-  it('records the host key of a new worker node, which cpr doctor has missed', async (t) => {
+  it('records the host key of a new worker node that cpr doctor reports as missing', async (t) => {
     await addNode(t, 'worker-7', 'worker');
     assert.match(
       (await cpr(['doctor', 'prod'])).stdout,
@@ -135,7 +135,7 @@ describe('cpr setup', () => {
     await writeFile(file, known.replace(zero, one));
     const { code, stderr } = await setup('--yes');
     assert.equal(code, 5);
-    assert.match(stderr, /master-0 shows another host key/);
+    assert.match(stderr, /master-0 presented a host key that differs from the recorded one/);
     await writeFile(file, known);
   });
 
@@ -143,13 +143,13 @@ describe('cpr setup', () => {
     const args = ['--kubeconfig', admin, '--yes'];
     const { code, stderr } = await cpr(['setup', 'twin', ...args]);
     assert.equal(code, 5);
-    assert.match(stderr, /in the inventory already, as prod/);
+    assert.match(stderr, /already in the inventory as prod/);
     const elsewhere = await cpr(['--config', join(site, 'new', 'clusters.yaml'), 'setup', 'twin', ...args]);
     assert.equal(elsewhere.code, 5);
-    assert.match(elsewhere.stderr, /is set up as prod already/);
+    assert.match(elsewhere.stderr, /is already set up as prod/);
   });
 
-  it('is not taken away while a lease is open; then nothing is left', async () => {
+  it('refuses removal while an override is open, and removes everything afterward', async () => {
     const { client } = stage.temporal;
     const lease = await client.workflow.start('OverrideLease', {
       workflowId: 'override-lease/prod',

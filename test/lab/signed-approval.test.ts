@@ -37,7 +37,7 @@ after(async () => {
   keys.remove();
 });
 
-test('two people approve with their own keys, one on the command line and one in the Web UI; nobody else counts', () =>
+test('two people approve with their own keys, in the CLI and the Web UI, and other keys are rejected', () =>
   whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
     const { lab, temporal } = stage;
     const asked = ['recover', lab.name, '--node', node, '--by', 'ada'];
@@ -55,7 +55,7 @@ test('two people approve with their own keys, one on the command line and one in
       `--reason=${by} has read it`,
     ];
 
-    // A key that stands in no allowed-signers file proves nothing.
+    // A key that is not in the allowed signers file is rejected.
     await cpr(stage, approval('grace', 'mallory'), exitCodes.refused);
     await cpr(stage, approval('ada'));
     assert.equal((await untilGate(recovery)).phase, 'waiting-for-approval', 'one of two is not enough');
@@ -64,13 +64,13 @@ test('two people approve with their own keys, one on the command line and one in
     const page = await browser.openRun(recovery.workflowId, runId);
     const seen = await page.metadata();
     await page.screenshot('6-signed-waiting');
-    assert.ok(seen.includes(keys.fingerprint('ada')), `the page says whose key it was:\n${seen}`);
+    assert.ok(seen.includes(keys.fingerprint('ada')), `the page shows the key fingerprint:\n${seen}`);
 
     const printed = JSON.parse(await cpr(stage, [...approval('grace'), '--print'])) as { reason: string };
     await page.sendSignal('vote', { ...printed, reason: 'altered on the way' });
     await untilState(recovery, ({ refused }) => refused.some(({ why }) => why.startsWith('BadSignature')));
     await page.metadata();
-    await page.screenshot('7-altered-vote-refused');
+    await page.screenshot('7-altered-approval-refused');
     const { refusal } = await page.sendUpdate('vote', printed);
     assert.equal(refusal, undefined);
 

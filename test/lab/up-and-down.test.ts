@@ -11,16 +11,18 @@ import { openLab } from '../../lab/lab.ts';
 import { labSettings } from '../../lab/settings.ts';
 import { hostState } from './support/proof/host-state.ts';
 
-/** A second lab, so that the one which the other tests use stays as it is. */
+/** Uses a second lab, so that the lab shared by the other tests is not affected. */
 const ENV = { ...process.env, CPR_LAB_NAME: 'second', CPR_LAB_SUBNET: '10.97.0' };
 const settings = labSettings(ENV);
 const CPR = join(import.meta.dirname, '../../client/main.ts');
 
 const before = await hostState();
-assert.ok(!existsSync(settings.dir), `no earlier run has left ${settings.dir}`);
+assert.ok(!existsSync(settings.dir), `an earlier run left ${settings.dir} behind`);
 after(() => lab('down').ended);
 
-/** Where to kill: the line after which, and milliseconds after it. Early, and with live systemds and containerds. */
+/**
+ * When to kill: a progress line and a delay in ms. Covers early startup and running systemd and containerd instances.
+ */
 const MOMENTS = [
   [/certificates and files/, 150],
   [/… nodes booted/, 100],
@@ -30,9 +32,9 @@ const MOMENTS = [
 ] as const;
 
 for (const [line, delay] of MOMENTS) {
-  test(`killed with kill -9, ${delay} ms after "${line.source}", lab down leaves the machine as it was`, async () => {
+  test(`after SIGKILL ${delay} ms after "${line.source}", lab down restores the machine to its previous state`, async () => {
     const up = lab('up');
-    await up.said(line);
+    await up.untilOutput(line);
     await sleep(delay);
     up.child.kill('SIGKILL');
     await up.ended;
@@ -42,29 +44,29 @@ for (const [line, delay] of MOMENTS) {
   });
 }
 
-test('a lab up after one that was killed cleans up and says so; Ctrl-C takes it down again and ends with 2', async () => {
+test('lab up removes a killed lab and reports it, and Ctrl-C takes the new lab down and exits with 2', async () => {
   const killed = lab('up');
-  await killed.said(/… container images/);
+  await killed.untilOutput(/… container images/);
   killed.child.kill('SIGKILL');
   await killed.ended;
   assert.equal((await lab('status').ended).code, 3);
 
   const up = lab('up');
-  await up.said(/… container images/);
+  await up.untilOutput(/… container images/);
   up.child.kill('SIGINT');
   const { code, output } = await up.ended;
-  assert.match(output, /a half-up earlier lab removed/);
-  assert.match(output, /the lab taken down again/);
+  assert.match(output, /partially started lab removed/);
+  assert.match(output, /… lab removed/);
   assert.equal(code, 2);
   assert.deepEqual(await hostState(), before);
   assert.ok(!existsSync(settings.dir));
 });
 
-test('of two lab ups at once the second waits, and says for whom', async () => {
+test('a concurrent lab up waits and reports the process that it is waiting for', async () => {
   const first = lab('up');
-  await first.said(/certificates and files/);
+  await first.untilOutput(/certificates and files/);
   const second = lab('up');
-  await second.said(new RegExp(`Process ${first.child.pid} .* is already doing this`));
+  await second.untilOutput(new RegExp(`Process ${first.child.pid} .* is already doing this`));
   second.child.kill('SIGINT');
   assert.equal((await second.ended).code, 2);
   first.child.kill('SIGINT');
@@ -72,22 +74,22 @@ test('of two lab ups at once the second waits, and says for whom', async () => {
   assert.deepEqual(await hostState(), before);
 });
 
-test('a lab of the same name out of another cache is neither taken over nor taken down', async () => {
+test('a lab with the same name from another cache directory is neither reused nor taken down', async () => {
   const env = { XDG_CACHE_HOME: mkdtempSync(join(tmpdir(), 'cpr-cache-')), CPR_LAB_NAME: labSettings().name };
   const up = await lab('up', env).ended;
   assert.equal(up.code, 1);
-  assert.match(up.output, /A lab of the same name is already running from .*CPR_LAB_NAME/s);
+  assert.match(up.output, /A lab with the same name is already running from .*CPR_LAB_NAME/s);
   const down = await lab('down', env).ended;
   assert.equal(down.code, 1);
   assert.match(down.output, /belongs to .*, in another cache directory/);
-  assert.ok(await openLab(), 'it goes on running');
+  assert.ok(await openLab(), 'the lab is still running');
   rmSync(env.XDG_CACHE_HOME, { recursive: true });
 });
 
 interface Running {
   child: ChildProcess;
-  /** Resolves when a line of its progress matches; rejects when it ends without. */
-  said(pattern: RegExp): Promise<void>;
+  /** Resolves when a progress line matches, and rejects if the process exits first. */
+  untilOutput(pattern: RegExp): Promise<void>;
   ended: Promise<{ code: number | null; output: string }>;
 }
 
@@ -102,14 +104,15 @@ function lab(command: string, env: NodeJS.ProcessEnv = {}): Running {
     code: code as number | null,
     output: seen.join('\n'),
   }));
-  const said = async (pattern: RegExp): Promise<void> => {
+  const untilOutput = async (pattern: RegExp): Promise<void> => {
     const over = new AbortController();
     void ended.then(() => over.abort());
     while (!seen.some((line) => pattern.test(line))) {
       await once(lines, 'line', { signal: over.signal }).catch(() => {
-        if (over.signal.aborted) assert.fail(`ended without saying ${pattern.source}:\n${seen.join('\n')}`);
+        if (over.signal.aborted)
+          assert.fail(`exited without printing ${pattern.source}:\n${seen.join('\n')}`);
       });
     }
   };
-  return { child, said, ended };
+  return { child, untilOutput, ended };
 }

@@ -25,7 +25,7 @@ after(async () => {
   rmSync(upgraded, { recursive: true });
 });
 
-test('approved with released node scripts, a run is taken past its point of no return with them by the next release', async () => {
+test('the next release completes a run with the node scripts that were approved', async () => {
   const { lab } = stage;
   await requireHealthy(lab);
   const healthy = await rememberHealthy(lab, node);
@@ -37,17 +37,17 @@ test('approved with released node scripts, a run is taken past its point of no r
   });
 });
 
-test('approved with released node scripts, a run is undone with them by the next release', () =>
+test('the next release rolls back a run with the node scripts that were approved', () =>
   upgradeAfter('install-bootstrap', async (recovery, approvedAt) => {
     await abort(recovery);
     const { outcome } = await ended(recovery);
     assert.equal(outcome.status, 'aborted', outcome.sentence);
     const noted = await notes(stage.lab, node, approvedAt);
-    assert.match(noted.at(-1)?.message ?? '', /^put back \/etc\/kubernetes\/kubeconfig /);
+    assert.match(noted.at(-1)?.message ?? '', /^restored \/etc\/kubernetes\/kubeconfig /);
     assert.deepEqual(await kubeletStarts(stage.lab, node, approvedAt), []);
   }));
 
-/** The worker dies when it has run this script, and one of the next release takes over. */
+/** Kills the worker after this script, and starts a worker from the next release to take over. */
 async function upgradeAfter(
   script: string,
   goOn: (recovery: Recovery, approvedAt: number) => Promise<void>,

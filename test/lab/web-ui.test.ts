@@ -15,7 +15,7 @@ import { ended, openStage, type Stage } from './support/stage.ts';
 type Recovery = WorkflowHandle<typeof KubeletAuthRecovery>;
 
 const node = 'master-1';
-/** To be looked at: what a person sees is what this file is about. */
+/** Screenshots for manual review of what a user sees. */
 const screenshots = process.env['CPR_SCREENSHOTS'] ?? join(import.meta.dirname, '../../out/screenshots');
 let stage: Stage;
 let browser: Browser;
@@ -30,20 +30,23 @@ after(async () => {
   await stage[Symbol.asyncDispose]();
 });
 
-test('in the Web UI a person sees the plan, is told why a vote is wrong, and approves by "Send an Update"', () =>
+test('the Web UI shows the plan, explains an invalid approval, and accepts an approval through "Send an Update"', () =>
   whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
     const { recovery, page, nonce } = await waitingRun();
     const seen = await page.metadata();
     await page.screenshot('1-waiting');
     for (const text of ['waiting for approval', 'Send a Signal', nonce, 'point of no return']) {
-      assert.ok(seen.includes(text), `the page says "${text}":\n${seen}`);
+      assert.ok(seen.includes(text), `the page shows "${text}":\n${seen}`);
     }
 
     const wrong = { ...voteIn(seen), nonce: 'of-yesterday', by: 'ada', reason: 'copied from a chat' };
     const { refusal } = await page.sendUpdate('vote', wrong);
-    await page.screenshot('2-wrong-vote-refused');
+    await page.screenshot('2-wrong-approval-refused');
     assert.match(refusal?.split('\n')[0] ?? '', /nonce/i);
-    assert.ok(refusal?.split('\n')[0]?.includes(nonce), `what was expected comes first:\n${refusal}`);
+    assert.ok(
+      refusal?.split('\n')[0]?.includes(nonce),
+      `the first line shows the expected input:\n${refusal}`,
+    );
 
     await page.metadata();
     const { refusal: second } = await page.sendUpdate('vote', {
@@ -62,7 +65,7 @@ test('in the Web UI a person sees the plan, is told why a vote is wrong, and app
     await page.screenshot('4-history');
   }));
 
-test('in the Web UI a person approves by "Send a Signal"', () =>
+test('the Web UI accepts an approval through "Send a Signal"', () =>
   whileBroken(stage.lab, 'kubelet-anonymous', node, async () => {
     const { recovery, page } = await waitingRun();
     const vote = voteIn(await page.metadata());
@@ -78,11 +81,11 @@ test('in the Web UI a person approves by "Send a Signal"', () =>
     assert.equal(outcome.votes[0]?.by, 'grace');
   }));
 
-/** A run that waits at its gate, asked for on the command line and opened in the browser. */
+/** Starts a run from the CLI, waits for its approval request, and opens it in the browser. */
 async function waitingRun(): Promise<{ recovery: Recovery; page: RunPage; nonce: string }> {
   const { lab, temporal } = stage;
   const said = await cpr(stage, ['recover', lab.name, '--node', node, '--by', 'ada'], exitCodes.waiting);
-  assert.ok(said.includes(temporal.server.uiUrl), `the command line says where to look:\n${said}`);
+  assert.ok(said.includes(temporal.server.uiUrl), `the CLI prints the Web UI URL:\n${said}`);
   const recovery = temporal.client.workflow.getHandle<typeof KubeletAuthRecovery>(
     recoveryWorkflowId(lab.name),
   );
@@ -93,9 +96,9 @@ async function waitingRun(): Promise<{ recovery: Recovery; page: RunPage; nonce:
   return { recovery, page, nonce: gate.nonce };
 }
 
-/** The payload as it stands on the page, ready to be copied. */
+/** Extracts the approval payload that the page offers for copying. */
 function voteIn(seen: string): object {
   const json = /\{[^{}]*"gate"[^{}]*\}/.exec(seen)?.[0];
-  assert.ok(json, `the page shows what to send:\n${seen}`);
+  assert.ok(json, `the page shows the payload:\n${seen}`);
   return JSON.parse(json) as object;
 }

@@ -17,7 +17,7 @@ import { removeKept } from '../support/left-behind.ts';
 import { assertAsPromised, openNight } from './support/night.ts';
 
 const night = await openNight('quodata', '10.69.0', 'main');
-const { lab, stage } = night;
+const { lab, fixture: stage } = night;
 const backup = '/home/core/backup/snapshot_1.db';
 const config = `${API_POD}/secrets/encryption-config/encryption-config`;
 const onAll = (script: string) =>
@@ -41,7 +41,7 @@ async function setEncryptionKey(name: string) {
   await onAll(`mkdir -p $(dirname ${config}); echo '${JSON.stringify(content)}' >${config}`);
 }
 
-/** The most members that were down at the same time until `end`. */
+/** The maximum number of members that were down at the same time before `end`. */
 async function mostDownUntil(end: Promise<unknown>) {
   const ended = end.then(() => true);
   let most = 0;
@@ -54,7 +54,7 @@ async function mostDownUntil(end: Promise<unknown>) {
   return most;
 }
 
-test('an encrypted backup, taken under NOSPACE one rollout before a power cut', async (t) => {
+test('restores an encrypted backup taken under NOSPACE, one rollout before a power failure', async (t) => {
   await setEncryptionKey('1');
   for (const node of lab.masters)
     await editApiServer(lab, node, (manifest) =>
@@ -77,7 +77,7 @@ test('an encrypted backup, taken under NOSPACE one rollout before a power cut', 
 
   await setEncryptionKey('2');
   await night.recover('--runbook=EtcdQuorumRestore');
-  const { state, outcome } = await night.ends(t, 'EncryptionKeyMissing');
+  const { state, outcome } = await night.expectOutcome(t, 'EncryptionKeyMissing');
   assert.equal(state.gate, undefined, 'refused before approval');
   assert.match(outcome.sentence, /aescbc:1/);
 
@@ -88,9 +88,9 @@ test('an encrypted backup, taken under NOSPACE one rollout before a power cut', 
     [pins.restore?.source.path, pins.alarms, pins.restore?.unchecked],
     [backup, ['NOSPACE'], []],
   );
-  await until('cpr status names the wait', 10, async () => {
+  await until('cpr status shows what the step is waiting for', 10, async () => {
     const { stdout } = await runCpr(stage, ['status', lab.name]);
-    if (!stdout.includes('Waiting: the etcd operator has not taken')) return stdout;
+    if (!stdout.includes('Waiting: the etcd operator has not acquired')) return stdout;
     t.diagnostic(stdout);
     return true;
   });
@@ -104,7 +104,11 @@ test('an encrypted backup, taken under NOSPACE one rollout before a power cut', 
   );
   assert.equal(Number(label), revision);
   await untilThreeVoters(lab, 'master-0', 15);
-  assert.equal(await mostDownUntil(night.ends(t, 'healed')), 1, 'the rollout restarts one member at a time');
+  assert.equal(
+    await mostDownUntil(night.expectOutcome(t, 'healed')),
+    1,
+    'the rollout restarts one member at a time',
+  );
   assert.equal(
     await lab.kubectl(['get', 'secret', 'encrypted', '-o', 'jsonpath={.data.key}']),
     btoa('value'),
@@ -130,20 +134,20 @@ test('every WAL is damaged: the newest database is restored, not the older backu
   await night.recover();
   const pins = await night.approve(t);
   assert.equal(pins.restore?.source.way, 'database');
-  await night.ends(t, 'healed');
+  await night.expectOutcome(t, 'healed');
   await lab.kubectl(['get', 'configmap', 'after-the-backup']);
   await assertAsPromised(t, writer, pins);
   await assertWhole(lab);
 });
 
-test('the kubelet certificates have expired too: the others join after NodeCertificates', async (t) => {
+test('if the kubelet certificates have also expired, the other members join after NodeCertificates', async (t) => {
   await night.break('all-masters-off-for-weeks', 'master-0');
   await night.break('power-cut-two-disks', 'master-1');
   await night.recover();
   await night.approve(t);
-  assert.equal((await night.ends(t, 'owed')).outcome.nextRunbook, 'NodeCertificates');
+  assert.equal((await night.expectOutcome(t, 'owed')).outcome.nextRunbook, 'NodeCertificates');
   const { digest } = await untilEtcdGate(await night.recover());
-  await night.say('grace', 'approve', lab.name, `--digest=${digest}`);
-  await night.ends(t, 'healed');
+  await night.runAs('grace', 'approve', lab.name, `--digest=${digest}`);
+  await night.expectOutcome(t, 'healed');
   await untilThreeVoters(lab, 'master-1', 20);
 });

@@ -13,7 +13,7 @@ const { lab, close } = await ownLab('quofalse', '10.75.0', 'none');
 after(close);
 const cluster = realClusters(await loadInventory(lab.inventory))[lab.name]!;
 const hosts = Object.fromEntries(lab.masters.map((node) => [node, lab.address(node)]));
-/** Without a revision that was promised: the API servers alone must show it. */
+/** No expected revision is set, so verification must detect the problem from the API servers alone. */
 const pins = {
   runId: 'false',
   hosts,
@@ -33,7 +33,7 @@ const prove = (timeoutMs: number) =>
   );
 const onAll = (script: string) => Promise.all(lab.masters.map((node) => on(lab, node, 'sh', '-ec', script)));
 
-/** So many revisions, quickly. */
+/** Quickly creates this many revisions. */
 async function write(times: number): Promise<void> {
   const pair = '/etc/kubernetes/static-pod-resources/etcd-certs/secrets/etcd-all-certs/etcd-peer-master-0';
   const url = `https://localhost:2379/v3/kv/put?[1-${times}]`;
@@ -52,7 +52,7 @@ async function write(times: number): Promise<void> {
   );
 }
 
-test('the proof fails on a cluster that was restored without raising its revision', async () => {
+test('verification fails on a cluster that was restored without a revision bump', async () => {
   await lab.etcdctl('master-0', ['snapshot', 'save', '/var/lib/by-hand.db']);
   const input = await on(lab, 'master-0', 'base64', '/var/lib/by-hand.db');
   const members = lab.masters.map((node) => `${node}=${peerUrlOf(lab.address(node))}`).join();
@@ -75,17 +75,19 @@ test('the proof fails on a cluster that was restored without raising its revisio
     'cd /var/lib/etcd; rm -rf member revision.json; mv new/member .; rmdir new; pkill -KILL -x etcd',
   );
   for (const node of lab.masters) await untilEtcdHealthy(lab, node);
-  await waitUntil('it looks healthy', () => lab.api.get('/readyz').then(() => true), { withinMs: 180_000 });
+  await waitUntil('the API server reports ready', () => lab.api.get('/readyz').then(() => true), {
+    withinMs: 180_000,
+  });
 
-  await assert.rejects(prove(0), /the revision was not raised/);
+  await assert.rejects(prove(0), /the revision was not bumped/);
 });
 
-test('the proof fails on an object that only the API servers still list, though the revisions look right', async () => {
+test('verification fails on an object that exists only in the API server caches, even if the revisions match', async () => {
   await write(3000);
   await assert.rejects(prove(0), /phantom configmaps\/default\/phantom/);
 });
 
-test('the proof holds once the API servers and controllers were restarted', async () => {
+test('verification passes after the API servers and controllers are restarted', async () => {
   await onAll("crictl --timeout=60s ps -q --name '^kube-' | xargs crictl --timeout=60s stop");
   assert.equal((await prove(10 * 60_000)).proofs.length, 6);
 });

@@ -9,11 +9,11 @@ import { watchClusters } from './support/clusters.ts';
 import { assertAsPromised, openNight } from './support/night.ts';
 
 const night = await openNight('quokill', '10.72.0', 'main');
-const { lab, stage } = night;
+const { lab, fixture: stage } = night;
 const shim = makeSshShim();
 const startWorker = () => stage.startWorker({ path: shim.directory });
 const sprung = () =>
-  waitUntil('the instruction', async () => shim.sprung() || 'not reached', {
+  waitUntil('the breakpoint', async () => shim.sprung() || 'not reached', {
     withinMs: 480_000,
     everyMs: 50,
   });
@@ -26,15 +26,15 @@ after(() => {
 await night.break('etcd-quorum-lost', 'master-0');
 writer.stop();
 
-test('an abort after the fence puts data and manifests back', async (t) => {
+test('an abort after fencing restores the data and manifests', async (t) => {
   await night.recover();
   shim.holdAt({ script: 'fence-etcd', when: 'ended', address: lab.address('master-0') });
   const { runId } = await night.approve(t);
   await sprung();
   assert.doesNotMatch(await on(lab, 'master-0', 'ls', '/var/lib/etcd'), /^member$/m);
-  await night.say('ada', 'abort', lab.name);
+  await night.runAs('ada', 'abort', lab.name);
   shim.release();
-  await night.ends(t, 'aborted');
+  await night.expectOutcome(t, 'aborted');
   await on(lab, 'master-0', 'test', '-s', '/var/lib/etcd/member/snap/db');
   for (const node of lab.masters) {
     await on(lab, node, 'test', '-s', '/etc/kubernetes/manifests/etcd-pod.yaml');
@@ -45,7 +45,7 @@ test('an abort after the fence puts data and manifests back', async (t) => {
   }
 });
 
-/** Each makes its step begin again, which then comes to the next. During `holdAt` Temporal is killed. */
+/** Each interruption restarts its step, which then reaches the next one. Temporal is killed during `holdAt`. */
 const blows = [
   ['killAt', 'prepare-restore', 'begun'],
   ['killAt', 'fence-etcd', 'begun'],
@@ -65,9 +65,9 @@ const arm = (at: number) => {
   if (how) shim[how]({ script, when });
 };
 
-test('a worker is killed, ssh is cut and Temporal restarted at each step up to the first write: one cluster', async (t) => {
+test('killing the worker, SSH or Temporal at each step up to the first write still yields one cluster', async (t) => {
   using clusters = watchClusters(lab);
-  // The snapshot then needs a pod of its own.
+  // Without the manifest, the snapshot needs its own pod.
   await on(lab, 'master-0', 'rm', '/etc/kubernetes/manifests/etcd-pod.yaml');
   await night.recover();
   arm(0);
@@ -84,12 +84,12 @@ test('a worker is killed, ssh is cut and Temporal restarted at each step up to t
     await worker.kill();
     worker = await startWorker();
   }
-  await night.ends(t, 'healed');
+  await night.expectOutcome(t, 'healed');
   assert.equal((await clusters.finish()).length, 1);
   await assertAsPromised(t, writer, pins);
   await assertWhole(lab);
   const journal = await on(lab, 'master-0', 'journalctl', '-t', 'control-plane-recovery');
-  for (const act of ['prepared a restore', 'moved /var/lib/etcd/member', 'put the data to start with'])
+  for (const act of ['prepared a restore', 'moved /var/lib/etcd/member', 'moved the selected data to'])
     assert.equal(journal.split(`run ${pins.runId}: ${act}`).length - 1, 1, act);
   assert.doesNotMatch(await on(lab, 'master-0', 'ls', '-a', '/etc/kubernetes/manifests'), /cpr/);
 });

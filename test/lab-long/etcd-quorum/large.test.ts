@@ -14,7 +14,7 @@ import { assertAsPromised, openNight } from './support/night.ts';
 
 // Needs 20 GB of disk and 20 GB of memory.
 const night = await openNight('large', '10.68.0', 'main');
-const { lab, stage } = night;
+const { lab, fixture: stage } = night;
 const GiB = 1024 ** 3;
 await stage.startWorker();
 
@@ -73,7 +73,7 @@ function reportPeakMemory(t: TestContext) {
           : program;
         peaks.set(name, Math.max(peaks.get(name) ?? 0, Math.round(Number(kB) / 1024)));
       } catch {
-        // It has exited.
+        // The process has exited.
       }
     }
     before ??= new Map(peaks);
@@ -96,7 +96,7 @@ async function untilPlanned(t: TestContext) {
   return state;
 }
 
-test('EtcdSpace at a quota of 2 GiB', async (t) => {
+test('EtcdSpace recovers etcd at a quota of 2 GiB', async (t) => {
   await requireWhole(lab);
   const data = { text: 'x'.repeat(100_000) };
   for (let n = 0; n < 2000; n++) await writeConfigMap(`large-${n}`, data);
@@ -107,13 +107,13 @@ test('EtcdSpace at a quota of 2 GiB', async (t) => {
     assert.ok(n < 2500, 'etcd fills up');
   reportPeakMemory(t);
   const { digest } = await untilPlanned(t);
-  await night.say('grace', 'approve', lab.name, `--digest=${digest}`);
-  await night.ends(t, 'healed');
+  await night.runAs('grace', 'approve', lab.name, `--digest=${digest}`);
+  await night.expectOutcome(t, 'healed');
   for (const node of lab.masters) assert.ok((await fileBytes(node)) < 1.7 * GiB, node);
   await put('history');
 });
 
-test('a restore of more than 2 GiB', async (t) => {
+test('EtcdQuorumRestore restores more than 2 GiB', async (t) => {
   await removeKept(lab);
   await growTo(1.4 * GiB);
   await flushRaftLog();
@@ -126,7 +126,7 @@ test('a restore of more than 2 GiB', async (t) => {
   reportPeakMemory(t);
   await untilPlanned(t);
   const pins = await night.approve(t);
-  await night.ends(t, 'healed');
+  await night.expectOutcome(t, 'healed');
   await assertAsPromised(t, writer, pins);
   await assertWhole(lab);
 });

@@ -11,7 +11,7 @@ import { keptOn } from '../support/left-behind.ts';
 import { openNight } from './support/night.ts';
 
 const night = await openNight('quono', '10.74.0', 'main');
-const { lab, stage } = night;
+const { lab, fixture: stage } = night;
 await stage.startWorker();
 const kept = await keptOn(lab);
 afterEach(async () => {
@@ -23,20 +23,20 @@ afterEach(async () => {
 async function assertStartsNothing(t: TestContext, reason: string, ...flags: string[]): Promise<void> {
   assert.equal((await checkHealth(stage, lab.name)).recovery, undefined);
   await night.recover('--runbook=EtcdQuorumRestore', ...flags);
-  await night.ends(t, reason);
+  await night.expectOutcome(t, reason);
 }
 
-test('the health check proposes it, and the run ends by itself when the quorum is back before the vote', async (t) => {
+test('the health check proposes a restore, and the run resolves if quorum returns before approval', async (t) => {
   await whileAlso(lab, 'etcd-quorum-lost', 'master-1', async () => {
     await sleep(30_000);
     const { recovery, notProposed } = await checkHealth(stage, lab.name);
     assert.equal(recovery?.started, true, notProposed);
     assert.equal((await untilEtcdGate(night.current())).runbook, 'EtcdQuorumRestore');
   });
-  await night.ends(t, 'resolved');
+  await night.expectOutcome(t, 'resolved');
 });
 
-test('one member is so slow that it answers nothing', async (t) => {
+test('no restore starts if only one member is unresponsive', async (t) => {
   await on(lab, 'master-1', 'pkill', '-STOP', '-x', 'etcd');
   try {
     await assertStartsNothing(t, 'EtcdHasQuorum');
@@ -45,7 +45,7 @@ test('one member is so slow that it answers nothing', async (t) => {
   }
 });
 
-/** The worker is on the side of master-1. */
+/** Only master-1 stays reachable from the worker. */
 async function partition(how: '-I' | '-D'): Promise<void> {
   for (const node of ['master-0', 'master-2']) {
     await on(lab, node, 'iptables', how, 'INPUT', '-s', lab.address('master-1'), '-j', 'DROP');
@@ -54,7 +54,7 @@ async function partition(how: '-I' | '-D'): Promise<void> {
   }
 }
 
-test('two masters serve behind a partition: refused, also if people say that they are off', async (t) => {
+test('a restore is refused if two masters have quorum behind a partition, even with --off', async (t) => {
   await partition('-I');
   try {
     await sleep(45_000);
@@ -65,7 +65,7 @@ test('two masters serve behind a partition: refused, also if people say that the
   }
 });
 
-test('all masters reboot, and one is up before the others', async (t) => {
+test('a restore is refused while all masters reboot, even if one is up before the others', async (t) => {
   await powerOff(lab, lab.masters);
   try {
     await assertStartsNothing(t, 'MastersSilent');

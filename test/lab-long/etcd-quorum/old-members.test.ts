@@ -10,22 +10,22 @@ import { watchClusters } from './support/clusters.ts';
 import { openNight } from './support/night.ts';
 
 const night = await openNight('quoold', '10.73.0', 'main');
-const { lab, stage } = night;
+const { lab, fixture: stage } = night;
 await stage.startWorker();
 const timeout = 25 * 60_000;
 
-/** Restores without these masters, and then switches them on with their old data. */
+/** Restores without these masters, then powers them on with their old data. */
 async function restoreWithout(t: TestContext, silent: string[]): Promise<void> {
   const pins = await night.approve(t);
   assert.deepEqual(pins.silent, silent);
-  await night.ends(t, 'owed');
+  await night.expectOutcome(t, 'owed');
   using clusters = watchClusters(lab);
   const writer = await startWriter(lab);
   t.after(() => writer.stop());
   await powerOn(lab, silent);
   const told = await stage.temporal.client.workflow.getHandle(guardWorkflowId(lab.name, pins.runId)).result();
   t.diagnostic(told.join(' '));
-  // The operator restarts the members meanwhile.
+  // The operator restarts the members in the meantime.
   await waitUntil('one cluster of three', () => assertWhole(lab).then(() => true), { withinMs: 300_000 });
   assert.equal((await clusters.finish()).length, 1);
   const { acknowledged, lost } = await writer.finish();
@@ -34,21 +34,25 @@ async function restoreWithout(t: TestContext, silent: string[]): Promise<void> {
 }
 
 test(
-  'two masters that were said to be off come back with their old data, and do no harm',
+  'two masters declared off return with their old data without harming the cluster',
   { timeout },
   async (t) => {
     await powerOff(lab, ['master-1', 'master-2']);
     await night.recover();
-    await night.ends(t, 'MastersSilent');
+    await night.expectOutcome(t, 'MastersSilent');
     await night.recover('--off=master-1,master-2');
     await restoreWithout(t, ['master-1', 'master-2']);
   },
 );
 
-test('one silent master comes back with its old data, and does no harm', { timeout }, async (t) => {
-  await powerOff(lab, ['master-1', 'master-2']);
-  await eraseData(lab, 'master-2');
-  await powerOn(lab, ['master-2']);
-  await night.recover();
-  await restoreWithout(t, ['master-1']);
-});
+test(
+  'an unreachable master returns with its old data without harming the cluster',
+  { timeout },
+  async (t) => {
+    await powerOff(lab, ['master-1', 'master-2']);
+    await eraseData(lab, 'master-2');
+    await powerOn(lab, ['master-2']);
+    await night.recover();
+    await restoreWithout(t, ['master-1']);
+  },
+);

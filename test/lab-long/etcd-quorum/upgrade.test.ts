@@ -13,10 +13,10 @@ import { assertWhole } from '../support/etcd-health.ts';
 import { assertAsPromised, openNight } from './support/night.ts';
 
 const night = await openNight('quoup', '10.67.0', 'main');
-const { lab, stage } = night;
+const { lab, fixture: stage } = night;
 
 test(
-  `a restore that release ${released} has taken past its point of no return finishes on this worker`,
+  `this worker finishes a restore that release ${released} took past its point of no return`,
   { skip: await noRelease() },
   async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'cpr-upgrade-'));
@@ -38,7 +38,7 @@ test(
     await old.kill();
 
     await stage.startWorker();
-    await night.ends(t, 'healed');
+    await night.expectOutcome(t, 'healed');
     await assertAsPromised(t, writer, pins);
     await assertWhole(lab);
     const { stdout } = await runCpr(stage, ['diagnose', lab.name, '-o', 'json']);

@@ -4,9 +4,11 @@ import { patchSpec } from '../support/etcd-operator.ts';
 import { openEtcdStage } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-/** A lab of its own: with the older operator, and a node's address changes for good. The same cases as with the newer one. */
+/**
+ * The same cases as in main.test.ts, with the older operator. Needs a dedicated lab because a node's address changes.
+ */
 const { lab, close } = await ownLab('rec416', '10.98.0', '4.16');
-// Two looks two minutes apart are shown in the other files.
+// Other files cover the default of two observations two minutes apart.
 const stage = await openEtcdStage({ seenFor: '20s' });
 await stage.startWorker();
 after(async () => {
@@ -14,7 +16,7 @@ after(async () => {
   await close();
 });
 
-test('a changed address, with everything behind the gate: replaced, and the override of somebody else is as it was', async (t) => {
+test('address change with the quorum guard closed: the member is replaced, and a foreign override is preserved', async (t) => {
   await patchSpec(lab, { unsupportedConfigOverrides: { theirs: { kept: true } } });
   await recoverFrom(t, stage, { fault: 'etcd-address-change', node: 'master-2' });
   await patchSpec(lab, { unsupportedConfigOverrides: null });
@@ -24,10 +26,10 @@ test('lost data', async (t) => {
   await recoverFrom(t, stage, { fault: 'etcd-data-lost', node: 'master-1' });
 });
 
-for (const { claim, ...broken } of atTheSameAddress) {
-  test(claim, async (t) => {
+for (const { title, ...broken } of atTheSameAddress) {
+  test(title, async (t) => {
     await recoverFrom(t, stage, broken);
   });
 }
 
-test('a changed address while the old member is still listed', (t) => recoverWhileStillListed(t, stage));
+test('address change while the old member is still listed', (t) => recoverWhileStillListed(t, stage));

@@ -9,7 +9,7 @@ import { openEtcdStage, recoverEtcd } from '../support/etcd-recoveries.ts';
 import { keptOn } from '../support/left-behind.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-/** A lab of its own: a node's address changes for good. */
+/** Needs a dedicated lab because a node's address changes permanently. */
 const { lab, close } = await ownLab('recplace', '10.91.0', 'main');
 const stage = await openEtcdStage({ inPlace: true, seenFor: '20s' });
 await stage.startWorker();
@@ -21,8 +21,8 @@ after(async () => {
 const NODE = 'master-1';
 const options = { progress: silentProgress() };
 
-/** With its Machine at the old address the operator neither takes the stale member away nor adds another. */
-test('a changed address, mended in place: the same member with its data, while its Machine never follows', async (t) => {
+/** While the Machine has the old address, the operator neither removes the stale member nor adds a new one. */
+test('an address change is repaired in place, keeping the member and its data, even if the Machine is never updated', async (t) => {
   await requireWhole(lab);
   const before = await memberIds();
   const stuck = faultNamed('machine-status-stuck');
@@ -31,18 +31,18 @@ test('a changed address, mended in place: the same member with its data, while i
     const { state } = await recoverFrom(t, stage, {
       fault: 'etcd-address-change',
       node: NODE,
-      kept: (paths) => assert.deepEqual(quarantined(paths), [], 'no data was set aside'),
+      kept: (paths) => assert.deepEqual(quarantined(paths), [], 'no data was quarantined'),
     });
     const steps = state.steps.map(({ id }) => id);
     assert.ok(steps.includes('update-member'), steps.join());
     assert.ok(!steps.includes('remove-member') && !steps.includes('quarantine'), steps.join());
-    assert.deepEqual(await memberIds(), before, 'every member has kept its identity');
+    assert.deepEqual(await memberIds(), before, 'every member keeps its ID');
   } finally {
     await stuck.healByForce(lab, NODE, options);
   }
 });
 
-test('once it is mended, the same request is refused, and nothing is kept', async () => {
+test('after the repair, the same request is refused and leaves no files behind', async () => {
   await requireWhole(lab);
   const { outcome } = await ended(await recoverEtcd(stage, { node: NODE }), 5 * 60_000);
   assert.equal(outcome.reason, 'EtcdHealthy', outcome.sentence);

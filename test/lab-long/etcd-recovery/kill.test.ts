@@ -12,7 +12,7 @@ import { openEtcdStage, untilRun } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 const { lab, close } = await ownLab('reckill', '10.99.0', 'main');
-// Two looks two minutes apart are shown in the other files.
+// Other files cover the default of two observations two minutes apart.
 const stage = await openEtcdStage({ seenFor: '20s' });
 const shim = makeSshShim();
 after(async () => {
@@ -25,17 +25,17 @@ const NODE = 'master-1';
 const startWorker = () => stage.startWorker({ path: shim.directory });
 const COPIES = join(lab.dir, 'snapshots');
 
-/** Instructions of the scripts at which one worker after the other dies. */
+/** The script breakpoints at which successive workers are killed. */
 const killedAt: readonly Instruction[] = [
   { script: 'snapshot-etcd', when: 'ended' },
   { script: 'quarantine-etcd', when: 'begun' },
-  // The removal has reached etcd, and nobody has heard that it did.
+  // etcd has applied the removal, but the worker has not received the result.
   { script: 'change-member', when: 'ended' },
 ];
-/** Steps in which there is nothing but waiting, and the worker dies all the same. */
+/** Steps that only wait. The worker is killed during these too. */
 const killedWhile = ['await-voter', 'verify'];
 
-test('five workers are killed at five steps of one recovery, and the sixth ends it as if nothing had been', async (t) => {
+test('five workers are killed at five steps of one recovery, and the sixth completes it normally', async (t) => {
   const before = await memberLines(lab, 'master-0');
   const copies = copiesNow();
   const [first, ...others] = killedAt;
@@ -66,11 +66,11 @@ test('five workers are killed at five steps of one recovery, and the sixth ends 
   const made = copiesNow().filter((file) => !copies.includes(file));
   const encrypted = made.filter((file) => file.endsWith('.age'));
   assert.equal(encrypted.length, 1, `one copy: ${made.join(', ')}`);
-  assert.deepEqual(made, [encrypted[0], `${encrypted[0]}.json`], 'and the note that tells what it is');
+  assert.deepEqual(made, [encrypted[0], `${encrypted[0]}.json`], 'the copy has a metadata file');
   for (const file of made) assert.equal(statSync(join(COPIES, file)).mode & 0o777, 0o600, file);
 });
 
-test('Temporal is killed while the new member is awaited, and the run goes on', async (t) => {
+test('the run continues after Temporal is killed during the wait for the new member', async (t) => {
   const worker = await startWorker();
   await recoverFrom(t, stage, {
     fault: 'etcd-data-lost',

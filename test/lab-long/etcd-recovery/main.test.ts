@@ -5,7 +5,7 @@ import { patchSpec } from '../support/etcd-operator.ts';
 import { openEtcdStage } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-/** A lab of its own: with the newer operator, and a node's address changes for good. */
+/** Uses the newer operator. Needs a dedicated lab because a node's address changes permanently. */
 const { lab, close } = await ownLab('recmain', '10.97.0', 'main');
 const stage = await openEtcdStage();
 await stage.startWorker();
@@ -14,24 +14,26 @@ after(async () => {
   await close();
 });
 
-/** The order is that of a JSON object's keys: whoever writes it anew, and not only his own key, shows. */
+/**
+ * The keys are deliberately unsorted, to detect a writer that rewrites the whole object instead of only its own key.
+ */
 const THEIRS = { zeta: [1, { b: 2, a: 1 }], controllers: { 'etcd-defrag': 'a "quoted" word' } };
 
-test('lost data: quarantined, removed, added again by the operator, all on one vote', async (t) => {
+test('lost data: the member is quarantined, removed and re-added by the operator with one approval', async (t) => {
   await recoverFrom(t, stage, { fault: 'etcd-data-lost', node: 'master-1' });
 });
 
-test('a changed address, among overrides of other people: replaced, and theirs are as they were', async (t) => {
+test('address change with foreign overrides: the member is replaced, and the overrides are preserved', async (t) => {
   await patchSpec(lab, { unsupportedConfigOverrides: THEIRS });
   const { report } = await recoverFrom(t, stage, { fault: 'etcd-address-change', node: 'master-2' });
   assert.match(report, new RegExp(lab.address('master-2').replaceAll('.', '\\.')));
   await patchSpec(lab, { unsupportedConfigOverrides: null });
 });
 
-for (const { claim, ...broken } of atTheSameAddress) {
-  test(claim, async (t) => {
+for (const { title, ...broken } of atTheSameAddress) {
+  test(title, async (t) => {
     await recoverFrom(t, stage, broken);
   });
 }
 
-test('a changed address while the old member is still listed', (t) => recoverWhileStillListed(t, stage));
+test('address change while the old member is still listed', (t) => recoverWhileStillListed(t, stage));

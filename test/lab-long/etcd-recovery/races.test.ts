@@ -21,7 +21,7 @@ import { ownLab } from '../support/own-lab.ts';
 
 const progress = silentProgress();
 const { lab, close } = await ownLab('recraces', '10.93.0', 'main');
-// Two looks two minutes apart are shown in the other files.
+// Other files cover the default of two observations two minutes apart.
 const stage = await openEtcdStage({ seenFor: '20s' });
 const shim = makeSshShim();
 await stage.startWorker({ path: shim.directory });
@@ -33,17 +33,17 @@ after(async () => {
 
 const NODE = 'master-1';
 
-test('removed by hand, and added again by the operator, all while we are at work: that is success, and nobody else is removed', async () => {
+test('if the member is manually removed and re-added during the run, the run succeeds and removes no other member', async () => {
   await requireWhole(lab);
   const others = await idsBut(NODE);
   await whileEtcdBroken(lab, { fault: 'etcd-data-lost', node: NODE }, async () => {
     const before = await surroundings(lab);
     const recovery = await recoverEtcd(stage, { node: NODE });
     await untilEtcdGate(recovery);
-    // Before the copy, which the removal comes after.
+    // Hold before the snapshot copy, which precedes the removal.
     shim.holdAt({ script: 'stream-snapshot', when: 'before', after: 'snapshot-etcd' });
     await approve(recovery);
-    await until('the run held in its second step', 5, async () => shim.sprung() || 'not yet');
+    await until('the run is held in its second step', 5, async () => shim.sprung() || 'not yet');
     await replacedByOthers();
     shim.release();
     const { outcome, report, state } = await ended(recovery, 25 * 60_000);
@@ -56,11 +56,11 @@ test('removed by hand, and added again by the operator, all while we are at work
   });
 });
 
-test('a Machine that lags behind is waited for by name, and the run goes on when it has followed', async (t) => {
+test('the run reports that it is waiting for a lagging Machine, and continues once the Machine is updated', async (t) => {
   const stuck = faultNamed('machine-status-stuck');
   const follow = () => stuck.healByForce(lab, 'master-2', { progress });
   await requireWhole(lab);
-  // Of a test before this one that failed.
+  // An earlier failed test may have left files behind.
   await removeKept(lab);
   try {
     await stuck.break(lab, 'master-2', { progress });
@@ -83,16 +83,16 @@ async function lagging(t: TestContext, follow: () => Promise<void>): Promise<voi
     const { outcome } = await ended(recovery, 10 * 60_000);
     assert.equal(outcome.status, 'dry-run', outcome.sentence);
   } finally {
-    // It may have ended, which is what is wanted.
+    // The run may already have finished.
     await recovery.terminate('the test is over').catch(() => {});
   }
-  // What follows is the same break, of which the operator has removed the member by now.
+  // Continue with the same fault. The operator has removed the member by now.
   await recoverFrom(t, stage, { fault: 'etcd-address-change', node: 'master-2', broken: true });
 }
 
-test('the address changed in mid-roll-out: the stale certificates are found and renewed', async (t) => {
+test('address change during a rollout: the stale certificates are detected and renewed', async (t) => {
   const before = readDelays(lab.settings);
-  // The roll-out has to last until the node is back; after that nothing depends on it.
+  // The rollout must last until the node is back. Its speed does not matter afterward.
   changeDelays(lab.settings, { installerWaitSeconds: DEFAULT_DELAYS.installerWaitSeconds });
   const beforehand = async () => changeDelays(lab.settings, before);
   try {
@@ -102,7 +102,7 @@ test('the address changed in mid-roll-out: the stale certificates are found and 
   }
 });
 
-test('the operator heals a change of address alone, its gate open for one revision: the run notices, and has done nothing', async () => {
+test('if the operator repairs an address change on its own, the run resolves without making changes', async () => {
   await requireSteady(lab);
   await removeKept(lab);
   await whileEtcdBroken(lab, { fault: 'etcd-address-change', node: NODE }, async () => {
@@ -112,8 +112,8 @@ test('the operator heals a change of address alone, its gate open for one revisi
 });
 
 /**
- * An operator that has not missed the member yet has its gate open by itself, which is a matter of
- * seconds; this one has missed it, and somebody holds the gate open for as long as it takes to make a revision.
+ * The quorum guard stays open for a few seconds until the operator notices the missing member. That window has passed
+ * here, so override the guard for long enough to create one revision.
  */
 async function openGateOnce(): Promise<void> {
   await until('the operator has removed the stale member', 5, async () => {
@@ -141,23 +141,23 @@ async function healedByOthers(): Promise<void> {
     state.steps.filter((step) => step.startedAt !== undefined),
     [],
   );
-  assert.ok((await requestsByCpr(lab, since)) > 0, 'cpr has looked, so the audit log would show a write');
+  assert.ok((await requestsByCpr(lab, since)) > 0, "the audit log has cpr's reads, so it would show a write");
   assert.deepEqual(await writesByCpr(lab, since), []);
   assert.deepEqual(await keptOn(lab), []);
-  // Its own roll-outs go on for a while when every member is healthy again.
+  // The operator's rollouts continue for a while after every member is healthy.
   await requireWhole(lab);
   await assertWhole(lab);
   await assertCertificatesNameAddress(lab, NODE);
 }
 
-/** The same, in a place where a Machine that has not followed by now never will. */
+/** With no wait for the Machine, the same situation is refused. */
 async function refusedWithoutPatience(node: string): Promise<void> {
   await using hasty = await openEtcdStage({ machinePatience: '0s', seenFor: '20s' });
   await hasty.startWorker();
   const { outcome } = await ended(await recoverEtcd(hasty, { node }), 5 * 60_000);
   const { status, reason } = outcome;
   assert.deepEqual([status, reason], ['refused', 'MachineNeverFollowed'], outcome.sentence);
-  assert.ok(outcome.handOver, 'it says what to do instead');
+  assert.ok(outcome.handOver, 'the outcome includes a next step');
   assert.deepEqual(await keptOn(lab), []);
 }
 
@@ -165,7 +165,7 @@ async function replacedByOthers(): Promise<void> {
   const mine = (await members()).find(({ name }) => name === NODE);
   assert.ok(mine);
   await lab.etcdctl('master-0', ['member', 'remove', mine.id]);
-  await until('the operator has added another', 5, async () => {
+  await until('the operator has added a new member', 5, async () => {
     const now = await members();
     return (now.length === 3 && !now.some(({ id }) => id === mine.id)) || JSON.stringify(now);
   });

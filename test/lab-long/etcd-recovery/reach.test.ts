@@ -10,13 +10,16 @@ import { recoverFrom } from '../support/etcd-cases.ts';
 import { openEtcdStage } from '../support/etcd-recoveries.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-/** A lab of its own: a node's address changes for good. With the older operator, whose other cases stand in etcd-recovery-416. */
+/**
+ * Needs a dedicated lab because a node's address changes permanently. Uses the older operator; 416.test.ts has its
+ * other cases.
+ */
 const { lab, close } = await ownLab('recreach', '10.90.0', '4.16');
 after(close);
 const NODE = 'master-1';
 const policy = { seenFor: '20s' };
 
-/** Ends with the test, so that the next one has the cluster's lock. */
+/** Closes the fixture after the test, to release the cluster lock for the next one. */
 async function withStage(more: object, work: (stage: Stage) => Promise<void>): Promise<void> {
   const stage = await openEtcdStage(policy, more);
   try {
@@ -26,7 +29,7 @@ async function withStage(more: object, work: (stage: Stage) => Promise<void>): P
   }
 }
 
-test('the endpoint that we have been given is down from the start: looked at, decided and acted through a master', async (t) => {
+test('with the configured API endpoint down, the whole recovery goes through a master', async (t) => {
   await withStage({}, async (stage) => {
     const ours = readFileSync(join(lab.dir, 'cpr.kubeconfig'), 'utf8');
     const nobody = ours.replace(/^(\s+server: https:\/\/[\d.]+):\d+$/m, '$1:6499');
@@ -37,7 +40,7 @@ test('the endpoint that we have been given is down from the start: looked at, de
   });
 });
 
-test('the endpoint comes and goes from the vote on, for a minute: each act once, and healed', async (t) => {
+test('the API endpoint flaps for a minute after approval: the recovery succeeds and makes each change once', async (t) => {
   await withStage({}, async (stage) => {
     await stage.startWorker();
     await recoverFrom(t, stage, {
@@ -48,7 +51,7 @@ test('the endpoint comes and goes from the vote on, for a minute: each act once,
   });
 });
 
-test('without ssh: a changed address is recovered from pods alone', async (t) => {
+test('without SSH, an address change is recovered using only pods', async (t) => {
   const rbac = join(import.meta.dirname, '../../../deploy/rbac/pod-lane/pod-lane.yaml');
   await lab.kubectl(['apply', '-f', rbac]);
   const bin = noSsh();
@@ -57,14 +60,14 @@ test('without ssh: a changed address is recovered from pods alone', async (t) =>
       await stage.startWorker({ path: bin });
       await recoverFrom(t, stage, { fault: 'etcd-address-change', node: 'master-0' });
     });
-    assert.ok(!existsSync(join(bin, 'used')), 'nobody has tried ssh');
+    assert.ok(!existsSync(join(bin, 'used')), 'ssh was never run');
   } finally {
     rmSync(bin, { recursive: true });
     await lab.kubectl(['delete', '--wait=false', '-f', rbac]);
   }
 });
 
-/** A directory with an ssh that reaches nobody, and remembers that it was asked. */
+/** Creates a directory with a fake ssh that always fails and records that it was run. */
 function noSsh(): string {
   const directory = mkdtempSync(join(tmpdir(), 'cpr-no-ssh-'));
   writeFileSync(join(directory, 'ssh'), `#!/bin/sh\n: > '${directory}/used'\nexit 255\n`, { mode: 0o755 });

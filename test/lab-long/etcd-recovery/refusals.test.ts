@@ -13,7 +13,7 @@ import { keptOn, surroundings } from '../support/left-behind.ts';
 import { ownLab } from '../support/own-lab.ts';
 
 const { lab, close } = await ownLab('recno', '10.94.0', 'main');
-/** Without patience: what would be waited for is refused at once. */
+/** With no wait time, conditions that the run would wait for are refused immediately. */
 const stage = await openEtcdStage({ patience: '0s' });
 await stage.startWorker();
 after(async () => {
@@ -24,12 +24,12 @@ after(async () => {
 const NODE = 'master-1';
 const options = { progress: silentProgress() };
 
-test('a healthy cluster is left alone', async () => {
+test('a healthy cluster is not changed', async () => {
   await requireWhole(lab);
   await assertRefused('EtcdHealthy');
 });
 
-/** On top of lost data, which alone would be mended. Each is healed again before the next. */
+/** Faults added on top of lost data, which alone would be repaired. Each is reverted before the next. */
 const onTop: readonly [fault: string, node: string, ...reasons: string[]][] = [
   ['operator-unmanaged', NODE, 'OperatorUnmanaged'],
   ['override-foreign', NODE, 'ForeignOverride'],
@@ -38,12 +38,13 @@ const onTop: readonly [fault: string, node: string, ...reasons: string[]][] = [
   ['upgrade-in-progress', NODE, 'UpgradeInProgress'],
   ['machine-config-updating', NODE, 'MachineConfigRollOut'],
   ['etcd-no-space', 'master-0', 'EtcdOutOfSpace'],
-  // The first from 40 s after its last lease on, the second as soon as its Node is called not Ready, some seconds later.
+  // The first reason applies 40 s after the last Lease renewal, the second a few seconds later when the Node is not
+  // Ready.
   ['kubelet-anonymous', NODE, 'KubeletNotAuthenticated', 'NodeNotReady'],
   ['etcd-member-stopped', 'master-2', 'QuorumLost'],
 ];
 
-test('lost data, and besides', async (t) => {
+test('lost data combined with a second fault is refused', async (t) => {
   await requireWhole(lab);
   await whileEtcdBroken(lab, { fault: 'etcd-data-lost', node: NODE }, async () => {
     for (const [fault, node, ...reasons] of onTop) {
@@ -54,8 +55,8 @@ test('lost data, and besides', async (t) => {
   });
 });
 
-/** It must be there first: etcd takes nobody in while a member is unhealthy. */
-test('lost data, and a learner that somebody has left: LearnerInTheWay', async () => {
+/** The learner must be added first, because etcd rejects new members while one is unhealthy. */
+test('lost data and a leftover learner: LearnerInTheWay', async () => {
   await requireWhole(lab);
   const learner = faultNamed('etcd-learner-left');
   try {
@@ -69,7 +70,7 @@ test('lost data, and a learner that somebody has left: LearnerInTheWay', async (
   }
 });
 
-/** Refused for this reason, with a word on what to do; by the audit logs and the masters' files nothing was changed. */
+/** Asserts a refusal with one of these reasons and a next step, and that the audit logs and files show no change. */
 async function assertRefused(...reasons: string[]): Promise<void> {
   const since = new Date().toISOString();
   const quorum = !reasons.includes('QuorumLost');
@@ -85,16 +86,16 @@ async function assertRefused(...reasons: string[]): Promise<void> {
   assert.match(
     handOver,
     reasons.includes('NodeNotReady') ? /KubeletAuthRecovery/ : /./,
-    'what to do instead',
+    'the outcome includes a next step',
   );
   assert.match(report, new RegExp(reason));
-  assert.ok((await requestsByCpr(lab, since)) > 0, 'cpr has looked, so the audit log would show a write');
+  assert.ok((await requestsByCpr(lab, since)) > 0, "the audit log has cpr's reads, so it would show a write");
   assert.deepEqual(await writesByCpr(lab, since), []);
   assert.deepEqual(await keptOn(lab), []);
   assert.deepEqual(await changeable(quorum), before);
 }
 
-/** Without quorum neither the API nor etcd says anything: then the files are what there is. */
+/** Without quorum, neither the API nor etcd responds, so only the files can be compared. */
 async function changeable(quorum: boolean): Promise<unknown> {
   const files = await Promise.all(lab.masters.map((node) => fingerprint(lab, node)));
   if (!quorum) return files;

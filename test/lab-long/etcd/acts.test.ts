@@ -24,7 +24,7 @@ import { labDown, labUp } from '../../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { memberLines, revisionOf, untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
 
-/** A lab of its own: what follows takes a member away. */
+/** Needs a dedicated lab because the tests remove a member. */
 process.env['CPR_LAB_NAME'] = 'etcdacts';
 process.env['CPR_LAB_SUBNET'] = '10.97.0';
 const progress = silentProgress();
@@ -80,14 +80,14 @@ async function pinsOf(node: string): Promise<EtcdParameters> {
   };
 }
 
-test('a snapshot is taken, verified, and copied in a form that only the private key opens', async () => {
+test('a snapshot is taken, verified, and copied with encryption that only the private key can decrypt', async () => {
   const snapshot = await takeSnapshot(transport, pins, signal);
   assert.equal(snapshot.changed, true);
   const { stdout } = await lab.sh('master-0', ['stat', '-c', '%a %s', snapshot.path]);
   assert.equal(stdout.trim(), `600 ${snapshot.bytes}`);
   assert.equal((await takeSnapshot(transport, pins, signal)).changed, false);
   const left = await lab.sh('master-0', ['sh', '-c', 'ls -A /var/lib/etcd']);
-  assert.doesNotMatch(left.stdout, /cpr-snapshot/, 'nothing is left beside the data');
+  assert.doesNotMatch(left.stdout, /cpr-snapshot/, 'no temporary file remains in the data directory');
 
   const here = { ...connection, snapshots: { directory: copies, recipient, keep: { copies: 1 } } };
   const copying = { cluster: here, transport, signal };
@@ -105,7 +105,7 @@ test('a snapshot is taken, verified, and copied in a form that only the private 
 
 const goesOn = () => Promise.resolve(false);
 
-test('remediators are paused in the name of the run, and resumed', async () => {
+test("remediators are paused with the run's ID, and resumed", async () => {
   const paused = await pauseRemediators(reach, pins, goesOn);
   assert.equal(paused.changed, true);
   const path = '/apis/machine.openshift.io/v1beta1/namespaces/openshift-machine-api/machinehealthchecks';
@@ -116,13 +116,13 @@ test('remediators are paused in the name of the run, and resumed', async () => {
   assert.doesNotMatch(JSON.stringify((await read()).metadata), /paused/);
 });
 
-test('fresh certificates are left alone', async () => {
+test('current certificates are not renewed', async () => {
   const before = await revisionOf(lab);
   assert.equal((await renewCertificates(reach, pins)).changed, false);
   assert.equal(await revisionOf(lab), before);
 });
 
-test('data goes into quarantine, and comes back as long as its member is listed', async () => {
+test('data is quarantined, and can be restored while its member is still listed', async () => {
   const { directory, changed } = await quarantineEtcd(transport, pins, signal);
   assert.equal(changed, true);
   const { stdout } = await lab.sh(NODE, ['ls', directory]);
@@ -133,7 +133,7 @@ test('data goes into quarantine, and comes back as long as its member is listed'
   assert.doesNotMatch(left.stdout, /quarantine/);
 });
 
-test('exactly the broken member is removed, its data never comes back, and its successor of the same name stays', async () => {
+test('only the failed member is removed, its data cannot be restored, and its replacement with the same name is kept', async () => {
   await untilSettled(lab, 2);
   const fresh = { ...(await pinsOf(NODE)), runId: 'er-acts-2' };
   await faultNamed('etcd-data-lost').break(lab, NODE, { progress });
@@ -148,7 +148,7 @@ test('exactly the broken member is removed, its data never comes back, and its s
   assert.ok(members.every((line) => !line.startsWith(fresh.target.member?.id ?? 'none')));
 });
 
-test('a redeployment is forced once for a run', async () => {
+test('a redeployment is forced only once per run', async () => {
   await untilSettled(lab, 2);
   const before = await revisionOf(lab);
   assert.equal((await forceRedeployment(reach, pins)).changed, true);

@@ -8,7 +8,7 @@ import { ETCD } from '../../../lab/operator/own-status.ts';
 import { startWriter } from '../../lab/support/writer.ts';
 import { memberLines, secretOf } from '../support/etcd-operator.ts';
 
-/** A platform whose etcd operator is left to somebody else. */
+/** A platform without the stand-in etcd operator, ready for a real one. */
 process.env['CPR_LAB_NAME'] ??= 'bare';
 process.env['CPR_LAB_SUBNET'] ??= '10.97.0';
 const options = { progress: silentProgress() };
@@ -16,17 +16,17 @@ const ranBefore = (await openLab()) !== undefined;
 const lab = await labUp({ ...options, platform: 'main', etcdOperator: 'none' });
 after(() => (ranBefore ? undefined : labDown(options)));
 
-/** Every controller of the platform has had several turns. */
+/** Long enough for every platform controller to run several times. */
 const QUIET_MS = 30_000;
 
-test('nobody writes what belongs to the etcd operator', async () => {
+test("nothing writes to the etcd operator's resources", async () => {
   const since = new Date().toISOString();
   await sleep(QUIET_MS);
   await lab.kubectl(['create', 'configmap', 'last-write', '-n', 'default']);
   const writes = await lab.auditEvents({ since });
   assert.ok(
     writes.some(({ requestURI }) => requestURI.includes('/namespaces/default/configmaps')),
-    'the audit log has our own write, so it would have others',
+    "the audit log has the test's write, so it would show others",
   );
   const own = writes.filter(
     ({ namespace, resource, name, user }) =>
@@ -38,7 +38,7 @@ test('nobody writes what belongs to the etcd operator', async () => {
   assert.deepEqual(own, []);
 });
 
-test('a real operator finds what an installation leaves to it', async () => {
+test('the objects that a real operator expects from the installer exist', async () => {
   for (const name of ['etcd-signer', 'etcd-metric-signer']) {
     const { data, metadata } = await secretOf(lab, name);
     const key = createPrivateKey(Buffer.from(data['tls.key'] ?? '', 'base64'));
@@ -54,7 +54,7 @@ test('a real operator finds what an installation leaves to it', async () => {
   assert.equal(data.status, 'complete');
 });
 
-test('the API server leaves out the user namespace that a guard pod asks for, and the pod runs', async () => {
+test("the API server drops a guard pod's user namespace setting, and the pod runs", async () => {
   const pods = '/api/v1/namespaces/openshift-etcd/pods';
   const { spec } = await lab.api.get<{ spec: { containers: { image: string }[] } }>(`${pods}/etcd-master-0`);
   const guard = await lab.api.send<{ spec: { hostUsers?: boolean } }>('POST', pods, {
@@ -79,7 +79,7 @@ test('the API server leaves out the user namespace that a guard pod asks for, an
   ]);
 });
 
-test('its members work, and take writes through their gateway', async () => {
+test('the etcd members are healthy and accept writes through their gateway', async () => {
   assert.equal((await memberLines(lab, 'master-0')).length, 3);
   const writer = await startWriter(lab);
   await sleep(2000);

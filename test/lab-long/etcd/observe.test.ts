@@ -20,7 +20,7 @@ import { labDown, labUp } from '../../../lab/lab.ts';
 import { loadInventory, realClusters } from '../../../worker/config/inventory.ts';
 import { untilSettled, untilThreeVoters } from '../support/etcd-operator.ts';
 
-/** A lab of its own: four faults, each looked at for two minutes and longer. */
+/** Needs a dedicated lab: each of the four faults is observed for at least two minutes. */
 process.env['CPR_LAB_NAME'] = 'etcdlook';
 process.env['CPR_LAB_SUBNET'] = '10.97.0';
 const progress = silentProgress();
@@ -32,7 +32,7 @@ const { signal } = new AbortController();
 const clusters = realClusters(await loadInventory(lab.inventory));
 const cluster = clusters[lab.name] ?? assert.fail('the lab is not in its inventory');
 const transport = createSshTransport(cluster);
-/** Nobody waits here for the operator to mend it alone. */
+/** Do not wait for the operator to repair the fault. */
 const policy = { ...defaultEtcdPolicy, operatorGraceMs: 0 };
 
 function decide(observation: EtcdObservation): EtcdVerdict {
@@ -54,7 +54,7 @@ function saying(verdict: EtcdVerdict): string {
   return [verdict.kind, verdict.kind === 'proceed' ? '' : verdict.reason, verdict.because].join(' ');
 }
 
-/** Looks again every quarter of a minute, as a run does, until there is a plan. */
+/** Observes every 15 seconds, like a run, until there is a plan. */
 async function untilPlanned(t: TestContext): Promise<{ verdict: EtcdVerdict; sighting: Sighting }> {
   const deadline = Date.now() + 12 * 60_000;
   let before: Sighting | undefined;
@@ -72,7 +72,7 @@ async function untilPlanned(t: TestContext): Promise<{ verdict: EtcdVerdict; sig
   }
 }
 
-test('a healthy cluster is read whole, and nothing is to be recovered', async (t) => {
+test('a healthy cluster is fully observed and needs no recovery', async (t) => {
   await untilSettled(lab, 2);
   const observation = await observeEtcd(cluster, transport, { signal });
   t.diagnostic(`three masters in ${observation.cost.milliseconds} ms, ${observation.cost.apiCalls} calls`);
@@ -81,7 +81,7 @@ test('a healthy cluster is read whole, and nothing is to be recovered', async (t
   assert.equal((await readQuorumGuard(cluster, transport, signal)).gate, 'open');
 });
 
-test('what has not failed is proved whole, the data of all members being equal at one revision', async () => {
+test('a healthy cluster passes verification, with identical data on all members at one revision', async () => {
   const { clusterId, survivors, members } = clusterViewOf(await observeEtcd(cluster, transport, { signal }));
   const all = survivors.map(({ master, memberId }) => ({
     node: master.name,
@@ -118,7 +118,7 @@ const cases: [fault: string, cause: FaultKind][] = [
 ];
 
 for (const [name, cause] of cases) {
-  test(`${name} is recognised, and acted on only after two minutes`, async (t) => {
+  test(`${name} is detected, and a plan is made only after two minutes`, async (t) => {
     const fault = faultNamed(name) ?? assert.fail(name);
     await fault.break(lab, NODE, { progress });
     const { verdict, sighting } = await untilPlanned(t);
@@ -130,7 +130,7 @@ for (const [name, cause] of cases) {
     await fault.healByForce(lab, NODE, { progress });
     await untilThreeVoters(lab, 'master-0');
     await untilSettled(lab, 2);
-    // A change of membership is a new revision a little later, which a fault must not run into.
+    // A membership change creates a new revision shortly afterward. The next fault must not overlap with it.
     await sleep(30_000);
     await untilSettled(lab, 2);
   });

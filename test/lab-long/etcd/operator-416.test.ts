@@ -16,14 +16,14 @@ import {
 } from '../support/etcd-operator.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-/** A lab of its own: it has the older operator, and a node's address changes. */
+/** Needs a dedicated lab because it uses the older operator and a node's address changes. */
 const { lab, close } = await ownLab('op416', '10.95.0', '4.16');
 after(close);
 const progress = silentProgress();
 
 const NODE = 'master-2';
 
-test('a changed address stops everything of the older operator but the removal, and the endpoints controller says so', async () => {
+test('an address change blocks everything in the older operator except member removal, and the endpoints controller reports it', async () => {
   await untilSettled(lab, 2);
   const before = await revisionOf(lab);
   const old = lab.address(NODE);
@@ -41,15 +41,19 @@ test('a changed address stops everything of the older operator but the removal, 
   await sleep(30_000);
   assert.equal(await revisionOf(lab), before);
   assert.equal((await hostnamesOfSecret(lab, 'etcd-peer-master-2'))[0], old, 'certificates are frozen');
-  assert.equal((await conditionOf(lab, 'RevisionControllerDegraded'))?.status, 'False', 'it has no gate');
+  assert.equal(
+    (await conditionOf(lab, 'RevisionControllerDegraded'))?.status,
+    'False',
+    'the revision controller has no quorum guard',
+  );
 });
 
-test('the override for a moment moves endpoints, pod and certificates, and the node comes back', async () => {
+test('a brief override updates the endpoints, pod and certificates, and the node rejoins', async () => {
   const before = await revisionOf(lab);
   await override(lab, 'on');
   await until('a new revision', 2, async () => (await revisionOf(lab)) > before || 'not yet');
   await override(lab, 'off');
-  await until('the certificates name the new address', 2, async () => {
+  await until('the certificates include the new address', 2, async () => {
     const [first = ''] = await hostnamesOfSecret(lab, 'etcd-peer-master-2');
     return first === lab.address(NODE) || first;
   });

@@ -21,7 +21,7 @@ import {
 } from '../support/etcd-operator.ts';
 import { ownLab } from '../support/own-lab.ts';
 
-/** A lab of its own: what follows takes ten minutes and changes the address of a node. */
+/** Needs a dedicated lab because the tests take ten minutes and change a node's address. */
 const { lab, close } = await ownLab('opmain', '10.96.0', 'main');
 after(close);
 const progress = silentProgress();
@@ -29,7 +29,7 @@ const progress = silentProgress();
 const MANIFEST = `${MANIFESTS}/etcd-pod.yaml`;
 const NODE = 'master-2';
 
-test('a healthy cluster looks as the real one does', async () => {
+test('a healthy cluster has the same status and objects as a real one', async () => {
   await untilSettled(lab, 2);
   assert.equal(
     (await untilCondition(lab, 'EtcdMembersAvailable', 'True')).message,
@@ -47,7 +47,7 @@ test('a healthy cluster looks as the real one does', async () => {
   );
 });
 
-test('an unhealthy member shuts the gate after the cache has noticed, and a forced redeployment waits behind it', async () => {
+test('an unhealthy member closes the quorum guard once the cache is refreshed, which blocks a forced redeployment', async () => {
   const before = await revisionOf(lab);
   await lab.sh(NODE, ['mv', MANIFEST, '/var/tmp/etcd-pod.yaml']);
   assert.match(
@@ -69,11 +69,11 @@ test('an unhealthy member shuts the gate after the cache has noticed, and a forc
   assert.equal(await revisionOf(lab), before);
 });
 
-test('a secret that is deleted while all nodes share a revision comes back with a new key', async () => {
+test('a secret that is deleted while all nodes share a revision is recreated with a new key', async () => {
   const before = await secretOf(lab, 'etcd-peer-master-2');
   await lab.api.send('DELETE', `${NAMESPACE}/secrets/etcd-peer-master-2`);
   await until(
-    'the secret is there again',
+    'the secret is recreated',
     2,
     async () => (await secretOf(lab, 'etcd-peer-master-2')).data !== undefined || 'not yet',
   );
@@ -81,14 +81,14 @@ test('a secret that is deleted while all nodes share a revision comes back with 
   assert.notEqual(now.metadata.uid, before.metadata.uid);
   const key = now.data['tls.key'];
   assert.notEqual(key, before.data['tls.key']);
-  // Otherwise it comes into the next roll-out, and makes another one when that is over.
-  await until('etcd-all-certs has it too', 2, async () => {
+  // Otherwise the key changes during the next rollout and causes another one.
+  await until('etcd-all-certs has the new key', 2, async () => {
     const { data } = await secretOf(lab, 'etcd-all-certs');
     return data['etcd-peer-master-2.key'] === key || 'not yet';
   });
 });
 
-test('the override opens the gate, and is needed no longer than until the revision is there; the installer puts the manifest back', async () => {
+test('the override is needed only until the revision is created, and the installer restores the manifest', async () => {
   const before = await revisionOf(lab);
   await override(lab, 'on');
   await until('a new revision', 2, async () => (await revisionOf(lab)) > before || 'not yet');
@@ -97,7 +97,7 @@ test('the override opens the gate, and is needed no longer than until the revisi
     (await untilCondition(lab, 'UnsupportedConfigOverridesUpgradeable', 'True')).reason,
     'NoUnsupportedConfigOverrides',
   );
-  // Whose pod is missing comes first.
+  // The node with the missing pod is installed first.
   const { nodeStatuses = [] } = (await etcdResource(lab)).status ?? {};
   assert.deepEqual(
     nodeStatuses.filter(({ targetRevision = 0 }) => targetRevision > 0).map(({ nodeName }) => nodeName),
@@ -108,11 +108,11 @@ test('the override opens the gate, and is needed no longer than until the revisi
   await untilThreeVoters(lab, 'master-0');
 });
 
-test('after an address change the operator removes the stale member by itself, and then stands at its gate', async () => {
+test('after an address change, the operator removes the stale member and is then blocked by its quorum guard', async () => {
   await untilSettled(lab, 2);
   const before = await revisionOf(lab);
   await faultNamed('etcd-address-change').break(lab, NODE, { progress });
-  await until('the certificates name the new address', 3, async () => {
+  await until('the certificates include the new address', 3, async () => {
     const [first = ''] = await hostnamesOfSecret(lab, 'etcd-peer-master-2');
     return first === lab.address(NODE) || first;
   });
@@ -124,7 +124,7 @@ test('after an address change the operator removes the stale member by itself, a
   await untilCondition(lab, 'RevisionControllerDegraded', 'True');
 });
 
-test('with the override for a moment it brings the node back as a learner, and promotes it', async () => {
+test('after a brief override, the operator adds the node as a learner and promotes it', async () => {
   const before = await revisionOf(lab);
   await override(lab, 'on');
   await until('a new revision', 2, async () => (await revisionOf(lab)) > before || 'not yet');
@@ -134,19 +134,19 @@ test('with the override for a moment it brings the node back as a learner, and p
   await untilCondition(lab, 'EtcdMembersAvailable', 'True', /^3 members are available$/);
 });
 
-test('an address that changes in mid-roll-out is a trap: certificates stay stale until a key is taken out of etcd-all-certs', async () => {
+test('after an address change during a rollout, certificates stay stale until a key is removed from etcd-all-certs', async () => {
   const node = 'master-1';
   const old = lab.address(node);
   const before = await revisionOf(lab);
   await patchSpec(lab, { forceRedeploymentReason: 'test-2' });
-  await until('a roll-out', 2, async () => (await revisionOf(lab)) > before || 'not yet');
+  await until('a rollout', 2, async () => (await revisionOf(lab)) > before || 'not yet');
   await changeAddress(lab, node, { progress, downMs: 5000 });
   await until('the node has a pod for its new address, without any override', 10, async () => {
     const { stdout } = await lab.sh(node, ['cat', MANIFEST]);
     return stdout.includes(`"${lab.address(node)}"`) || 'not yet';
   });
   const stale = (await memberLines(lab, 'master-0')).find((line) => line.includes(`https://${old}:2380`));
-  assert.ok(stale, 'during a roll-out nobody removes it');
+  assert.ok(stale, 'the stale member is not removed during a rollout');
   await lab.etcdctl('master-0', ['member', 'remove', stale.split(',')[0] ?? '']);
   await until('the node is added as a learner', 5, async () => {
     const lines = await memberLines(lab, 'master-0');
@@ -157,12 +157,12 @@ test('an address that changes in mid-roll-out is a trap: certificates stay stale
   const lines = await memberLines(lab, 'master-0');
   assert.ok(
     lines.some((line) => line.includes(', unstarted, ')),
-    'its peers refuse the old certificate',
+    'the peers reject the old certificate',
   );
   await lab.api.send('PATCH', `${NAMESPACE}/secrets/etcd-all-certs`, {
     data: { [`etcd-serving-${node}.key`]: null },
   });
-  await until('the certificates name the new address', 3, async () => {
+  await until('the certificates include the new address', 3, async () => {
     const [first = ''] = await hostnamesOfSecret(lab, `etcd-peer-${node}`);
     return first === lab.address(node) || first;
   });

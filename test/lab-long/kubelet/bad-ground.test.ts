@@ -21,7 +21,7 @@ const shim = makeSshShim();
 after(() => shim.remove());
 const worker = { path: shim.directory };
 
-/** Which faults lead to which acts; each act is disturbed at its worst moment. */
+/** The scripts that each set of faults leads to. Each script is interrupted at its worst moment. */
 const ways = [
   {
     faults: ['kubelet-anonymous'],
@@ -34,7 +34,7 @@ const ways = [
 
 for (const { faults, scripts } of ways) {
   for (const script of scripts) {
-    test(`ssh breaks in the middle of ${script}: its outcome is found out, and it is done once`, () =>
+    test(`SSH disconnects during ${script}: the run determines the outcome and makes the change once`, () =>
       healsAlthough(
         faults,
         () => shim.cutAt({ script, when: 'begun', address: lab.address(node) }),
@@ -45,7 +45,7 @@ for (const { faults, scripts } of ways) {
 
 for (const { faults, scripts } of ways) {
   for (const script of scripts) {
-    test(`the worker is killed when ${script} has ended and nobody has heard of it: it is done once`, () =>
+    test(`the worker is killed before it reads the result of ${script}: the change is made once`, () =>
       healsAlthough(
         faults,
         () => shim.killAt({ script, when: 'ended', address: lab.address(node) }),
@@ -57,7 +57,7 @@ for (const { faults, scripts } of ways) {
   }
 }
 
-/** Something goes wrong once after the approval; the recovery heals all the same, and no act was done twice. */
+/** Injects one failure after approval, and asserts that the recovery succeeds without repeating a change. */
 async function healsAlthough(
   faults: string[],
   disturb: () => void,
@@ -78,11 +78,11 @@ async function healsAlthough(
     assert.deepEqual(await faultsOf(lab, node, healthy, at), []);
     const said = (await notes(lab, node, at)).map(({ message }) => message);
     const once = said.filter((message) => !message.startsWith('replaced /etc/kubernetes/kubeconfig'));
-    assert.deepEqual([...new Set(once)], once, 'each act has noted itself once');
+    assert.deepEqual([...new Set(once)], once, 'each change is logged once');
   });
 }
 
-test('the kubelet leaves by itself while a person is awaited, as it does every five minutes: the plan stands, and the one request after our restart is approved', async (t) => {
+test("the kubelet exits while approval is pending, as it does every five minutes: the plan stays valid, and only the CSR after the run's restart is approved", async (t) => {
   await stage.endRecovery();
   await requireHealthy(lab);
   const healthy = await rememberHealthy(lab, node);
@@ -91,19 +91,23 @@ test('the kubelet leaves by itself while a person is awaited, as it does every f
     const began = Date.now() / 1000;
     const recovery = await stage.recover();
     const { gate: first } = await untilGate(recovery);
-    const hasLeft = async () => (await kubeletStarts(lab, node, began)).length > 0 || 'it has not left yet';
-    await waitUntil('the kubelet has left and is back', hasLeft, { withinMs: 8 * 60_000, everyMs: 5_000 });
-    t.diagnostic(`the kubelet left ${(Date.now() / 1000 - began).toFixed(0)} s after the run had begun`);
+    const hasLeft = async () =>
+      (await kubeletStarts(lab, node, began)).length > 0 || 'the kubelet has not exited yet';
+    await waitUntil('the kubelet has exited and restarted', hasLeft, {
+      withinMs: 8 * 60_000,
+      everyMs: 5_000,
+    });
+    t.diagnostic(`the kubelet exited ${(Date.now() / 1000 - began).toFixed(0)} s after the run started`);
     const { at } = await approveAll(recovery);
     const { outcome, state } = await ended(recovery);
     await served.kill();
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    assert.equal(state.gate?.digest, first?.digest, 'the plan is the one of the first look');
+    assert.equal(state.gate?.digest, first?.digest, 'the plan has not changed');
     assert.deepEqual(await faultsOf(lab, node, healthy, at), []);
   });
 });
 
-test('no room for the backup: the run blocks and says so, and goes on when there is', async () => {
+test('without space for the backup, the run blocks with a clear error and continues once space is freed', async () => {
   await using room = await withTmpfs('/var/lib/kubelet-recovery', '64k');
   await requireHealthy(lab);
   const healthy = await rememberHealthy(lab, node);
@@ -120,7 +124,7 @@ test('no room for the backup: the run blocks and says so, and goes on when there
       stepId: blocked?.stepId ?? '',
       action: 'retry',
       by: 'grace',
-      reason: 'room made',
+      reason: 'space freed',
     } as const;
     await recovery.executeUpdate(resolveStepUpdate, { args: [retry] });
     const { outcome } = await ended(recovery);
@@ -130,19 +134,19 @@ test('no room for the backup: the run blocks and says so, and goes on when there
   });
 });
 
-/** Each leaves the node as it was, and says what to do. */
+/** Each case must leave the node unchanged and suggest a next step. */
 const refused: [what: string, spoil: () => Promise<AsyncDisposable>, reasons: RegExp, says: RegExp][] = [
   [
     'a read-only file system',
     () => readOnly('/var/lib/kubelet'),
     /NotAnAuthenticationFault/,
-    /written|read-only/,
+    /not writable|read-only/,
   ],
   ['core without sudo', withoutSudo, /EvidenceIncomplete|NodeUnreachable/, /sudo/],
-  ['a host key that is not the one that is known', wrongHostKey, /NodeUnreachable/, /[Hh]ost key/],
+  ['a host key mismatch', wrongHostKey, /NodeUnreachable/, /[Hh]ost key/],
 ];
 for (const [what, spoil, reasons, says] of refused) {
-  test(`${what}: refused by name, and nothing is changed`, () =>
+  test(`${what}: refused with a specific reason, and nothing is changed`, () =>
     whileBroken(lab, 'kubelet-anonymous', node, async () => {
       const served = await stage.startWorker();
       const before = await fingerprint(lab, node);
@@ -152,7 +156,7 @@ for (const [what, spoil, reasons, says] of refused) {
         assert.equal(outcome.status, 'refused', outcome.sentence);
         assert.match(outcome.reason ?? '', reasons);
         assert.match(JSON.stringify(outcome), says);
-        assert.ok(outcome.handOver, 'it says what to do instead');
+        assert.ok(outcome.handOver, 'the outcome includes a next step');
       }
       await served.kill();
       assert.equal(await fingerprint(lab, node), before);

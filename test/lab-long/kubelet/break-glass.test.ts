@@ -18,13 +18,13 @@ const stage = await ownStage();
 const { lab } = stage;
 await stage.startWorker();
 
-test('while nobody can sign, two people give the kubelet the admin kubeconfig of its node; its own identity follows once somebody can sign', async (t) => {
+test("with the signer down, two approvers grant the node's admin kubeconfig, and the kubelet gets its own identity once the signer is back", async (t) => {
   await requireHealthy(lab);
   const healthy = await rememberHealthy(lab, node);
   const names = ['signer-stopped', 'bootstrap-rejected', 'kubelet-certificate-missing'];
   try {
     for (const name of names) await faultNamed(name).break(lab, node, options);
-    await t.test('nothing is begun that nobody can sign, and nothing is written', async () => {
+    await t.test('without break-glass, the run is refused and writes nothing', async () => {
       const since = new Date().toISOString();
       const unasked = await ended(await stage.recover());
       assert.equal(unasked.outcome.reason, 'SignerDown', unasked.outcome.sentence);
@@ -32,7 +32,7 @@ test('while nobody can sign, two people give the kubelet the admin kubeconfig of
     });
     const recovery = await stage.recover({ breakGlass: true });
     const { gate, plan } = await untilGate(recovery);
-    await t.test('the plan says what it means, and one vote is not enough', () => {
+    await t.test('the plan states the risk and needs two approvals', () => {
       assert.ok(plan?.runbook === 'KubeletAuthRecovery');
       assert.equal(planOf<KubeletPlan>('KubeletAuthRecovery', plan).pins.rung, 'R4b', plan.because);
       assert.deepEqual([gate?.risk, gate?.votesNeeded], ['break-glass', 2]);
@@ -41,30 +41,30 @@ test('while nobody can sign, two people give the kubelet the admin kubeconfig of
     const { at, voters } = await approveAll(recovery);
     assert.equal(voters.length, 2);
     const { outcome } = await ended(recovery);
-    t.diagnostic(`approval to Ready on borrowed identity: ${(Date.now() / 1000 - at).toFixed(1)} s`);
-    await t.test('the run says that a debt is left, not that all is well', () => {
+    t.diagnostic(`approval to Ready with the temporary identity: ${(Date.now() / 1000 - at).toFixed(1)} s`);
+    await t.test('the outcome is "follow-up required", not "recovered"', () => {
       assert.deepEqual(
         [outcome.status, outcome.owed?.keptBy],
         ['owed', `workflow follow-up/${lab.name}/${node}`],
       );
     });
 
-    await t.test('somebody watches over the debt', async () => {
+    await t.test('a follow-up workflow is running', async () => {
       const open = stage.temporal.client.workflow.list({
         query: "WorkflowType = 'KubeletFollowUp' AND ExecutionStatus = 'Running'",
       });
       const found = async (): Promise<true | string> => {
         for await (const _ of open) return true;
-        return 'no follow-up runs';
+        return 'no follow-up is running';
       };
       await waitUntil('a follow-up', found, { withinMs: 30_000 });
     });
 
     await faultNamed('signer-stopped').healByForce(lab, node, options);
-    // The follow-up would open the same recovery within minutes; a person need not wait for it.
+    // The follow-up would start the same recovery within minutes, but a user can start it sooner.
     const second = await stage.recover();
     const { plan: graduation, at: again } = await approveAll(second);
-    t.diagnostic(`the debt is paid by rung ${graduation.pins.rung}`);
+    t.diagnostic(`the follow-up uses strategy ${graduation.pins.rung}`);
     const { outcome: end } = await ended(second);
     assert.equal(end.status, 'healed', end.sentence);
     t.diagnostic(`second approval to the node's own identity: ${(Date.now() / 1000 - again).toFixed(1)} s`);
@@ -74,7 +74,7 @@ test('while nobody can sign, two people give the kubelet the admin kubeconfig of
   }
 });
 
-test('while our own credential may approve nothing, two people lend cluster-admin as its bootstrap file, and the same run takes it back (R4a)', async (t) => {
+test('if cpr may not approve CSRs, two approvers grant a temporary cluster-admin bootstrap kubeconfig, and the same run removes it', async (t) => {
   await requireHealthy(lab);
   const healthy = await rememberHealthy(lab, node);
   await stage.endRecovery();
@@ -82,7 +82,7 @@ test('while our own credential may approve nothing, two people lend cluster-admi
   try {
     await whileBroken(lab, 'kubelet-anonymous', node, async () => {
       const unasked = await ended(await stage.recover());
-      assert.equal(unasked.outcome.reason, 'PowersMissing', 'nobody has asked for break-glass');
+      assert.equal(unasked.outcome.reason, 'PowersMissing', 'break-glass was not requested');
 
       const recovery = await stage.recover({ breakGlass: true });
       const { gate } = await untilGate(recovery);
@@ -92,7 +92,7 @@ test('while our own credential may approve nothing, two people lend cluster-admi
       assert.match(JSON.stringify(plan), /system:masters/);
       const { outcome } = await ended(recovery);
       assert.equal(outcome.status, 'healed', outcome.sentence);
-      t.diagnostic(`approval to healed, graduated and proved: ${(Date.now() / 1000 - at).toFixed(1)} s`);
+      t.diagnostic(`approval to recovered, finalized and verified: ${(Date.now() / 1000 - at).toFixed(1)} s`);
       assert.deepEqual(await faultsOf(lab, node, healthy, at), []);
       assert.deepEqual(await requestsLeft(lab, node, at), []);
     });
@@ -101,7 +101,7 @@ test('while our own credential may approve nothing, two people lend cluster-admi
   }
 });
 
-/** Who holds the right to approve the requests of kubelets, in the place of our own identity. */
+/** Grants the permission to approve kubelet CSRs to this service account only. */
 async function mayApprove(serviceAccount: string): Promise<void> {
   const patch = [{ op: 'replace', path: '/subjects/0/name', value: serviceAccount }];
   const binding = 'control-plane-recovery:approve-kubelet-client';

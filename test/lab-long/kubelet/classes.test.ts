@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { KubeletClass } from '../../../domain/cluster/kubelet/classification/classes.ts';
+import { type KubeletClass, kubeletClasses } from '../../../domain/cluster/kubelet/classification/classes.ts';
 import { listCsrs } from '../../../lab/cluster/api/signing-requests.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
@@ -20,13 +20,13 @@ const stage = await ownStage();
 await stage.startWorker();
 
 interface Case {
-  /** Broken in this order. */
+  /** Applied in this order. */
   faults: string[];
   class: KubeletClass;
   rung: string;
-  /** How often the kubelet is restarted on the way; one that ends at every start is also restarted by systemd. */
+  /** The expected number of kubelet restarts. A crash-looping kubelet is also restarted by systemd. */
   restarts?: number | 'by systemd too';
-  /** The kubelet works all along: it has no reason to write its pods' status anew. */
+  /** The kubelet keeps working throughout, so it does not rewrite the status of its pods. */
   works?: true;
 }
 
@@ -67,23 +67,23 @@ const cases: Case[] = [
 
 for (const one of cases) {
   const { faults, class: kind, rung } = one;
-  test(`${faults.join(' + ')}: class ${kind}, healed by ${rung}, ends on its own identity`, (t) =>
+  test(`${faults.join(' + ')}: class ${kind} is recovered with strategy ${rung}, and the kubelet ends with its own identity`, (t) =>
     heals(t, one));
 }
 
-test('kubelet-certificate-deleted: class C3, and no restart before a certificate made for the node is in place', (t) =>
+test('kubelet-certificate-deleted: class C3 is recovered without a restart until a new certificate is installed', (t) =>
   heals(t, { faults: ['kubelet-certificate-deleted'], class: 'C3', rung: 'R3', works: true }));
 
-test('its request was approved while nobody can sign: class C2, waited for, then refused by name with nothing changed; it heals by itself once somebody can', async () => {
+test('a CSR approved while the signer is down: class C2 is refused after a wait without changes, and resolves once the signer is back', async () => {
   const { lab } = stage;
   await stage.endRecovery();
   await requireHealthy(lab);
   const names = ['signer-stopped', 'kubelet-certificate-missing'];
   try {
     for (const name of names) await faultNamed(name).break(lab, node, options);
-    await waitUntil('its request is there', () => approvePendingOf(lab), { withinMs: 60_000 });
+    await waitUntil('the kubelet has submitted a CSR', () => approvePendingOf(lab), { withinMs: 60_000 });
     const { findings } = await healthCheckWorkflow(stage);
-    assert.match(JSON.stringify(findings), /class C2/);
+    assert.match(JSON.stringify(findings), new RegExp(`fault class: ${kubeletClasses.C2}`));
 
     const before = await fingerprint(lab, node);
     const { outcome, report } = await ended(await stage.recover(), 300_000);
@@ -99,15 +99,15 @@ test('its request was approved while nobody can sign: class C2, waited for, then
   }
 });
 
-/** As somebody at a keyboard would. */
+/** Approves the node's pending CSR manually. */
 async function approvePendingOf(lab: Lab): Promise<true | string> {
   const csr = (await listCsrs(lab.api)).find((one) => one.node === node && one.pending);
-  if (!csr) return 'no request of the node is pending';
+  if (!csr) return 'the node has no pending CSR';
   await lab.kubectl(['certificate', 'approve', csr.name]);
   return true;
 }
 
-/** Breaks, diagnoses, recovers by the rung that is expected, and proves the end from the node. */
+/** Applies the faults, diagnoses, recovers with the expected strategy, and verifies the result on the node. */
 async function heals(
   t: { diagnostic(text: string): void },
   { faults, class: kind, rung, restarts = 1, works }: Case,
@@ -117,24 +117,24 @@ async function heals(
   await whileAllBroken(lab, node, faults, async () => {
     const { findings } = await healthCheckWorkflow(stage);
     const [finding, ...more] = findings.filter(isFault);
-    assert.deepEqual(more, [], 'one fault is one finding');
-    assert.match(JSON.stringify(finding), new RegExp(`class ${kind}`));
+    assert.deepEqual(more, [], 'one fault produces one finding');
+    assert.match(JSON.stringify(finding), new RegExp(`fault class: ${kubeletClasses[kind]}`));
     assert.deepEqual(finding?.remedy, { runbook: 'KubeletAuthRecovery', target: node });
 
-    // Of a test that has failed.
+    // A failed test may have left a recovery open.
     await stage.endRecovery();
     const recovery = await stage.recover();
     const { plan, at } = await approveAll(recovery);
     assert.equal(plan.pins.rung, rung, plan.because);
     const { outcome } = await ended(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
-    t.diagnostic(`${rung}: approval to healed and proved ${(Date.now() / 1000 - at).toFixed(1)} s`);
+    t.diagnostic(`${rung}: approval to recovered and verified ${(Date.now() / 1000 - at).toFixed(1)} s`);
     const undisturbed = works || restarts === 0;
     assert.deepEqual(await faultsOf(lab, node, healthy, undisturbed ? 0 : at), []);
-    // What systemd has started with the new credential, just before our restart, has filed a request as well.
+    // A kubelet that systemd started with the new credential just before cpr's restart has also submitted a CSR.
     if (restarts === 'by systemd too') return;
     if (!undisturbed) assert.deepEqual(await requestsLeft(lab, node, at), []);
     const starts = (await kubeletStarts(lab, node, at)).length;
-    assert.equal(starts, restarts, 'starts of the kubelet');
+    assert.equal(starts, restarts, 'number of kubelet starts');
   });
 }

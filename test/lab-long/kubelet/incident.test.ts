@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { kubeletClasses } from '../../../domain/cluster/kubelet/classification/classes.ts';
 import { faultNamed } from '../../../lab/faults/index.ts';
 import { silentProgress } from '../../../lab/host/progress.ts';
 import { waitUntil } from '../../../lab/host/wait.ts';
@@ -17,10 +18,10 @@ const stage = await ownStage();
 const { lab } = stage;
 await stage.startWorker();
 
-/** In the order in which the incident had them; the flaky endpoint last, since it would trouble our own breaking. */
+/** In the order of the original incident. The flaky endpoint is last because it would disrupt applying the others. */
 const told = ['kubelet-anonymous', 'installer-pod-pending', 'metal3-stuck', 'endpoint-flaky'];
 
-test('the incident as it was told: one diagnosis names cause and consequences, one approval heals it all', async (t) => {
+test('the original incident: one diagnosis reports the cause and its consequences, and one approval recovers everything', async (t) => {
   await requireHealthy(lab);
   const healthy = await rememberHealthy(lab, node);
   const leader = await etcdLeader(lab);
@@ -35,7 +36,7 @@ test('the incident as it was told: one diagnosis names cause and consequences, o
     const proposed = findings.filter(({ remedy }) => remedy !== undefined && 'runbook' in remedy);
     const [finding] = proposed;
     await t.test(
-      'one finding is the cause, with the runbook that mends it; only the endpoint stands beside it',
+      'one finding reports the cause and its runbook, and the only other fault is the API endpoint',
       () => {
         assert.equal(finding?.code, 'KubeletClientCredentialLost');
         const beside = findings
@@ -46,10 +47,10 @@ test('the incident as it was told: one diagnosis names cause and consequences, o
           beside.join(),
         );
         assert.deepEqual(finding?.remedy, { runbook: 'KubeletAuthRecovery', target: node });
-        assert.match(JSON.stringify(finding), /class C5/);
+        assert.match(JSON.stringify(finding), new RegExp(`fault class: ${kubeletClasses.C5}`));
       },
     );
-    await t.test('and what follows from it is told as that: mirror pods, installer pod, metal3', () => {
+    await t.test('the mirror pods, the installer pod and metal3 are reported as consequences', () => {
       const all = JSON.stringify(findings);
       for (const text of [/mirror pod/i, /installer-7-master-1/, /metal3/]) assert.match(all, text);
       assert.equal(proposed.length, 1, 'one runbook is proposed');
@@ -60,21 +61,21 @@ test('the incident as it was told: one diagnosis names cause and consequences, o
     const { outcome, report } = await ended(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     await faultNamed('endpoint-flaky').healByForce(lab, node, options);
-    t.diagnostic(`approval to healed and proved: ${(Date.now() / 1000 - at).toFixed(1)} s`);
+    t.diagnostic(`approval to recovered and verified: ${(Date.now() / 1000 - at).toFixed(1)} s`);
     t.diagnostic(
       `approval to the last mirror pod: ${((await lastMirrorPodAt(lab, node)) - at).toFixed(1)} s`,
     );
 
-    await t.test('the node itself shows that it is healed', async () =>
+    await t.test('independent checks on the node confirm the recovery', async () =>
       assert.deepEqual(await faultsOf(lab, node, healthy, at), []),
     );
     await t.test('the installer pod has run, and metal3 is available again', async () => {
-      await waitUntil('the operators see it too', () => operatorsAreWell(), { withinMs: 60_000 });
+      await waitUntil('the operators are healthy', () => operatorsAreWell(), { withinMs: 60_000 });
     });
-    await t.test('the report is the incident record: cause, evidence, approval, steps, end', () => {
+    await t.test('the report records the cause, evidence, approval, steps and outcome', () => {
       const texts = [
         node,
-        'C5',
+        'fault class: bootstrap credential rejected',
         'system:anonymous',
         'Unauthorized',
         'installer-7-master-1',
@@ -83,7 +84,7 @@ test('the incident as it was told: one diagnosis names cause and consequences, o
         'as planned',
         'healed',
       ];
-      for (const text of texts) assert.ok(report.includes(text), `the report says ${text}`);
+      for (const text of texts) assert.ok(report.includes(text), `the report includes ${text}`);
     });
   } finally {
     for (const name of told.toReversed()) await faultNamed(name).healByForce(lab, node, options);

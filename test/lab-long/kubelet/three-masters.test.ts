@@ -13,13 +13,13 @@ import { startRecovery } from '../../temporal/support/recoveries.ts';
 import { approveAll, ownStage } from '../support/kubelet-lab.ts';
 
 const options = { progress: silentProgress() };
-/** Each run looks at three masters several times; on a busy machine they answer in their own time. */
+/** Each run observes three masters several times, which is slow on a busy machine. */
 const PATIENCE_MS = 10 * 60_000;
 const stage = await ownStage();
 const { lab } = stage;
 await stage.startWorker();
 
-test('all three masters expired: one run after another heals them, and no write to etcd ever fails', async (t) => {
+test('all three kubelet certificates expired: consecutive runs recover the masters, and no etcd write fails', async (t) => {
   await requireHealthy(lab);
   const healthy = Object.fromEntries(
     await Promise.all(
@@ -36,7 +36,7 @@ test('all three masters expired: one run after another heals them, and no write 
     await fault.break(lab, 'master-0', { ...options, untilNodeNotReady: true });
     const began = Date.now();
     for (const _ of lab.masters) {
-      // Nobody names a node: which one is next is the runbook's business.
+      // No node is specified, so the runbook selects the next one.
       const recovery = await startRecovery(stage.temporal, { cluster: lab.name });
       const { plan, at } = await approveAll(recovery);
       order.push(plan.target);
@@ -61,6 +61,6 @@ test('all three masters expired: one run after another heals them, and no write 
   const { acknowledged, failed, lost } = await writer.finish();
   t.diagnostic(`the writer: ${acknowledged} writes acknowledged, ${failed.length} failed`);
   assert.deepEqual({ failed, lost }, { failed: [], lost: [] });
-  assert.ok(acknowledged > 200, `${acknowledged} writes are enough to have noticed`);
+  assert.ok(acknowledged > 200, `only ${acknowledged} writes were acknowledged, too few to detect a problem`);
   assert.equal(await etcdLeader(lab), leader, 'etcd has the same leader');
 });

@@ -7,14 +7,14 @@ import type { HealthCheck } from '../../../workflows/health-check.ts';
 import { recoveryWorkflowId, runbookQueue } from '../../../workflows/messages.ts';
 import type { Stage } from '../../lab/support/stage.ts';
 
-/** What goes on in a healthy cluster, as faults make it. */
+/** Faults that simulate routine activity in a healthy cluster. */
 const ORDINARY = ['worker-cordoned', 'etcd-rolling-out'];
 const NODE = 'master-1';
 const EVERY_MS = 5_000;
 
 /**
- * Looks again and again, as a schedule does, while a revision is rolled out and a worker is cordoned: there is never an alarm,
- * and no recovery begins.
+ * Runs repeated health checks, like a schedule, during a rollout and with a cordoned worker node. Asserts that nothing
+ * above info severity is reported and no recovery starts.
  */
 export async function assertCalm(t: TestContext, { lab, temporal }: Stage, forMs: number): Promise<void> {
   const options = { progress: silentProgress() };
@@ -35,13 +35,13 @@ export async function assertCalm(t: TestContext, { lab, temporal }: Stage, forMs
         },
       );
       const alarms = findings.filter(({ severity }) => severity !== 'info');
-      assert.deepEqual(alarms, [], `look ${looks}`);
+      assert.deepEqual(alarms, [], `health check ${looks}`);
       assert.deepEqual([healthy, recovery, notProposed], [true, undefined, undefined]);
       for (const { code } of findings) noted.add(code);
       looks += 1;
     }
-    assert.equal((await recoveries()).count, before, 'no recovery has begun');
-    t.diagnostic(`${looks} looks; notes: ${[...noted].join(', ') || 'none'}`);
+    assert.equal((await recoveries()).count, before, 'no recovery was started');
+    t.diagnostic(`${looks} health checks; notes: ${[...noted].join(', ') || 'none'}`);
   } finally {
     for (const name of ORDINARY) await faultNamed(name).healByForce(lab, NODE, options);
   }

@@ -18,33 +18,33 @@ import { updateEtcdServers } from './etcd-servers.ts';
 import { assertNothingLeft, keptOn, removeKept, surroundings } from './left-behind.ts';
 
 const options = { progress: silentProgress() };
-/** Two roll-outs over three nodes on a machine that does other things too. */
+/** Allows for two rollouts across three nodes on a busy machine. */
 const ENDS_WITHIN_MS = 25 * 60_000;
 
 export interface EtcdCase {
   fault: string;
   node: string;
-  /** Between the vote and the end: what happens to the run meanwhile. */
+  /** Runs between approval and completion. */
   meanwhile?: (recovery: Recovery) => Promise<unknown>;
-  /** Done when it is broken and nobody recovers yet. */
+  /** Runs after the fault is applied and before the recovery starts. */
   beforehand?: () => Promise<unknown>;
-  /** Asks for the recovery in another way than `cpr recover` does. */
+  /** Starts the recovery in a different way than `cpr recover`. */
   ask?: () => Promise<Recovery>;
-  /** It is broken already. */
+  /** The fault is already applied. */
   broken?: true;
-  /** What the run has kept on the masters on purpose. */
+  /** Receives the paths that the run intentionally kept on the masters. */
   kept?: (paths: string[]) => void;
 }
 
 /**
- * Breaks, recovers with one vote, and asserts what has to be true at the moment the run says that it is healed: nothing
- * is waited for, since the run's word is what people act on.
+ * Applies the fault, recovers with one approval, and asserts the postconditions as soon as the run reports success. It
+ * does not wait for them, because users act on the reported outcome.
  */
 export async function recoverFrom(t: TestContext, stage: Stage, of: EtcdCase): Promise<RecoveryResult> {
   const { lab } = stage;
   const { node } = of;
   if (!of.broken) await requireWhole(lab);
-  // What the run of a failed test has kept would be this one's finding.
+  // Files left by a failed test would show up as a finding in this one.
   await removeKept(lab);
   const before = await surroundings(lab);
   const writer = await startWriter(lab);
@@ -53,23 +53,23 @@ export async function recoverFrom(t: TestContext, stage: Stage, of: EtcdCase): P
     const asked = Date.now();
     const recovery = await (of.ask?.() ?? recoverEtcd(stage, { node }));
     await untilEtcdGate(recovery);
-    t.diagnostic(`asked to gate: ${((Date.now() - asked) / 1000).toFixed(1)} s`);
+    t.diagnostic(`start to approval request: ${((Date.now() - asked) / 1000).toFixed(1)} s`);
     const approvedAt = await approve(recovery);
     await of.meanwhile?.(recovery);
     const healed = await endedWithVotes(recovery);
-    t.diagnostic(`approval to healed and proved: ${(Date.now() / 1000 - approvedAt).toFixed(1)} s`);
+    t.diagnostic(`approval to recovered and verified: ${(Date.now() / 1000 - approvedAt).toFixed(1)} s`);
     t.diagnostic(stepTimes(healed.state));
     assertHealed(healed);
     await assertWhole(lab);
     return healed;
   });
-  // It writes until it is told: a case that fails must tell it too.
+  // The writer runs until it is stopped, so stop it on failure too.
   await recovered.catch(() => writer.finish().catch(() => {}));
   const result = await recovered;
   const { acknowledged, failed, lost } = await writer.finish();
   t.diagnostic(`the writer: ${acknowledged} writes acknowledged, ${failed.length} failed`);
   assert.deepEqual(lost, [], 'no acknowledged write is lost');
-  assert.ok(acknowledged > 50, `${acknowledged} writes are enough to have noticed`);
+  assert.ok(acknowledged > 50, `only ${acknowledged} writes were acknowledged, too few to detect a problem`);
   await assertCertificatesNameAddress(lab, node);
   await assertNothingLeft(lab, before, result.report);
   assert.equal(result.state.refusedCount, 0);
@@ -78,7 +78,9 @@ export async function recoverFrom(t: TestContext, stage: Stage, of: EtcdCase): P
   return result;
 }
 
-/** Without a running Machine the operator removes no member, so the old one stays listed at an address that does not answer. */
+/**
+ * Without a running Machine, the operator removes no member, so the old member stays listed at an unreachable address.
+ */
 export async function recoverWhileStillListed(t: TestContext, stage: Stage): Promise<void> {
   const { api } = stage.lab;
   const setPhase = async (phase: string) => {
@@ -92,14 +94,14 @@ export async function recoverWhileStillListed(t: TestContext, stage: Stage): Pro
   assert.equal(state.steps.find(({ id }) => id === 'remove-member')?.state, 'done');
 }
 
-/** A member that is bad for good and has not moved, beside the one that has lost its data: the same on every platform. */
+/** Permanent member failures without an address change, other than lost data. They are the same on every platform. */
 export const atTheSameAddress = [
-  { claim: 'corrupt data', fault: 'etcd-data-corrupt', node: 'master-0' },
-  { claim: 'a certificate that does not fit its key', fault: 'etcd-bad-certificate', node: 'master-1' },
-  { claim: 'a manifest that was edited by hand', fault: 'etcd-bad-manifest', node: 'master-1' },
+  { title: 'corrupt data', fault: 'etcd-data-corrupt', node: 'master-0' },
+  { title: 'a certificate that does not match its key', fault: 'etcd-bad-certificate', node: 'master-1' },
+  { title: 'a manually edited manifest', fault: 'etcd-bad-manifest', node: 'master-1' },
 ] as const;
 
-/** The operator goes on meanwhile; a plan that it has overtaken is shown anew, and a person would read it and vote once more. */
+/** The operator can make a plan outdated. Approve each replacement plan, as a user would. */
 async function endedWithVotes(recovery: Recovery): Promise<RecoveryResult> {
   const voted = new Set(['plan-1']);
   const over = new AbortController();
@@ -109,7 +111,7 @@ async function endedWithVotes(recovery: Recovery): Promise<RecoveryResult> {
       const { gate } = state ?? {};
       if (state?.phase === 'waiting-for-approval' && gate && !voted.has(gate.id)) {
         voted.add(gate.id);
-        // One that is overtaken in this moment has another behind it.
+        // If this request has just become outdated, another one follows.
         await approveGate(recovery, gate).catch(() => {});
       }
       await sleep(1000, undefined, { signal: over.signal }).catch(() => {});
@@ -123,7 +125,7 @@ async function endedWithVotes(recovery: Recovery): Promise<RecoveryResult> {
   }
 }
 
-/** Whatever the work has not healed is healed by force, so that a failed test fails alone. */
+/** Reverts the fault if `work` did not repair it, so that a failed test does not affect the next. */
 export async function whileEtcdBroken<T>(
   lab: Lab,
   { fault, node }: Pick<EtcdCase, 'fault' | 'node'>,
@@ -142,8 +144,8 @@ export async function whileEtcdBroken<T>(
 }
 
 /**
- * Three voters, an operator that has nothing to do and knows it, and API servers that know where etcd is by now: what a case
- * begins with.
+ * Waits for the starting state of every case: three voters, an idle operator with current status, and API servers that
+ * have the current etcd addresses.
  */
 export async function requireWhole(lab: Lab): Promise<void> {
   await untilThreeVoters(lab, 'master-0', 5);
@@ -152,12 +154,12 @@ export async function requireWhole(lab: Lab): Promise<void> {
   await untilCondition(lab, 'EtcdMembersAvailable', 'True', /^3 members are available$/);
 }
 
-/** Longer than the operator takes from a change to its revision: a member that has just come brings two. */
+/** Longer than the operator takes to create a revision after a change. A new member causes two revisions. */
 const STEADY_MS = 25_000;
 
 /**
- * The same for some time: between two revisions an operator looks settled for a moment, and a change of address in the second
- * one is another fault.
+ * Waits until etcd stays healthy at one revision. The operator briefly appears idle between two revisions, and an
+ * address change during the second one is a different fault.
  */
 export async function requireSteady(lab: Lab): Promise<void> {
   let before: number | undefined;

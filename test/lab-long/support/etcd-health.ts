@@ -4,7 +4,9 @@ import { connect } from 'node:tls';
 import type { Lab } from '../../../lab/lab.ts';
 import { memberLines, secretOf, until } from './etcd-operator.ts';
 
-/** Three started voters, all of which answer a linearizable read and hold the same data at one revision. Looked at once, not waited for. */
+/**
+ * Asserts, without waiting, that three started voters serve a linearizable read and have the same data at one revision.
+ */
 export async function assertWhole(lab: Lab): Promise<void> {
   const members = await memberLines(lab, 'master-0');
   const voters = members.filter((line) => line.includes(', started, ') && line.endsWith('false'));
@@ -25,7 +27,10 @@ interface StatusAnswer {
   Status: { header: { revision: number } };
 }
 
-/** The three hashes at one revision. A compaction reaches one member a moment before the others, and changes the hash: asked again. */
+/**
+ * Compares the three hashes at one revision. Retries, because a compaction changes the hash and reaches the members at
+ * slightly different times.
+ */
 async function assertSameData(lab: Lab): Promise<void> {
   await until('the same hash on all three members', 1, async () => {
     const status = await lab.etcdctl('master-0', ['endpoint', 'status', '-w', 'json']);
@@ -41,14 +46,19 @@ async function assertSameData(lab: Lab): Promise<void> {
   });
 }
 
-/** Every certificate of the node names the address that it has: in the secrets, in what the pods mount, and on the wire. */
+/**
+ * Asserts that the node's certificates include its current address: in the secrets, in the pod mounts, and as served.
+ */
 export async function assertCertificatesNameAddress(lab: Lab, node: string): Promise<void> {
   await assertSecretsNameAddress(lab, node);
   const name = `IP Address:${lab.address(node)}`;
-  assert.ok((await servedNames(lab.address(node))).includes(name), `what etcd on ${node} serves with`);
+  assert.ok(
+    (await servedNames(lab.address(node))).includes(name),
+    `the serving certificate of etcd on ${node}`,
+  );
 }
 
-/** What the next revision would bring to the node. */
+/** Checks the certificates that the next revision would install on the node. */
 export async function assertSecretsNameAddress(lab: Lab, node: string): Promise<void> {
   const name = `IP Address:${lab.address(node)}`;
   const all = await secretOf(lab, 'etcd-all-certs');
@@ -66,12 +76,12 @@ function sansIn(base64: string | undefined): string[] {
 
 function servedNames(host: string): Promise<string[]> {
   return new Promise((resolve, reject) => {
-    // It wants a client certificate, and asks for it only after it has shown its own.
+    // etcd requires a client certificate, but presents its own first.
     const socket = connect({ host, port: 2379, rejectUnauthorized: false, timeout: 5000 }, () => {
       resolve((socket.getPeerCertificate().subjectaltname ?? '').split(', '));
       socket.destroy();
     });
-    socket.on('timeout', () => socket.destroy(new Error(`${host}: no answer within 5 s`)));
+    socket.on('timeout', () => socket.destroy(new Error(`${host}: no response within 5 s`)));
     socket.on('error', reject);
   });
 }

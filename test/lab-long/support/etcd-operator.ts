@@ -15,7 +15,7 @@ export async function revisionOf(lab: Lab): Promise<number> {
   return (await etcdResource(lab)).status?.latestAvailableRevision ?? 0;
 }
 
-/** A merge patch of the resource's spec. */
+/** Applies a merge patch to the spec of the Etcd resource. */
 export async function patchSpec({ api }: Lab, spec: object): Promise<void> {
   await api.send('PATCH', ETCD, { spec });
 }
@@ -28,7 +28,7 @@ export async function conditionOf(lab: Lab, type: string) {
   return (await etcdResource(lab)).status?.conditions?.find((each) => each.type === type);
 }
 
-/** `etcdctl member list`, a line for each. */
+/** The lines of `etcdctl member list`. */
 export async function memberLines(lab: Lab, asker: string): Promise<string[]> {
   return (await lab.etcdctl(asker, ['member', 'list'])).trim().split('\n');
 }
@@ -42,13 +42,13 @@ export function secretOf({ api }: Lab, name: string): Promise<SecretObject> {
   return api.get(`${NAMESPACE}/secrets/${name}`);
 }
 
-/** What the operator has noted on a certificate; the node's address is the first. */
+/** The hostnames annotation that the operator sets on a certificate. The node's address comes first. */
 export async function hostnamesOfSecret(lab: Lab, name: string): Promise<string[]> {
   const { annotations } = (await secretOf(lab, name)).metadata;
   return (annotations['auth.openshift.io/certificate-hostnames'] ?? '').split(',');
 }
 
-/** Waits for a condition with that status whose message matches; resolves to its reason and message. */
+/** Waits for a condition with this status and a matching message. Resolves to its reason and message. */
 export async function untilCondition(
   lab: Lab,
   type: string,
@@ -67,7 +67,7 @@ export async function untilCondition(
   return found;
 }
 
-/** Waits until every node has the latest revision, and it is at least that one. */
+/** Waits until every node has the latest revision, which must be `atLeast` or newer. */
 export async function untilSettled(lab: Lab, atLeast: number, minutes = 10): Promise<void> {
   await until(`revision ${atLeast} on every node`, minutes, async () => {
     const { status } = await etcdResource(lab);
@@ -78,7 +78,7 @@ export async function untilSettled(lab: Lab, atLeast: number, minutes = 10): Pro
   });
 }
 
-/** Waits for three voters that all answer a linearizable read, asked on `asker`. */
+/** Waits for three voters that all serve a linearizable read, running etcdctl on `node`. */
 export async function untilThreeVoters(lab: Lab, asker: string, minutes = 10): Promise<void> {
   await until('three healthy voters', minutes, async () => {
     const members = await memberLines(lab, asker);

@@ -6,12 +6,12 @@ import type { EtcdRecovery } from '../../../workflows/runbooks/etcd-recovery.ts'
 import { openStage, type Stage } from '../../lab/support/stage.ts';
 import type { Recovery } from '../../temporal/support/recoveries.ts';
 
-/** Of a run: two looks two minutes apart, the operator's own time, and a machine that does other things too. */
+/** Allows for two observations two minutes apart, the operator's delays, and a busy machine. */
 const MINUTES_TO_GATE = 12;
 
 /**
- * A stage whose cluster has the operator's patience and none of a person's. `policy`: of `policy.etcd`; `more`: of the cluster's
- * entry in the inventory.
+ * A fixture with timeouts long enough for the operator and short waits for people. `policy` overrides `policy.etcd`,
+ * and `more` overrides the cluster's inventory entry.
  */
 export function openEtcdStage(policy: Record<string, unknown> = {}, more: object = {}): Promise<Stage> {
   const etcd = { seenFor: '2m', operatorGrace: '0s', patience: '15m', machinePatience: '15m', ...policy };
@@ -32,7 +32,7 @@ export function recoverEtcd(
   });
 }
 
-/** The first state for which it holds. A run that ends or blocks before is an error that says how. */
+/** Waits for the first state that satisfies `holds`. Throws with the details if the run finishes or blocks first. */
 export async function untilRun(
   recovery: Recovery,
   what: string,
@@ -43,19 +43,23 @@ export async function untilRun(
   for (;;) {
     const state = await recovery.query(stateQuery).catch(() => undefined);
     if (state && holds(state)) return state;
-    if (state?.outcome) throw new Error(`${what}: the run ended before: ${JSON.stringify(state.outcome)}`);
-    if (state?.blocked) throw new Error(`${what}: blocked before: ${state.blocked.error}`);
+    if (state?.outcome) throw new Error(`${what}: the run finished first: ${JSON.stringify(state.outcome)}`);
+    if (state?.blocked) throw new Error(`${what}: the run blocked first: ${state.blocked.error}`);
     if (Date.now() > deadline)
-      throw new Error(`${what}: not yet: ${JSON.stringify(state?.timeline, null, 1)}`);
+      throw new Error(`${what}: timed out: ${JSON.stringify(state?.timeline, null, 1)}`);
     await sleep(500);
   }
 }
 
 export function untilEtcdGate(recovery: Recovery): Promise<RunState> {
-  return untilRun(recovery, 'the gate', ({ phase, gate }) => phase === 'waiting-for-approval' && !!gate);
+  return untilRun(
+    recovery,
+    'the approval request',
+    ({ phase, gate }) => phase === 'waiting-for-approval' && !!gate,
+  );
 }
 
-/** Seconds of each step, for the record. */
+/** The duration of each step, for test diagnostics. */
 export function stepTimes({ steps }: RunState): string {
   return steps
     .filter(({ startedAt, endedAt }) => startedAt && endedAt)

@@ -7,9 +7,9 @@ const MANIFEST = `${MANIFESTS}/kube-apiserver-pod.yaml`;
 const BESIDE = '/etc/kubernetes/.kube-apiserver-pod.yaml';
 
 /**
- * Stands in for the kube-apiserver operator, which gives its API servers the members of `etcd-endpoints` with a revision of its own:
- * one master after the other, each once it is Ready again. That takes the platform tens of minutes; here it is done when it is
- * called, so that a lab in which a second master moves is not one whose API servers know of one member only.
+ * Stands in for the kube-apiserver operator, which rolls out the members of `etcd-endpoints` one master at a time. That
+ * takes tens of minutes on OpenShift. Here it happens on demand, so that the API servers do not end up with only one
+ * valid etcd address after a second master moves.
  */
 export async function updateEtcdServers(lab: Lab, signal?: AbortSignal): Promise<void> {
   const addresses = lab.masters.map((node) => lab.address(node));
@@ -33,15 +33,15 @@ export async function editApiServer(
   const wanted = edit(stdout);
   if (wanted === stdout) return;
   const before = await hashOf(lab, node);
-  // The kubelet reads whatever appears in that directory, and half a file is a file.
+  // Write atomically, because the kubelet would read a partial file in that directory.
   const write = `umask 077 && cat > ${BESIDE} && mv ${BESIDE} ${MANIFEST}`;
   const written = await lab.sh(node, ['sh', '-c', write], { input: wanted });
   if (written.code !== 0) throw new Error(`${node}: cannot write ${MANIFEST}: ${written.stderr.trim()}`);
-  const what = `${node}: its API server runs with the new manifest`;
+  const what = `${node}: the API server is running with the new manifest`;
   await waitUntil(what, () => replaced(lab, node, before), { withinMs: 5 * 60_000, everyMs: 1000, signal });
 }
 
-/** The manifest of an API server at `own`, with these members of etcd and the one beside it. */
+/** Sets the API server's own address and its etcd members, including the local one. */
 export function withAddresses(manifest: string, { own, etcd }: { own: string; etcd: string[] }): string {
   const members = [...etcd, 'localhost'].map((host) => `https://${host}:2379`);
   return manifest
@@ -55,7 +55,7 @@ async function hashOf(lab: Lab, node: string): Promise<string | undefined> {
 
 async function replaced(lab: Lab, node: string, before: string | undefined): Promise<true | string> {
   const pod = await apiServer(lab, node);
-  if (!pod) return 'it has no pod';
+  if (!pod) return 'the pod does not exist';
   if (pod.hash === before) return 'the pod is still the old one';
   return pod.ready || 'the new pod is not Ready';
 }

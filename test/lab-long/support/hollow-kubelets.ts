@@ -19,8 +19,8 @@ interface Csr {
 }
 
 /**
- * Kubelets without machines. Each files its requests with a real API server as a real one does: the first with the bootstrap credential,
- * the next in the name of its node once it has a certificate. What our scripts would see of them is what the transport answers.
+ * Kubelets without machines. Each submits CSRs to a real API server like a real kubelet: first with the bootstrap
+ * credential, then as its node once it has a certificate. The transport returns what the node scripts would report.
  */
 export async function hollowKubelets(lab: Lab) {
   const { pki, settings } = lab;
@@ -76,7 +76,7 @@ export async function hollowKubelets(lab: Lab) {
 
   async function run({ node, script, args = [] }: NodeScriptCall): Promise<Record<string, string>> {
     const kubelet = kubelets.get(node);
-    if (!kubelet) throw new Error(`there is no hollow kubelet ${node}`);
+    if (!kubelet) throw new Error(`unknown hollow kubelet ${node}`);
     if (script === 'restart-waiting-kubelet.sh') {
       await start(node, kubelet.invocation + 1);
       return { changed: 'yes' };
@@ -91,7 +91,7 @@ export async function hollowKubelets(lab: Lab) {
     }
   }
 
-  /** `startedAt`: absent, now. */
+  /** `startedAt` defaults to now. */
   async function start(node: string, invocation = 1, startedAt = Date.now()): Promise<void> {
     kubelets.set(node, { startedAt, invocation, requests: { client: await file(node, 'client') } });
   }

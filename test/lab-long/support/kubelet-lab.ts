@@ -10,7 +10,7 @@ import { whileAlso, whileBroken } from '../../lab/support/broken.ts';
 import { openStage, type Stage } from '../../lab/support/stage.ts';
 import { type Recovery, untilGate } from '../../temporal/support/recoveries.ts';
 
-/** A lab of this file's own with a stage on it, both gone when its tests are over; one that runs already is used and stays. */
+/** A fixture on a dedicated lab. Both are removed after the file's tests, unless the lab was already running. */
 export async function ownStage(
   platform: Platform = 'none',
   change?: Parameters<typeof openStage>[0],
@@ -28,7 +28,7 @@ export async function ownStage(
   return stage;
 }
 
-/** Breaks one after another, works, and leaves the lab healthy. */
+/** Applies the faults in order, runs `work`, and leaves the lab healthy. */
 export function whileAllBroken<T>(
   lab: Lab,
   node: string,
@@ -42,7 +42,7 @@ export function whileAllBroken<T>(
   return whileBroken(lab, first, node, then);
 }
 
-/** The plan that waits, approved by as many people as it wants; the moment of the last vote, seconds since 1970. */
+/** Gives the pending plan all required approvals. `at` is the approval time in Unix seconds. */
 export async function approveAll(
   recovery: Recovery,
   gateId = 'plan-1',

@@ -3,13 +3,13 @@ import { nodePodNamespace } from '../../../activities/connections/pod/node-pod.t
 import type { Lab } from '../../../lab/lab.ts';
 import { etcdResource, until } from './etcd-operator.ts';
 
-/** What a recovery must leave as it was, in a form that can be compared. */
+/** The state that a recovery must not change, in comparable form. */
 export interface Surroundings {
-  /** `spec.unsupportedConfigOverrides`, as the API writes it; `undefined`: the field is not there. */
+  /** `spec.unsupportedConfigOverrides` as serialized by the API, or `undefined` if the field is absent. */
   overrides: string | undefined;
   /** MachineHealthChecks and NodeHealthChecks: their specs and annotations. */
   remediators: string[];
-  /** Pods, secrets and config maps by name, without those that the operator makes and takes away by itself. */
+  /** The names of pods, secrets and config maps, except those that the operator creates and deletes. */
   objects: string[];
   manifests: string[];
 }
@@ -19,7 +19,7 @@ const REMEDIATORS = [
   '/apis/remediation.medik8s.io/v1alpha1/nodehealthchecks',
 ];
 const OBJECTS = ['pods', 'secrets', 'configmaps', 'serviceaccounts'];
-/** Revisioned copies, and the pods that come and go with a revision. */
+/** Per-revision copies and pods. */
 const COMES_AND_GOES =
   /-\d+$|^(pods|configmaps) openshift-etcd\/(installer|revision-pruner|revision-status|etcd-guard)-|^pods openshift-etcd-operator\/etcd-operator-/;
 
@@ -61,7 +61,9 @@ async function objectsOf({ api }: Lab, plural: string): Promise<string[]> {
     .filter((line) => !COMES_AND_GOES.test(line));
 }
 
-/** Directories of a recovery on the masters, which stay on purpose: `master-2: /var/lib/etcd/quarantine-…`. */
+/**
+ * The directories that a recovery intentionally keeps on the masters, such as `master-2: /var/lib/etcd/quarantine-…`.
+ */
 export async function keptOn(lab: Lab): Promise<string[]> {
   const lists = await Promise.all(
     lab.masters.map(async (node) => {
@@ -77,7 +79,7 @@ export async function keptOn(lab: Lab): Promise<string[]> {
   return lists.flat();
 }
 
-/** As the report tells a person to do it. */
+/** Deletes the retained directories, as the report instructs. */
 export async function removeKept(lab: Lab): Promise<void> {
   for (const line of await keptOn(lab)) {
     const [node = '', path = ''] = line.split(': ');
@@ -85,20 +87,20 @@ export async function removeKept(lab: Lab): Promise<void> {
   }
 }
 
-/** Everything is as it was, but for what was kept on purpose, and of that the report names each path. */
+/** Asserts that nothing changed except for the retained directories, and that the report lists each of them. */
 export async function assertNothingLeft(lab: Lab, before: Surroundings, report: string): Promise<void> {
   await untilNoNodePods(lab);
   assert.deepEqual(await surroundings(lab), before);
   for (const line of await keptOn(lab)) {
     const [node = '', path = ''] = line.split(': ');
     const told = report.split('\n').some((one) => one.includes(`${path} on ${node}`));
-    assert.ok(told, `the report names ${path} on ${node}`);
+    assert.ok(told, `the report lists ${path} on ${node}`);
   }
 }
 
-/** Those of the pod transport stay for ten seconds after their last script, for the next one. */
+/** The pod transport keeps its pods for ten seconds after the last script, for reuse. */
 async function untilNoNodePods({ api }: Lab): Promise<void> {
-  await until('no pod of the pod transport is left', 1, async () => {
+  await until('the pod transport has removed its pods', 1, async () => {
     const { items } = await api.get<{ items: Item[] }>(`/api/v1/namespaces/${nodePodNamespace}/pods`);
     return items.length === 0 || items.map(({ metadata }) => metadata.name).join(', ');
   });

@@ -4,11 +4,11 @@ import type { Platform } from '../../../lab/platforms.ts';
 
 export interface OwnLab {
   lab: Lab;
-  /** Takes it down, unless it ran before: somebody who keeps one up to try again wants to keep it. */
+  /** Takes the lab down, unless it was already running: a developer may keep one up for reruns. */
   close: () => Promise<void>;
 }
 
-/** The lab that a file of tests has to itself. `CPR_LAB_NAME` and `CPR_LAB_SUBNET` name another one. */
+/** A dedicated lab for one test file. `CPR_LAB_NAME` and `CPR_LAB_SUBNET` select a different one. */
 export async function ownLab(
   name: string,
   subnet: string,

@@ -9,14 +9,14 @@ import type { Stage } from '../../lab/support/stage.ts';
 const manifest = join(import.meta.dirname, '../../../deploy/worker/worker.yaml');
 const namespace = 'cpr-worker';
 const mounted = '/etc/cpr';
-/** As OpenShift gives them: one that has no name anywhere. */
+/** Like a UID that OpenShift assigns, it has no passwd entry. */
 const uid = 1_000_650_000;
 
 interface Deployment {
   spec: { template: { spec: { securityContext: object; containers: { env?: object[] }[] } } };
 }
 
-/** Loads an image's archive into the containerd of a master. */
+/** Imports an image archive into containerd on a master. */
 export async function importImage(lab: Lab, node: string, file: string): Promise<void> {
   const argv = ['ctr', '-n', 'k8s.io', 'images', 'import', '-'];
   const { code, stderr } = await lab.sh(node, argv, { input: readFileSync(file) });
@@ -24,8 +24,8 @@ export async function importImage(lab: Lab, node: string, file: string): Promise
 }
 
 /**
- * Runs the worker on a master by the project's own manifest, as OpenShift would admit it. The lab has no second cluster to run it
- * in: its pod uses the master's network, and the master must not be the one that is recovered.
+ * Runs the worker on a master from the project's manifest, as OpenShift would admit it. The lab has no second cluster,
+ * so the pod uses the host network of a master, which must not be the one being recovered.
  */
 export async function runWorkerPod(stage: Stage, node: string, temporalAddress: string): Promise<void> {
   const { lab } = stage;
@@ -54,7 +54,7 @@ export async function removeWorkerPod(lab: Lab): Promise<void> {
   await lab.kubectl(['delete', 'namespace', namespace, '--ignore-not-found', '--wait=false']);
 }
 
-/** What the ConfigMap and the Secret hold: the lab's own files, which name each other by where they are mounted. */
+/** The contents of the ConfigMap and the Secret: the lab's files, with paths rewritten to the mount point. */
 function filesFor({ lab, inventory }: Stage): Record<'plain' | 'secret', Record<string, string>> {
   const read = (...path: string[]) => readFileSync(join(lab.dir, ...path), 'utf8');
   const { clusters } = parse(readFileSync(inventory, 'utf8')) as { clusters: Record<string, object> };
@@ -76,7 +76,7 @@ function filesFor({ lab, inventory }: Stage): Record<'plain' | 'secret', Record<
   };
 }
 
-/** Temporal's dev server listens on loopback alone; the lab's nodes reach this machine by its address on their bridge. */
+/** Temporal's dev server listens only on loopback, so proxy it to this machine's address on the lab's bridge. */
 export async function openToLab(lab: Lab, address: string): Promise<{ address: string; close(): void }> {
   const { hostname, port } = new URL(`tcp://${address}`);
   const server = createServer((socket) => {

@@ -9,8 +9,8 @@ const rbac = join(import.meta.dirname, '../../../deploy/rbac');
 const ofApiServer = ['-n', 'openshift-kube-apiserver'];
 
 /**
- * The lab has made `cpr`'s account for its own inventory; without it the lab is as a cluster that `cpr` does not know. It then has
- * the secret that OpenShift has, from the files that it becomes on a master.
+ * Removes the account that the lab created for `cpr`, so that the lab resembles a cluster that was never set up. Also
+ * creates OpenShift's node-kubeconfigs secret from the corresponding file on a master.
  */
 export async function takeAccountAway(lab: Lab): Promise<void> {
   await lab.kubectl(['delete', '--ignore-not-found', '-f', rbac]);
@@ -29,7 +29,7 @@ export async function giveAccountBack(lab: Lab): Promise<void> {
   await makeIdentity(lab.settings, lab.pki, lab.api, (args) => lab.kubectl(args));
 }
 
-/** An administrator's kubeconfig as the installation leaves it: it does not trust what a master shows on its own machine. */
+/** Writes an admin kubeconfig like the installer's, which does not trust the masters' localhost certificates. */
 export async function writeAdministrator(lab: Lab, directory: string): Promise<string> {
   const text = await readFile(adminKubeconfig(lab.settings), 'utf8');
   const signers = ['kube-apiserver-lb-signer', 'kube-apiserver-service-network-signer'];

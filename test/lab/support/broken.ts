@@ -7,12 +7,12 @@ import type { Lab } from '../../../lab/lab.ts';
 
 const options = { progress: silentProgress() };
 const PODS_PER_MASTER = 4;
-/** A kubelet that has lost a mirror pod in the making makes it again within 90 s, and writes its status 10 s later. */
+/** If creating a mirror pod fails, the kubelet retries within 90 s and writes the status 10 s later. */
 const MIRROR_PODS_MS = 240_000;
 
 /**
- * Breaks a healthy lab, works, and leaves it healthy: what the work itself has not healed is healed by force, so that
- * a failed test fails alone.
+ * Applies a fault to a healthy lab and runs `work`. Reverts the fault if `work` did not repair it, so that a failed
+ * test does not affect the next.
  */
 export async function whileBroken<T>(
   lab: Lab,
@@ -29,12 +29,12 @@ export async function whileBroken<T>(
     isDone = true;
     return result;
   } finally {
-    // A kubelet that works may still hold what it was given.
+    // After a failure, even a healthy kubelet may still have temporary credentials.
     if (!isDone || (await ailment(lab, node)) !== true) await known.healByForce(lab, node, options);
   }
 }
 
-/** A fault on top of another: always healed by force. */
+/** Applies an additional fault while `work` runs, and always reverts it. */
 export async function whileAlso<T>(
   lab: Lab,
   fault: string,
@@ -51,20 +51,20 @@ export async function whileAlso<T>(
 }
 
 /**
- * A kubelet that has just been restarted reports its pods as not ready for a moment: that is waited for. What runs of earlier
- * tests have left goes: many of them end their run by force, and would be this test's findings.
+ * Waits for healthy masters, because a restarted kubelet briefly reports its pods as not ready. Also removes the
+ * leftovers of earlier tests, many of which terminate their run; they would show up as findings.
  */
 export async function requireHealthy(lab: Lab): Promise<void> {
   for (const master of lab.masters) {
     await lab.sh(master, ['rm', '-rf', '/var/lib/kubelet-recovery']);
-    const what = `${master} is healthy before the test begins`;
+    const what = `${master} is healthy before the test starts`;
     await waitUntil(what, () => ailment(lab, master), { withinMs: MIRROR_PODS_MS });
   }
 }
 
-/** True when the master is well. Ready alone lags by 45 s, so its kubelet is asked as well. */
+/** True if the master is healthy, otherwise the reason. Also checks the kubelet, because Ready lags by 45 s. */
 async function ailment(lab: Lab, node: string): Promise<true | string> {
-  if (!(await isOwnIdentity(lab, node))) return 'no client certificate of its own';
+  if (!(await isOwnIdentity(lab, node))) return "no client certificate with the node's identity";
   const { stdout } = await lab.sh(node, ['systemctl', 'is-active', 'kubelet']);
   if (stdout.trim() !== 'active') return `kubelet ${stdout.trim()}`;
   const ready = await notReady(lab.api, [node]);

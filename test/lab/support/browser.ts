@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { chromium, type Locator, type Page } from 'playwright-core';
 
-/** What a person does with a run in the Temporal Web UI, done by a real browser. */
+/** Drives a run's page in the Temporal Web UI with a real browser. */
 export interface RunPage {
-  /** Everything the tab "User Metadata" shows of this run: summary, details, current details. */
+  /** The text of the "User Metadata" tab: summary, details and current details. */
   metadata(): Promise<string>;
   history(): Promise<void>;
   sendSignal(handler: string, payload: unknown): Promise<void>;
-  /** Returns the dialog's own words when the update was refused. */
+  /** Returns the dialog's error text if the update was refused. */
   sendUpdate(handler: string, payload: unknown): Promise<{ refusal: string | undefined }>;
   screenshot(name: string): Promise<void>;
 }
@@ -16,7 +16,7 @@ export interface Browser extends AsyncDisposable {
   openRun(workflowId: string, runId: string): Promise<RunPage>;
 }
 
-/** Without the background flags Chromium looks up its maker's hosts at every start, which a closed network makes slow. */
+/** Without the background flags, Chromium contacts Google hosts at startup, which is slow on an isolated network. */
 const flags = [
   '--no-sandbox',
   '--disable-gpu',
@@ -27,12 +27,12 @@ const flags = [
   '--disable-sync',
 ];
 
-/** `uiUrl` as the dev server says it; screenshots are written to `screenshots`. */
+/** `uiUrl` is the URL that the dev server reports. Screenshots are written to `screenshots`. */
 export async function launchBrowser(uiUrl: string, screenshots: string): Promise<Browser> {
   const chrome = await chromium.launch({ executablePath: '/usr/bin/chromium', args: flags });
   return {
     openRun: async (workflowId, runId) => {
-      // The page stays blank without the run id.
+      // The page stays blank without the run ID.
       const base = `${uiUrl}/namespaces/default/workflows/${encodeURIComponent(workflowId)}/${runId}`;
       const page = await chrome.newPage({ viewport: { width: 1400, height: 1100 } });
       await goTo(page, `${base}/user-metadata`);
@@ -71,18 +71,18 @@ function runPage(page: Page, base: string, screenshots: string): RunPage {
 
 async function goTo(page: Page, url: string): Promise<void> {
   await page.goto(url, { waitUntil: 'domcontentloaded' });
-  // Buttons and dialogs stand twice in the document, once for narrow screens: only the visible one is real.
+  // Buttons and dialogs appear twice in the document, once for narrow screens. Only the visible one works.
   await visible(page, 'button', 'More Actions').waitFor();
 }
 
 /**
- * The Web UI renders each piece of Markdown in an iframe of its own, one after another, and its page never falls
- * silent (it polls): what is there is complete when two looks in a row see the same.
+ * The Web UI renders each Markdown block in its own iframe, one after another, and polls constantly, so the network is
+ * never idle. The page counts as complete when two consecutive reads match.
  */
 async function renderedMarkdown(page: Page): Promise<string> {
   for (let before: string | undefined; ;) {
     const frames = page.frames().filter((frame) => frame.url().includes('/render?'));
-    // A frame goes away when its text changes: then this look does not count.
+    // A frame is replaced when its text changes, which invalidates this read.
     const texts = await Promise.all(
       frames.map((frame) =>
         frame
@@ -121,8 +121,8 @@ async function fillPayload(page: Page, payload: unknown): Promise<void> {
 }
 
 /**
- * A press while the JSON editor has the focus is swallowed: the editor re-formats its text and nothing is sent. So a
- * person presses twice, and so do we. (A click elsewhere in the dialog does not help: it closes the dialog.)
+ * The first click while the JSON editor has focus only reformats the text, so a second click is needed. Clicking
+ * elsewhere in the dialog does not help, because that closes it.
  */
 async function submit(dialog: Locator): Promise<void> {
   const button = dialog.locator('button[type=submit]');
@@ -134,7 +134,7 @@ async function submit(dialog: Locator): Promise<void> {
   await sent;
 }
 
-/** The dialog closes when the update was accepted and stays, with the reason, when it was not. */
+/** The dialog closes if the update is accepted. Otherwise it stays open and shows the reason. */
 async function refusalIn(dialog: Locator): Promise<string | undefined> {
   const alert = dialog.locator('div[role=alert]').filter({ hasText: /\S/ });
   const closed = dialog.waitFor({ state: 'hidden' }).then(() => undefined);

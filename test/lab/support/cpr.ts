@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { run, type RunResult } from '../../../lab/host/run.ts';
 import type { Stage } from './stage.ts';
 
-/** Runs a `cpr` command as a person would, and returns what it printed. */
+/** Runs a `cpr` command, asserts its exit code, and returns its stdout. */
 export async function cpr(stage: Stage, args: string[], exitCode = 0): Promise<string> {
   const { code, stdout, stderr } = await runCpr(stage, args);
   assert.equal(code, exitCode, `cpr ${args.join(' ')}:\n${stdout}\n${stderr}`);
   return stdout;
 }
 
-/** The same for a command whose exit code depends on what it finds. */
+/** Runs a `cpr` command without asserting its exit code. */
 export async function runCpr(stage: Stage, args: string[]): Promise<RunResult> {
   const main = join(import.meta.dirname, '../../../client/main.ts');
   const { address, uiUrl } = stage.temporal.server;

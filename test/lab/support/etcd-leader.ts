@@ -1,8 +1,8 @@
 import type { Lab } from '../../../lab/lab.ts';
 
-/** Id of the member that leads, as one of them says. */
+/** The ID of the leader, as reported by the member on `node`. */
 export async function etcdLeader(lab: Lab, asked = 'master-0'): Promise<string> {
   const text = await lab.etcdctl(asked, ['endpoint', 'status', '-w', 'json']);
-  // 64-bit: a number would lose digits.
+  // IDs have 64 bits, so parsing the JSON would lose digits.
   return /"leader":(\d+)/.exec(text)?.[1] ?? 'none';
 }

@@ -4,7 +4,7 @@ import type { Stage } from './stage.ts';
 
 export type { HealthCheckResult };
 
-/** Only looks, as `cpr diagnose` does. */
+/** Runs a read-only health check, like `cpr diagnose`. */
 export function healthCheckWorkflow({ lab, temporal }: Stage): Promise<HealthCheckResult> {
   return temporal.client.workflow.execute<typeof HealthCheck>('HealthCheck', {
     workflowId: `diagnosis-${Date.now()}`,
@@ -13,7 +13,7 @@ export function healthCheckWorkflow({ lab, temporal }: Stage): Promise<HealthChe
   });
 }
 
-/** Neither a note, nor what only follows from another finding. */
+/** True unless the finding is informational or a consequence of another finding. */
 export function isFault({ cause, severity }: HealthCheckResult['findings'][number]): boolean {
   return cause === undefined && severity !== 'info';
 }

@@ -7,13 +7,13 @@ import type { Lab } from '../../../lab/lab.ts';
 
 const WAIT_MS = 90_000;
 
-/** What would bring the incident back, if the bootstrap file were not as good as it looks. */
+/** Reproduces the incident unless the bootstrap kubeconfig really works. */
 export async function removeCertificateAndRestart(lab: Lab, node: string): Promise<void> {
   await removeCertificates(lab, node);
   await restartKubelet(lab, node);
 }
 
-/** The request that the node's kubelet files by itself; then it is approved, and the node gets well. */
+/** Waits for the kubelet to submit a CSR, approves it, and waits until the node is healthy. */
 export async function ownRequestSince(lab: Lab, node: string, since: Date): Promise<Csr> {
   const deadline = Date.now() + WAIT_MS;
   for (;;) {
@@ -23,12 +23,12 @@ export async function ownRequestSince(lab: Lab, node: string, since: Date): Prom
       await untilHealthy(lab, node, since);
       return request;
     }
-    if (Date.now() > deadline) throw new Error(`${node} has filed no request within ${WAIT_MS / 1000} s`);
+    if (Date.now() > deadline) throw new Error(`${node} submitted no CSR within ${WAIT_MS / 1000} s`);
     await sleep(300);
   }
 }
 
-/** The API server's times have no fractions of a second. */
+/** API server timestamps have a resolution of one second. */
 function isNewOf({ signerName, node, createdAt, pending }: Csr, wanted: string, since: Date): boolean {
   const isNew = Date.parse(createdAt) >= Math.floor(since.getTime() / 1000) * 1000;
   return signerName === CLIENT_SIGNER && node === wanted && pending && isNew;

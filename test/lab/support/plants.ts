@@ -7,12 +7,12 @@ import { nodeNow } from './proof/times.ts';
 
 const BOOTSTRAPPER = ['-n', 'openshift-machine-config-operator'];
 
-/** Something bad that was put on a node, and is taken away again. */
+/** A bad file placed on a node, which is removed on dispose. */
 export interface Plant extends AsyncDisposable {
   path: string;
 }
 
-/** The cluster administrator's certificate and key, as a pem of the kubelet's or inside a kubeconfig. */
+/** Plants the cluster-admin certificate and key, as a kubelet PEM file or inside a kubeconfig. */
 export async function plantAdminCertificate(
   lab: Lab,
   node: string,
@@ -30,7 +30,7 @@ export async function plantAdminCertificate(
   };
 }
 
-/** A bootstrap file with a token of one hour, as if the graduation had been forgotten. */
+/** Plants a bootstrap kubeconfig with a one-hour token, as if the credentials had never been finalized. */
 export async function plantTemporaryToken(lab: Lab, node: string): Promise<Plant> {
   const aside = '/run/bootstrap-of-the-test';
   const token = await lab.kubectl(['create', 'token', 'node-bootstrapper', ...BOOTSTRAPPER, '--duration=1h']);
@@ -42,7 +42,7 @@ export async function plantTemporaryToken(lab: Lab, node: string): Promise<Plant
   };
 }
 
-/** The bootstrap file that a graduated node has: made from the secret whose token does not expire. */
+/** Installs the bootstrap kubeconfig of a finalized node, with the non-expiring token from the secret. */
 export async function makeDurable(lab: Lab, node: string): Promise<void> {
   const jsonpath = ['-o', 'jsonpath={.data.token}'];
   const token = await lab.kubectl(['get', 'secret', 'node-bootstrapper-token', ...BOOTSTRAPPER, ...jsonpath]);
@@ -56,7 +56,7 @@ interface PodObject {
   spec: object;
 }
 
-/** While the kubelet is silent, one of its mirror pods is replaced by one that was made from another manifest. */
+/** Freezes the kubelet and replaces one of its mirror pods with one from a different manifest. */
 export async function withStaleMirrorPod(
   lab: Lab,
   node: string,
@@ -73,7 +73,7 @@ export async function withStaleMirrorPod(
     await lab.api.send('DELETE', `${pods}/${name}?gracePeriodSeconds=0`);
     const stale = { name, namespace, labels, ownerReferences, annotations: mirror };
     await lab.api.send('POST', pods, { apiVersion, kind, metadata: stale, spec });
-    // Times of the API server have no fractions of a second.
+    // API server timestamps have a resolution of one second.
     await work({ pod: `${namespace}/${name}`, silentSince: Math.ceil(nodeNow()) });
   } finally {
     await shell(lab, node, 'kill -CONT "$(systemctl show kubelet -p MainPID --value)"');

@@ -11,7 +11,7 @@ const directory = '/var/lib/etcd-sample';
 const snapshot = `${directory}/snapshot.db`;
 const quarantine = '/var/lib/etcd-quarantine-sample';
 
-/** The first step of a restore stops nothing, so it can run with the real tools beside a healthy cluster. */
+/** The first step of a restore stops nothing, so it can run with the real tools next to a healthy cluster. */
 export function testPrepareRestore(lab: Lab): void {
   const bash = (script: string) => on(lab, node, 'bash', '-ec', script);
 
@@ -63,7 +63,7 @@ export function testPrepareRestore(lab: Lab): void {
     assert.equal(output.trim(), 'OK\nyes');
   }
 
-  test('a snapshot taken under NOSPACE is restored with room and without the alarm', async (t) => {
+  test('a snapshot taken under NOSPACE is restored with free space and without the alarm', async (t) => {
     const { file, prepare } = await sample(
       t,
       'for i in {1..50}; do printf %900000s | etcdctl put large || break; done',
@@ -85,7 +85,7 @@ export function testPrepareRestore(lab: Lab): void {
     await assertWritable();
   });
 
-  test('a damaged WAL fails a copy with etcd’s own error, and its database is restored alone', async (t) => {
+  test('restoring a copy with a damaged WAL fails with etcd’s error, but its database alone can be restored', async (t) => {
     const { data, prepare } = await sample(t, 'etcdctl put damaged in-the-wal; etcdctl put later 1');
     await bash(`LC_ALL=C sed -i s/in-the-wal/IN-THE-WAL/ ${data.path}/wal/*.wal`);
     await assert.rejects(prepare('copy', data.path, data.log!.clusterId), /crc mismatch/);
@@ -112,12 +112,12 @@ export function testPrepareRestore(lab: Lab): void {
     await assert.rejects(prepare(), /does not have: aesgcm:7 aesgcm:8/);
   });
 
-  test('data that names other images is from another release', async (t) => {
+  test('data that references other images is detected as a different release', async (t) => {
     const { file, prepare } = await sample(
       t,
       `etcdctl put /kubernetes.io/pods/a/b lab.local/hyperkube@sha256:${'0'.repeat(64)}`,
     );
     assert.equal(file.contents?.release, 'other');
-    await assert.rejects(prepare(), /another release/);
+    await assert.rejects(prepare(), /a different release/);
   });
 }

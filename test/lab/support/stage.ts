@@ -16,31 +16,31 @@ import { type Recovery, startRecovery, untilGate } from '../../temporal/support/
 import { startTestTemporal, type TestTemporal } from '../../temporal/support/temporal.ts';
 import { spawnWorker, type WorkerProcess } from '../../temporal/support/worker-process.ts';
 
-/** The running lab, a Temporal server of this file's own, and as many workers as a test wants to start and kill. */
+/** The running lab, a dedicated Temporal server, and any workers that a test starts. */
 export interface Stage extends AsyncDisposable {
   lab: Lab;
   temporal: TestTemporal;
-  /** For the lab, with little patience. */
+  /** The path of the lab's inventory, with short timeouts. */
   inventory: string;
-  /** The same with another kubeconfig, given as text. */
+  /** Writes a copy of the inventory that uses this kubeconfig text. */
   inventoryWith(kubeconfig: string): string;
   startWorker(options?: WorkerOptions): Promise<WorkerProcess>;
-  /** Starts the recovery of the lab; whatever one is open is ended with the stage. */
+  /** Starts a recovery of the lab. Disposing of the fixture terminates any open recovery. */
   recover(request?: Partial<RecoveryRequest>): Promise<Recovery>;
-  /** Ends the recovery that is open, if any: the next test wants the lock. */
+  /** Terminates the open recovery, if any, to release the cluster lock for the next test. */
   endRecovery(): Promise<void>;
 }
 
 export interface WorkerOptions {
   inventory?: string;
-  /** Comes first on the worker's PATH. */
+  /** A directory to prepend to the worker's PATH. */
   path?: string;
   env?: NodeJS.ProcessEnv;
-  /** Another worker's `main.ts`. Absent: this project's. */
+  /** The worker's `main.ts`. Defaults to this project's. */
   entry?: string;
 }
 
-/** `change` makes the lab's inventory that of the tests: what is approved how, by whom. */
+/** `change` customizes the lab's inventory entry, for example its approval mode and approvers. */
 export async function openStage(change: (cluster: InventoryCluster) => void = () => {}): Promise<Stage> {
   const lab = await openLab();
   assert.ok(lab, 'no lab is running: start one with `npm run cpr -- lab up`, or run `npm run test:lab`');
@@ -81,7 +81,7 @@ export async function openStage(change: (cluster: InventoryCluster) => void = ()
   };
 }
 
-/** What of a cluster of the inventory a test may want otherwise. */
+/** The inventory fields that a test may change. */
 interface InventoryCluster {
   api: { kubeconfig: string };
   approvals?: string;
@@ -89,7 +89,7 @@ interface InventoryCluster {
   policy?: object;
 }
 
-/** The lab's own inventory, with shorter waits: ten seconds of soaking in each of a dozen recoveries prove no more. */
+/** Writes the lab's inventory with shorter waits. A ten-second soak time in every recovery would add no coverage. */
 function writeInventory(
   lab: Lab,
   directory: string,
@@ -108,14 +108,14 @@ function writeInventory(
   return file;
 }
 
-/** Approves the plan that waits, as a person would; returns the moment of the vote, seconds since 1970. */
+/** Approves the pending plan and returns the approval time in Unix seconds. */
 export async function approve(recovery: Recovery): Promise<number> {
   const { gate } = await untilGate(recovery);
   assert.ok(gate);
   return await approveGate(recovery, gate);
 }
 
-/** The same for a gate that is known to be open. */
+/** Approves a request that is known to be open. */
 export async function approveGate(recovery: Recovery, gate: NonNullable<RunState['gate']>): Promise<number> {
   const at = Date.now() / 1000;
   const vote = {
@@ -131,12 +131,12 @@ export async function approveGate(recovery: Recovery, gate: NonNullable<RunState
 }
 
 /**
- * Amply: an undisturbed recovery takes twenty seconds, one whose worker was killed thirty; one whose kubelet has lost a mirror pod
- * (docs/runbooks/kubelet-auth-recovery.md, "How long it takes") a minute and a half more; and several times that on a busy machine.
+ * Generous on purpose. A recovery takes 20 s, or 30 s if its worker is killed. A lost mirror pod adds 90 s (see
+ * docs/runbooks/kubelet-auth-recovery.md), and a busy machine takes several times as long.
  */
 const WAIT_MS = 480_000;
 
-/** The result. A run that is blocked says so at once instead of by a test that hangs. */
+/** Waits for the result. Throws immediately if the run blocks, so that the test does not hang. */
 export async function ended(
   recovery: Pick<Recovery, 'query' | 'result'>,
   waitMs = WAIT_MS,
@@ -148,15 +148,16 @@ export async function ended(
   for (;;) {
     const first = await Promise.race([result, sleep(500)]);
     if (first) return first;
-    // Nobody answers while the worker is dead; that is no verdict.
+    // Queries fail while no worker is running, which is not an error here.
     last = (await recovery.query(stateQuery).catch(() => undefined)) ?? last;
     if (last?.blocked) throw new Error(`blocked at ${last.blocked.stepId}: ${last.blocked.error}`);
-    if (Date.now() > deadline) throw new Error(`no end in sight: ${JSON.stringify(last?.timeline, null, 2)}`);
+    if (Date.now() > deadline)
+      throw new Error(`timed out waiting for the result: ${JSON.stringify(last?.timeline, null, 2)}`);
   }
 }
 
 async function endRecovery({ client }: TestTemporal, { name }: Lab): Promise<void> {
-  // There may be none, or it may have ended: both are what is wanted.
+  // There may be no recovery, or it may already have finished.
   await client.workflow
     .getHandle(recoveryWorkflowId(name))
     .terminate('the test is over')

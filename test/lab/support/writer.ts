@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ETCD_CERTS } from '../../../lab/cluster/node-files/paths.ts';
 import type { Lab } from '../../../lab/lab.ts';
 
-/** What a client of etcd has lived through. */
+/** The writes that an etcd client attempted, and their outcomes. */
 export interface WriterRecord {
   acknowledged: number;
   failed: string[];
-  /** Acknowledged, and not there as it was written. */
+  /** Acknowledged, but missing or changed when read back. */
   lost: string[];
   /** When each write was acknowledged, in ms, and at which revision. */
   writes: { key: string; at: number; revision: number }[];
@@ -16,16 +16,16 @@ export interface WriterRecord {
 export interface Writer {
   /** Stops writing and reads back every acknowledged write. */
   finish(): Promise<WriterRecord>;
-  /** For a test that fails before that: it would write for ever. */
+  /** Stops the writer in a test that fails before `finish`. */
   stop(): void;
 }
 
 const PAUSE_MS = 100;
-/** Of etcd's gateway: the second where etcd serves HTTP apart from gRPC, as with OpenShift's own flags. */
+/** The gateway ports. The second applies if etcd serves HTTP separately from gRPC, as with OpenShift's flags. */
 const PORTS = [2379, 2381];
 const prefix = '/control-plane-recovery-test/writer/';
 
-/** Writes numbered keys to the three members in turn, all along, through their gateway. */
+/** Continuously writes numbered keys to the three members in turn, through their gateway. */
 export async function startWriter(lab: Lab): Promise<Writer> {
   const post = await etcdClient(lab);
   const acknowledged = new Map<string, string>();
@@ -106,7 +106,7 @@ export async function etcdClient(lab: Lab): Promise<Post> {
             else reject(new Error(`${response.statusCode}: ${text}`));
           });
         });
-        call.on('timeout', () => call.destroy(new Error('no answer within 5 s')));
+        call.on('timeout', () => call.destroy(new Error('no response within 5 s')));
         call.on('error', reject);
         call.end(JSON.stringify(body));
       });

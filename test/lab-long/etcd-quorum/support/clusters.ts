@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lab } from '../../../../lab/lab.ts';
 
-/** Writes to the etcd of every master all along. `finish` gives the ids of the clusters that have taken a write. */
+/** Continuously writes to etcd on every master. `finish` returns the IDs of the clusters that accepted a write. */
 export function watchClusters(lab: Lab) {
   const ids = new Set<string>();
   const over = new AbortController();

@@ -9,9 +9,9 @@ import { untilSettled, untilThreeVoters } from '../../support/etcd-operator.ts';
 import { untilEtcdGate } from '../../support/etcd-recoveries.ts';
 import { assertAsPromised, type Night } from './night.ts';
 
-/** One after another on one lab, so each later one also meets the quarantines and snapshots of the earlier ones. */
+/** The scenarios run in sequence on one lab, so later ones also encounter earlier quarantines and snapshots. */
 export function testFourWays(night: Night): void {
-  const { lab, stage } = night;
+  const { lab, fixture: stage } = night;
   let writer: Writer;
   before(() => stage.startWorker());
   beforeEach(async () => {
@@ -25,28 +25,28 @@ export function testFourWays(night: Night): void {
     await stage.endRecovery();
   });
 
-  test('the data of two masters is gone while the third runs: restored from the survivor', async (t) => {
+  test('two masters lose their data while the third keeps running: restores from the survivor', async (t) => {
     await night.break('etcd-quorum-lost', 'master-1');
     await night.recover();
     const pins = await night.approve(t);
     assert.deepEqual([pins.restore?.source.way, pins.first], ['survivor', 'master-1']);
-    await night.ends(t, 'healed');
+    await night.expectOutcome(t, 'healed');
     await assertAsPromised(t, writer, pins);
     await assertWhole(lab);
   });
 
-  test('a power cut kills two disks, and one master has no manifest: restored from a copy, with the override lent', async (t) => {
+  test('a power failure destroys two disks and one master has no manifest: restores from a copy, with a temporary override', async (t) => {
     await on(lab, 'master-1', 'rm', '/etc/kubernetes/manifests/etcd-pod.yaml');
     await night.break('power-cut-two-disks', 'master-2');
     await night.recover();
     const pins = await night.approve(t);
     assert.deepEqual([pins.restore?.source.way, pins.first], ['copy', 'master-2']);
-    await night.ends(t, 'healed');
+    await night.expectOutcome(t, 'healed');
     await assertAsPromised(t, writer, pins);
     await assertWhole(lab);
   });
 
-  test('all three are unreadable: restored from the snapshot, and the report names what came after it', async (t) => {
+  test('all three databases are unreadable: restores from the snapshot, and the report lists the lost changes', async (t) => {
     const path = '/home/core/assets/backup/snapshot_2026-01-01_000000.db';
     await on(lab, 'master-0', 'mkdir', '-p', '/home/core/assets/backup');
     await lab.etcdctl('master-0', ['snapshot', 'save', path]);
@@ -55,27 +55,24 @@ export function testFourWays(night: Night): void {
     await night.recover();
     const pins = await night.approve(t);
     assert.equal(pins.restore?.source.path, path);
-    const { report } = await night.ends(t, 'healed');
-    assert.match(
-      report,
-      /## What was lost[^#]*configmaps\/default\/after-the-backup: create by system:admin/,
-    );
+    const { report } = await night.expectOutcome(t, 'healed');
+    assert.match(report, /## Data loss[^#]*configmaps\/default\/after-the-backup: create by system:admin/);
     assert.doesNotMatch(await lab.kubectl(['get', 'configmaps']), /after-the-backup/);
     await assertAsPromised(t, writer, pins);
     await assertWhole(lab);
   });
 
-  test('a power cut kills one disk while a member was stopped: both others start as they are, and nothing is lost', async (t) => {
+  test('a power failure destroys one disk while a member is stopped: the other two restart without data loss', async (t) => {
     await night.break('etcd-member-stopped', 'master-0');
     deleteSavedFiles(lab, 'etcd-member-stopped', 'master-0');
     await sleep(15_000);
     await night.break('power-cut-one-disk', 'master-2');
     await night.recover();
-    await night.ends(t, 'DataMayBeSetBack');
+    await night.expectOutcome(t, 'DataMayBeSetBack');
     await night.recover('--intact=master-0,master-1');
     const pins = await night.approve(t);
     assert.equal(pins.restore, undefined);
-    await night.ends(t, 'owed');
+    await night.expectOutcome(t, 'owed');
     await assertAsPromised(t, writer, pins);
 
     const { runbook } = await untilEtcdGate(await night.recover());

@@ -17,7 +17,7 @@ import { ownLab } from '../../support/own-lab.ts';
 
 export type Night = Awaited<ReturnType<typeof openNight>>;
 
-/** A lab whose operator is quick, and two people with keys who use `cpr`. */
+/** A lab with a fast operator, and two approvers with signing keys who use `cpr`. */
 export async function openNight(name: string, subnet: string, platform: Platform) {
   const { lab, close } = await ownLab(name, subnet, platform);
   changeDelays(lab.settings, {
@@ -46,9 +46,9 @@ export async function openNight(name: string, subnet: string, platform: Platform
     cpr(stage, [...args, `--by=${by}`, `--key=${keys.path(by)}`, '--reason=as planned']);
   return {
     lab,
-    stage,
+    fixture: stage,
     current,
-    say,
+    runAs: say,
     break: (fault: string, node: string) =>
       faultNamed(fault).break(lab, node, { progress: silentProgress() }),
     heal: (fault: string, node: string) =>
@@ -57,7 +57,7 @@ export async function openNight(name: string, subnet: string, platform: Platform
       await runCpr(stage, ['recover', lab.name, '--by=ada', '--timeout=1s', ...flags]);
       return current();
     },
-    /** By both; returns what they have approved. */
+    /** Approves as both approvers and returns the approved plan parameters. */
     async approve(t: TestContext) {
       const { digest, plan, gate } = await untilEtcdGate(current());
       assert.equal(gate?.votesNeeded, 2);
@@ -65,7 +65,7 @@ export async function openNight(name: string, subnet: string, platform: Platform
       for (const by of people) await say(by, 'approve', lab.name, `--digest=${digest}`);
       return (plan as QuorumPlan).pins;
     },
-    async ends(t: TestContext, status: string): Promise<RecoveryResult> {
+    async expectOutcome(t: TestContext, status: string): Promise<RecoveryResult> {
       const result = await ended(current(), 45 * 60_000);
       t.diagnostic(stepTimes(result.state) || result.outcome.sentence);
       const { outcome } = result;
@@ -75,7 +75,10 @@ export async function openNight(name: string, subnet: string, platform: Platform
   };
 }
 
-/** Every write that the plan has promised is there, by revision and by time; and no later one, unless a log had it. */
+/**
+ * Asserts that every write the plan guarantees, by revision or by time, survived. Later writes survive only if a WAL
+ * contained them.
+ */
 export async function assertAsPromised(t: TestContext, writer: Writer, { restore }: QuorumPlan['pins']) {
   const { writes, lost } = await writer.finish();
   t.diagnostic(`${writes.length} writes were acknowledged, ${lost.length} are lost`);

@@ -8,18 +8,18 @@ import { parse, stringify } from 'yaml';
 import type { Lab } from '../../../../lab/lab.ts';
 import { apiIntName } from '../../../../lab/settings.ts';
 
-/** A proxy before the lab's API that can keep an answer to itself. The caller's bearer token goes through it. */
+/** A proxy for the lab's API that can withhold a response. It forwards the caller's bearer token. */
 export interface ApiProxy extends AsyncDisposable {
-  /** Text of a kubeconfig that points here, with the identity of the given one. */
+  /** The text of a kubeconfig that points to the proxy, with the identity from the original kubeconfig. */
   kubeconfig: string;
-  /** Holds the answer to the next such request, after the API server has carried it out. */
+  /** Withholds the response to the next matching request, after the API server has applied it. */
   holdNext(method: string, path: RegExp): HeldAnswer;
 }
 
 export interface HeldAnswer {
-  /** What the API server has answered, and nobody has seen yet; undefined before that. */
+  /** The status of the withheld response, or undefined if there is none yet. */
   status(): number | undefined;
-  /** Closes the connection; the answer is lost. */
+  /** Closes the connection, which loses the response. */
   cut(): void;
 }
 

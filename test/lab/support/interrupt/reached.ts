@@ -4,10 +4,10 @@ import { stateQuery } from '../../../../workflows/messages.ts';
 import type { Recovery } from '../../../temporal/support/recoveries.ts';
 import type { SshShim } from './ssh-shim.ts';
 
-/** A worker that is to die late in a recovery may first have waited for the kubelet, as long as `ended` does. */
+/** Matches the fixture's result timeout, because a late breakpoint may come after a long wait for the kubelet. */
 const WITHIN_MS = 480_000;
 
-/** Until the run has come to the instruction that was set up. One that ends, is blocked or takes another way says so. */
+/** Waits until the run reaches the configured breakpoint. Throws if it finishes, blocks or times out first. */
 export async function reached(
   trap: Pick<SshShim, 'sprung'>,
   recovery: Pick<Recovery, 'query'>,
@@ -18,7 +18,7 @@ export async function reached(
     last = (await recovery.query(stateQuery).catch(() => undefined)) ?? last;
     const isOver = last?.outcome !== undefined || last?.blocked !== undefined || Date.now() > deadline;
     if (isOver && !trap.sprung())
-      throw new Error(`the instruction was not reached: ${JSON.stringify(last?.timeline, null, 2)}`);
+      throw new Error(`the breakpoint was not reached: ${JSON.stringify(last?.timeline, null, 2)}`);
     await sleep(200);
   }
 }

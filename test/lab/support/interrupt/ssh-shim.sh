@@ -1,5 +1,6 @@
 #!/bin/bash
-# The worker runs this instead of ssh. The real one runs on after the worker's end, as a node does when a worker's host dies.
+# The worker runs this instead of ssh. The real ssh outlives the worker, as a node script does when the worker's host
+# fails.
 here=$(dirname "$0") worker=$PPID armed=
 [ -e "$here/trap" ] || exec /usr/bin/ssh "$@"
 read -r what script when after address <"$here/trap"
@@ -8,7 +9,7 @@ if [ "$after" = - ] || [ -e "$here/seen-$after" ]; then armed=1; fi
 spring() {
     mv "$here/trap" "$here/sprung" 2>/dev/null || return 0
     if [ "$what" = kill ]; then kill -9 "$worker"; return; fi
-    # The connection alone ends, as when a network does; what runs on the node is not told.
+    # Drop only the connection, like a network failure. The script on the node is not notified.
     if [ "$what" = cut ]; then pkill -KILL -P $$ -x ssh; return; fi
     until [ -e "$here/released" ]; do sleep 0.05; done
 }
@@ -19,9 +20,9 @@ spring() {
         case "$mark $when" in '@@cpr-begin begun' | '@@cpr-result ended') spring ;; esac
     fi
     if [ "$mark" = @@cpr-result ]; then : >"$here/seen-$step"; fi
-    # What follows are bytes, and no lines: a snapshot on its way.
+    # The rest is binary data, not lines: a streamed snapshot.
     if [ "$mark" = @@cpr-stream ]; then printf '%s\n' "$line"; exec cat; fi
-    # After the worker's end there is nobody to read; the script must come to its end all the same.
+    # After the worker dies there is no reader, but the script must still run to completion.
     printf '%s\n' "$line" 2>/dev/null || :
 done
 code=${PIPESTATUS[0]}

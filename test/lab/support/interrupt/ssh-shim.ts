@@ -2,32 +2,32 @@ import { chmodSync, copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** An instruction of a node script at which something is to happen to the worker that runs it. */
+/** The point in a node script at which to interrupt the worker that runs it. */
 export interface Instruction {
-  /** `restart-kubelet`. */
+  /** For example, `restart-kubelet`. */
   script: string;
   /**
-   * `before`: the connection is not made yet, so the script does not count. `begun`: it holds root's rights on the node and has done nothing yet; it goes on. `ended`: it has said its result,
-   * and the worker has not read it.
+   * `before`: before connecting, so `script` is ignored. `begun`: the script is running as root but has done nothing
+   * yet, and it continues. `ended`: the script has printed its result, but the worker has not read it.
    */
   when: 'before' | 'begun' | 'ended';
-  /** Only after this script has ended: the same script may run more than once in a recovery. */
+  /** Triggers only after this script has finished, because a script may run more than once in a recovery. */
   after?: string;
-  /** Only on the node with this address: a look runs the same script on every master, in no certain order. */
+  /** Triggers only on the node with this address, because an observation runs on every master in no fixed order. */
   address?: string;
 }
 
-/** An `ssh` that a worker finds first on its PATH, and that does what ssh does. */
+/** An `ssh` wrapper that goes first on a worker's PATH. */
 export interface SshShim {
   directory: string;
-  /** `kill -9` for the worker that comes to this instruction; once. */
+  /** Kills the worker with SIGKILL at this breakpoint, once. */
   killAt(instruction: Instruction): void;
-  /** The connection breaks at this instruction, once; the worker lives on. */
+  /** Drops the connection at this breakpoint, once. The worker keeps running. */
   cutAt(instruction: Instruction): void;
-  /** Stops at this instruction, once, until `release`. */
+  /** Pauses at this breakpoint, once, until `release` is called. */
   holdAt(instruction: Instruction): void;
   release(): void;
-  /** Has the instruction been reached? */
+  /** Whether the breakpoint was reached. */
   sprung(): boolean;
   remove(): void;
 }

@@ -2,10 +2,10 @@ import { CPR_USER } from '../../../../lab/cluster/cpr-identity.ts';
 import type { AuditEvent, Lab } from '../../../../lab/lab.ts';
 
 const reads = ['get', 'list', 'watch'];
-/** Asking what oneself may do is a "create" and changes nothing. */
+/** Self-reviews use the "create" verb but change nothing. */
 const questions = ['selfsubjectaccessreviews', 'selfsubjectrulesreviews', 'selfsubjectreviews'];
 
-/** What cpr's own identity has written since then, in the words of the API servers' audit logs. */
+/** The writes by cpr's identity since that time, according to the API server audit logs. */
 export async function writesByCpr(lab: Lab, since: string): Promise<string[]> {
   const events = await lab.auditEvents({ user: CPR_USER, since });
   return events
@@ -13,7 +13,7 @@ export async function writesByCpr(lab: Lab, since: string): Promise<string[]> {
     .map(sentence);
 }
 
-/** Has cpr spoken to the API at all? Else "no write" would prove nothing. */
+/** Counts all requests by cpr. Without any, the absence of writes would be meaningless. */
 export async function requestsByCpr(lab: Lab, since: string): Promise<number> {
   return (await lab.auditEvents({ user: CPR_USER, since })).length;
 }

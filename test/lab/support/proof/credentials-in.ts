@@ -9,17 +9,17 @@ const PEM = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 const BASE64 = /[A-Za-z0-9+/]{200,}={0,2}/g;
 const TOKEN = /eyJ[\w-]+\.([\w-]+)\.[\w-]+/g;
 
-/** Files that hold a certificate of the organization system:masters, as PEM or in base64 as kubeconfigs have it. */
+/** Files that contain a system:masters certificate, as PEM or base64-encoded as in a kubeconfig. */
 export function adminCertificates(files: readonly NodeFile[]): string[] {
   return files.filter((file) => textsIn(file).some(holdsAdmin)).map(({ path }) => path);
 }
 
-/** Files that hold a token of node-bootstrapper which expires. */
+/** Files that contain an expiring node-bootstrapper token. */
 export function temporaryTokens(files: readonly NodeFile[]): string[] {
   return files.filter((file) => textsIn(file).some(holdsTemporaryToken)).map(({ path }) => path);
 }
 
-/** The text itself, and whatever in it is base64 of something. */
+/** The file's text, plus the decoded text of any base64 in it. */
 function textsIn({ content }: NodeFile): string[] {
   const text = content.toString('latin1');
   const inner = [...text.matchAll(BASE64)].map(([found]) => Buffer.from(found, 'base64').toString('latin1'));

@@ -1,6 +1,6 @@
 import type { Lab } from '../../../../lab/lab.ts';
 
-/** Everything that the runbook may ever touch on a node. */
+/** Every path that the runbook may change on a node. */
 const places = [
   '/etc/kubernetes/kubeconfig',
   '/etc/kubernetes/kubelet.conf',
@@ -11,7 +11,7 @@ const places = [
   '/var/lib/kubelet-recovery',
 ];
 
-/** One line per file: type, mode, owner, time of change, target of a link or hash of the content, name. */
+/** Prints each file's type, mode, owner, modification time, link target, name and content hash. */
 const script = `
 for place in "$@"; do find "$place" -printf '%y %m %U:%G %T@ %l %p\\n' 2>/dev/null; done | sort -k6
 for place in "$@"; do find "$place" -type f -exec sha256sum {} + 2>/dev/null; done | sort -k2
@@ -20,6 +20,6 @@ systemctl show kubelet -p InvocationID
 
 export async function fingerprint(lab: Lab, node: string): Promise<string> {
   const { code, stdout, stderr } = await lab.sh(node, ['bash', '-c', script, 'bash', ...places]);
-  if (code !== 0) throw new Error(`${node}: no fingerprint: ${stderr}`);
+  if (code !== 0) throw new Error(`${node}: cannot fingerprint the files: ${stderr}`);
   return stdout;
 }

@@ -16,7 +16,7 @@ const SYSCTLS = [
   'net/ipv4/ip_forward',
 ];
 
-/** What a lab could leave behind on this machine, one line for each thing. */
+/** The host state that a lab could leave behind, one line per item. */
 export async function hostState(): Promise<string[]> {
   const mounts = readFileSync('/proc/self/mountinfo', 'utf8').trim().split('\n');
   return [

@@ -4,18 +4,18 @@ import type { Container, Lab } from '../../../../lab/lab.ts';
 import { apiIntName } from '../../../../lab/settings.ts';
 import { adminCertificates, type NodeFile, temporaryTokens } from './credentials-in.ts';
 
-/** How a master stood before it was broken. */
+/** The state of a master before a fault is applied. */
 export interface Before {
-  /** Of all masters. */
+  /** The etcd containers of all masters. */
   etcd: Record<string, string>;
-  /** Mirror pods of the node: `openshift-etcd/etcd-master-1` → hash of the manifest. */
+  /** The node's mirror pods: `openshift-etcd/etcd-master-1` → manifest hash. */
   hashes: Record<string, string>;
   manifests: string;
 }
 
 export async function rememberHealthy(lab: Lab, node: string): Promise<Before> {
   const mirrors = await mirrorsOf(lab, node);
-  assert.equal(Object.keys(mirrors).length, 4, `${node} has its four mirror pods before it is broken`);
+  assert.equal(Object.keys(mirrors).length, 4, `${node} has four mirror pods before the fault`);
   return {
     etcd: await etcdContainers(lab),
     hashes: Object.fromEntries(Object.entries(mirrors).map(([pod, { hash }]) => [pod, hash])),
@@ -24,8 +24,8 @@ export async function rememberHealthy(lab: Lab, node: string): Promise<Before> {
 }
 
 /**
- * Everything that is not as a healed node must be, found with commands of the test's own and from the node: none of the
- * product's code has a part in it. `restartedAt` in seconds since 1970.
+ * Lists every way in which the node differs from a recovered one. Uses only the test's own commands, independently of
+ * the product's code. `restartedAt` is in Unix seconds.
  */
 export async function faultsOf(
   lab: Lab,
@@ -57,7 +57,7 @@ async function identityFaults(lab: Lab, node: string): Promise<string[]> {
   return [
     ...unless(subject === `subject=CN=system:node:${node},O=system:nodes`, `client certificate: ${subject}`),
     ...unless(kind === 'symbolic link', `client certificate: a ${kind}`),
-    ...unless(whoami === `system:node:${node}`, `the API calls the kubelet ${whoami}`),
+    ...unless(whoami === `system:node:${node}`, `the API server authenticates the kubelet as ${whoami}`),
   ];
 }
 
@@ -98,19 +98,23 @@ async function bootstrapFaults(lab: Lab, node: string): Promise<string[]> {
     root(lab, node, `${view}'{.clusters[*].cluster.server}'`),
   ]);
   const payload = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString('utf8');
-  // What the installer has left on a master, or what a recovery does: both are node-bootstrapper's and last.
+  // The installer leaves a certificate and a recovery leaves a token. Both are long-lived node-bootstrapper
+  // credentials.
   const lasting =
     token === ''
       ? /node-bootstrapper[^]*will not expire/.test(certificate)
       : payload.includes('node-bootstrapper') && !payload.includes('"exp"');
   return [
-    ...unless(lasting, 'bootstrap file: no lasting credential of node-bootstrapper'),
-    ...unless(mayAsk === 'yes', `bootstrap file: may it file a request? ${mayAsk}`),
-    ...unless(server === `https://${apiIntName(lab.settings)}:6443`, `bootstrap file: server ${server}`),
+    ...unless(lasting, 'bootstrap kubeconfig: no durable node-bootstrapper credential'),
+    ...unless(mayAsk === 'yes', `bootstrap kubeconfig: can-i create CSRs returned ${mayAsk}`),
+    ...unless(
+      server === `https://${apiIntName(lab.settings)}:6443`,
+      `bootstrap kubeconfig: server ${server}`,
+    ),
   ];
 }
 
-/** A backup that was changed since it was made. */
+/** Reports backups that were modified after they were created. */
 async function backupFaults(lab: Lab, node: string): Promise<string[]> {
   const script =
     'for d in /var/lib/kubelet-recovery/*/; do [ -e "$d/manifest.sha256" ] || continue; ' +
@@ -120,8 +124,8 @@ async function backupFaults(lab: Lab, node: string): Promise<string[]> {
 }
 
 /**
- * What was asked for since then and still waits: somebody could approve it in a day's time. None comes of a recovery that
- * nothing disturbs; a rival's is not ours to deny, and a second restart leaves the one of the first.
+ * Lists CSRs created since then that are still pending, and could be approved by mistake later. An uninterrupted
+ * recovery leaves none. cpr does not deny a rival CSR, and a second restart leaves the CSR from the first.
  */
 export async function requestsLeft(lab: Lab, node: string, since: number): Promise<string[]> {
   const young = (await listCsrs(lab.api)).filter(
@@ -131,7 +135,7 @@ export async function requestsLeft(lab: Lab, node: string, since: number): Promi
       csr.signerName === CLIENT_SIGNER &&
       Date.parse(csr.createdAt) / 1000 >= since,
   );
-  return young.map(({ name, requester }) => `request ${name} of ${requester} is left pending`);
+  return young.map(({ name, requester }) => `CSR ${name} from ${requester} is still pending`);
 }
 
 async function leftoverFaults(lab: Lab, node: string): Promise<string[]> {
@@ -140,7 +144,7 @@ async function leftoverFaults(lab: Lab, node: string): Promise<string[]> {
     '/var/lib/kubelet-recovery',
     '/etc/kubernetes/kubeconfig',
   ]);
-  assert.ok(files.length > 5, 'the search for left-over credentials sees files');
+  assert.ok(files.length > 5, 'the search for leftover credentials found files to check');
   return [
     ...adminCertificates(files).map((path) => `certificate of system:masters in ${path}`),
     ...temporaryTokens(files).map((path) => `temporary token in ${path}`),
@@ -171,13 +175,13 @@ async function etcdFaults(lab: Lab, before: Before): Promise<string[]> {
   const now = await etcdContainers(lab);
   return unless(
     same(now, before.etcd),
-    `etcd was disturbed: ${JSON.stringify({ before: before.etcd, now })}`,
+    `the etcd containers changed: ${JSON.stringify({ before: before.etcd, now })}`,
   );
 }
 
 /**
- * Of a Node that has not been taken for dead nobody has touched the pods either, and a kubelet writes no status twice. Ready
- * since before, and a lease that was renewed after: one that is silent stays Ready for 40 s.
+ * If the Node never became NotReady, its pod statuses were not reset, so the kubelet does not rewrite them. Also
+ * requires a Lease renewal after the restart, because an unresponsive Node stays Ready for 40 s.
  */
 async function servedThrough(lab: Lab, node: string, restartedAt: number): Promise<boolean> {
   const { status } = JSON.parse(await lab.kubectl(['get', 'node', node, '-o', 'json'])) as {
@@ -210,7 +214,7 @@ interface Mirror {
   hash: string;
   createdAt: number;
   ready: boolean;
-  /** When the kubelet last wrote its status, seconds since 1970. */
+  /** When the kubelet last wrote the pod's status, in Unix seconds. */
   statusAt: number;
 }
 
@@ -234,7 +238,7 @@ async function mirrorsOf(lab: Lab, node: string): Promise<Record<string, Mirror>
   return Object.fromEntries(mirrors);
 }
 
-/** When the last mirror pod of the node came back, seconds since 1970. */
+/** When the node's last mirror pod was recreated, in Unix seconds. */
 export async function lastMirrorPodAt(lab: Lab, node: string): Promise<number> {
   const mirrors = Object.values(await mirrorsOf(lab, node));
   return Math.max(...mirrors.map(({ createdAt }) => createdAt));
@@ -280,7 +284,7 @@ function inWords({ name, id, restarts }: Container): string {
   return `${name} ${id.slice(0, 13)} restarted ${restarts} times`;
 }
 
-/** Regular files up to a megabyte: neither logs nor images hold credentials that anybody would look for. */
+/** Reads regular files up to 1 MB. Larger ones, such as logs and images, are not searched for credentials. */
 async function filesUnder(lab: Lab, node: string, places: string[]): Promise<NodeFile[]> {
   const find = `find ${places.join(' ')} -xdev -type f -size -1024k -print0 2>/dev/null`;
   const script = `${find} | while IFS= read -r -d '' file; do printf '%s\\t%s\\n' "$file" "$(base64 -w0 "$file")"; done`;

@@ -1,18 +1,18 @@
 import type { Lab } from '../../../../lab/lab.ts';
 
-/** The node's own clock, for what is to be compared with its journal and its files: seconds since 1970. */
+/** The node's time in Unix seconds, for comparison with its journal and files. */
 export function nodeNow(): number {
   // The nodes share the clock of this machine's kernel.
   return Date.now() / 1000;
 }
 
-/** When systemd has started the kubelet since then. */
+/** The times at which systemd started the kubelet since then. */
 export async function kubeletStarts(lab: Lab, node: string, since: number): Promise<number[]> {
   const lines = await journal(lab, node, since, ['-u', 'init.scope', '_PID=1', 'UNIT=kubelet.service']);
   return lines.filter(({ message }) => message.startsWith('Started kubelet')).map(({ at }) => at);
 }
 
-/** What our scripts have noted in the node's journal since then. */
+/** The entries that cpr's node scripts wrote to the node's journal since then. */
 export async function notes(lab: Lab, node: string, since: number): Promise<Line[]> {
   const lines = await journal(lab, node, since, ['-t', 'control-plane-recovery']);
   return lines.map(({ at, message }) => ({ at, message: message.replace(/^run \S+: /, '') }));
@@ -23,7 +23,7 @@ export async function writtenAt(lab: Lab, node: string, path: string): Promise<n
   return Number((await lab.sh(node, ['stat', '-c', '%.3Y', path])).stdout);
 }
 
-/** `at` in seconds since 1970. */
+/** `at` is in Unix seconds. */
 export interface Line {
   at: number;
   message: string;
