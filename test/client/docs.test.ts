@@ -17,26 +17,24 @@ import { allCommands } from './support/tree.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/commands.md'), 'utf8');
 const sections = sectionsOf(page);
-const everywhere = 'Options of every command';
 
 describe('docs/commands.md', () => {
-  it('has a section for every command and for no other', () => {
+  it('has a section for exactly the existing commands', () => {
     const commands = allCommands()
       .filter(({ path }) => path !== '')
       .map(({ path }) => `cpr ${path}`);
-    const written = [...sections.keys()].filter((title) => title.startsWith('cpr '));
-    assert.deepEqual(new Set(written), new Set(commands));
+    const documented = [...sections.keys()].filter((title) => title.startsWith('cpr '));
+    assert.deepEqual(new Set(documented), new Set(commands));
   });
 
   for (const { path, command } of allCommands()) {
-    const title = path === '' ? everywhere : `cpr ${path}`;
-    it(`says every option of ${title}, and no other`, () => {
-      const text = sections.get(title) ?? '';
-      const rows = [...text.matchAll(/^\| `(--[a-z-]+)/gm)].map(([, flag]) => flag);
-      assert.deepEqual(new Set(rows), new Set(flagsOf(command, path === '')));
+    const title = path === '' ? 'Global options' : `cpr ${path}`;
+    it(`lists exactly the options of ${title}`, () => {
+      const [line = ''] = /^Options: .*$/m.exec(sections.get(title) ?? '') ?? [];
+      assert.deepEqual(new Set(line.match(/--[a-z-]+/g)), new Set(flagsOf(command, path === '')));
     });
     if (command.registeredArguments.length === 0) continue;
-    it(`says the arguments of ${title}`, () => {
+    it(`shows the arguments of ${title}`, () => {
       const usage = command.registeredArguments.map(usageOf).join(' ');
       assert.ok(
         sections.get(title)?.includes(`\`cpr ${path} ${usage}\``),
@@ -46,31 +44,31 @@ describe('docs/commands.md', () => {
   }
 
   for (const [name, screen] of Object.entries(screens())) {
-    it(`shows ${name} as it is`, () => {
+    it(`shows the current output for ${name}`, () => {
       assert.ok(page.includes(`\n${screen}\n`), `docs/commands.md does not show:\n${screen}`);
     });
   }
 
-  it('says every exit code in the words of the program', () => {
+  it('describes every exit code as the help does', () => {
     const rows = [...(sections.get('Exit codes') ?? '').matchAll(/^\| (\d) \| (.*) \|$/gm)];
     assert.deepEqual(Object.fromEntries(rows.map(([, code, meaning]) => [code, meaning])), exitCodeMeanings);
   });
 });
 
-/** Of the incident, as its people see them. */
+/** The sample output on the page, rendered by the current code. */
 function screens(): Record<string, string> {
   process.env['TZ'] = 'Europe/Berlin';
   const view = { now: Date.parse(secondsAfter(observedAt, 120)), wide: false, style: plain };
   const cluster = 'prod-eu-1';
   const waiting = { ...waitingRun(), cluster };
-  const looked = incidentOn('master-1');
-  nodeOf(looked, 'master-1').readySince = secondsAfter(observedAt, -720);
-  const findings = diagnose(looked, known({ runs: [], leaseWatched: false }, 'Temporal'));
+  const observation = incidentOn('master-1');
+  nodeOf(observation, 'master-1').readySince = secondsAfter(observedAt, -720);
+  const findings = diagnose(observation, known({ runs: [], leaseWatched: false }, 'Temporal'));
   return {
-    'the diagnosis': renderHealth({ ...healthCheck(findings), cluster }, view),
-    'the plan': renderEnd(waiting, view),
-    'what cannot be undone': renderDangerousSteps(waiting, view),
-    'a step that failed': renderEnd({ ...blockedRun(), cluster }, view),
+    'a diagnosis': renderHealth({ ...healthCheck(findings), cluster }, view),
+    'a plan': renderEnd(waiting, view),
+    'irreversible steps': renderDangerousSteps(waiting, view),
+    'a failed step': renderEnd({ ...blockedRun(), cluster }, view),
   };
 }
 
@@ -79,9 +77,9 @@ function sectionsOf(text: string): Map<string, string> {
   return new Map(parts.map((part) => [part.slice(0, part.indexOf('\n')).trim(), part]));
 }
 
-/** Help is an option of every command, and said once. */
+/** `--help` is documented once, with the global options. */
 function flagsOf(command: Command, root: boolean): string[] {
-  const own = command.options.map((option) => option.long ?? '');
+  const own = command.options.filter(({ hidden }) => !hidden).map((option) => option.long ?? '');
   return root ? [...own, '--help'] : own;
 }
 
