@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { archive, releasedScripts } from '../activities/node-scripts/released.ts';
 import { nodeScripts, scriptHashes } from '../activities/node-scripts/scripts.ts';
 import {
   approvalRefusals,
@@ -12,10 +13,11 @@ import {
   signatureRefusals,
   verificationRefusals,
 } from '../domain/approvals/refusals.ts';
-import { kubeletClasses } from '../domain/cluster/kubelet/classification/classes.ts';
+import { kubeletClassNames } from '../domain/cluster/kubelet/classification/classes.ts';
 import { findingCodes } from '../domain/diagnosis/finding.ts';
 import { activityErrorTypes } from '../domain/run/error-types.ts';
 import { recoveries, runbooks } from '../domain/runbooks/index.ts';
+import { stepsByStrategy } from '../domain/runbooks/kubelet-auth-recovery/steps/index.ts';
 import { kubeletStrategies } from '../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { refusalReasons } from './support/refusals.ts';
 
@@ -40,44 +42,62 @@ function assertSame(documented: string[], existing: readonly string[]): void {
   assert.deepEqual(documented.toSorted(), [...existing].toSorted());
 }
 
-test('docs/findings.md has a section for every finding, and none for one that is gone', () => {
+test('docs/findings.md has a section for every finding, and no others', () => {
   assertSame(headingsOf(page('findings.md')), findingCodes);
 });
 
-test('every runbook has a page in docs/runbooks/, and no page is of one that is gone', () => {
+test('every runbook has a page in docs/runbooks/, and there are no others', () => {
   assertSame(
     runbookPages().map((text) => text.split('\n')[0] ?? ''),
     runbooks.map(({ name }) => `# ${name}`),
   );
 });
 
-test('the page of each recovery names all of its steps', () => {
+test('the page of each recovery lists all of its steps, by their titles', () => {
   for (const { name, steps } of recoveries) {
     const text = runbookPages().find((each) => each.startsWith(`# ${name}\n`)) ?? '';
-    for (const { id } of steps) assert.ok(text.includes(`\`${id}\``), `${name}: ${id}`);
+    for (const { id, title } of steps) {
+      assert.ok(text.includes(`(\`${id}\`)`), `${name}: ${id}`);
+      // A title that depends on the plan is documented with placeholders.
+      if (typeof title === 'string') assert.ok(text.includes(title), `${name}: ${title}`);
+    }
   }
 });
 
-test('docs/refusals.md has a section for every refusal, and none for one that is gone', () => {
+test('docs/refusals.md has a section for every refusal, and no others', () => {
   assertSame(headingsOf(page('refusals.md')), refusalReasons);
 });
 
-test('the runbook’s page has the classes and the ladder as the code has them', () => {
-  const text = page('runbooks/kubelet-auth-recovery.md');
-  const rows = [...text.matchAll(/^\| (C\d|R\d\w?|G)\s+\| (.*?)\s*\|$/gm)].map(([, name, words]) => [
-    name,
-    words,
-  ]);
-  const several = /^C9$/;
+function kubeletRows(code: RegExp): { name: string; code: string; text: string }[] {
+  return [...page('runbooks/kubelet-auth-recovery.md').matchAll(/^\| ([^|]+) \| (\w+) \| (.*) \|$/gm)]
+    .map(([, name = '', stored = '', text = '']) => ({ name, code: stored, text }))
+    .filter((row) => code.test(row.code));
+}
+
+test('the KubeletAuthRecovery page names every fault class', () => {
   assert.deepEqual(
-    rows.filter(([name = '']) => !several.test(name)),
-    [...Object.entries(kubeletClasses), ...Object.entries(kubeletStrategies)],
+    kubeletRows(/^C\d$/).map(({ code, name }) => [code, name]),
+    Object.entries(kubeletClassNames),
   );
+});
+
+test('the KubeletAuthRecovery page lists the steps of every strategy, in order', () => {
+  const rows = kubeletRows(/^(R\d\w?|G)$/);
+  assert.deepEqual(
+    rows.map(({ code, name }) => [code, name]),
+    Object.entries(kubeletStrategies).map(([code, { name }]) => [code, name]),
+  );
+  const shared = /^(backup|\w+-remediators|verify(-graduated|-platform)?|withdraw-admin|graduate|follow-up)$/;
+  for (const [code, steps] of Object.entries(stepsByStrategy)) {
+    const listed = rows.find((row) => row.code === code)?.text.match(/[\w-]+/g) ?? ([] as string[]);
+    const expected = steps.map(({ id }) => id).filter((id) => listed.includes(id) || !shared.test(id));
+    assert.deepEqual(listed, expected, code);
+  }
 });
 
 const scriptsIn = (text = '') => [...text.matchAll(/`([\w-]+\.sh)`/g)].map(([, name = '']) => name);
 
-test('docs/node-access.md says of every node script what it may touch', () => {
+test('docs/node-access.md lists what every node script may change', () => {
   const [, table = ''] = page('node-access.md').split('## What a script may touch');
   const [listed = ''] = table.split('Each change writes');
   assertSame(
@@ -86,25 +106,40 @@ test('docs/node-access.md says of every node script what it may touch', () => {
   );
 });
 
-test('docs/node-access.md says how the hash of every node script is made', () => {
-  const [, recipe = ''] = /```bash\n([^`]*sha256sum)\n```/.exec(page('node-access.md')) ?? [];
+const [currentRecipe, releasedRecipe] = [
+  ...page('node-access.md').matchAll(/```bash\n([^`]*sha256sum)\n```/g),
+].map(([, recipe]) => recipe);
+
+function inNodeScripts(command: string): string {
   const cwd = new URL('../activities/node-scripts/', import.meta.url);
+  return execFileSync('bash', ['-c', command], { cwd, encoding: 'utf8' });
+}
+
+test('the recipe in docs/node-access.md computes the hash of every current script', () => {
   for (const [name, hash] of Object.entries(scriptHashes()))
-    assert.equal(
-      execFileSync('bash', ['-c', `script=${name}; ${recipe}`], { cwd, encoding: 'utf8' }),
-      `${hash}  -\n`,
-      name,
-    );
+    assert.equal(inNodeScripts(`script=${name}; ${currentRecipe}`), `${hash}  -\n`, name);
 });
 
-/** Beside those that others may meet too. The type has them all. */
-const onlyOfBrakes: Record<Exclude<PauseRefusal, CommandRefusal>, true> = {
+test('the recipe in docs/node-access.md computes the hash of every released script', () => {
+  const releases = globSync('*.txt', { cwd: archive }).map((manifest) => basename(manifest, '.txt'));
+  assert.notEqual(releases.length, 0);
+  for (const release of releases)
+    for (const { name, sha256 } of releasedScripts(release))
+      assert.equal(
+        inNodeScripts(`script=${name}; release=${release}; ${releasedRecipe}`),
+        `${sha256}  -\n`,
+        `${release}: ${name}`,
+      );
+});
+
+/** Refusals that apply only to a pause or resume. The type keeps this list complete. */
+const pauseOnlyRefusals: Record<Exclude<PauseRefusal, CommandRefusal>, true> = {
   BrakeNotOn: true,
   BrakeReleased: true,
   ValidTooLong: true,
 };
 
-test('docs/approvals.md has each refusal of a vote, a decision and a brake once, with those that it concerns, and none left over', () => {
+test('docs/approvals.md lists each refusal of an approval, decision or pause once, in the right section', () => {
   const votes = new Set<string>(approvalRefusals);
   const decisions = new Set<string>(commandRefusals);
   const expected = {
@@ -115,7 +150,7 @@ test('docs/approvals.md has each refusal of a vote, a decision and a brake once,
     ],
     'Why a vote did not count': approvalRefusals.filter((name) => !decisions.has(name)),
     'Why a decision did not count': commandRefusals.filter((name) => !votes.has(name)),
-    'Why a pause or a resume did not count': Object.keys(onlyOfBrakes),
+    'Why a pause or a resume did not count': Object.keys(pauseOnlyRefusals),
   };
   const sections = page('approvals.md').split(/^## /m);
   for (const [title, names] of Object.entries(expected)) {
@@ -125,13 +160,13 @@ test('docs/approvals.md has each refusal of a vote, a decision and a brake once,
   assertSame(namesIn(page('approvals.md')), Object.values(expected).flat());
 });
 
-test('docs/errors.md has a section for every error type, says whether it is retried, and has none left over', () => {
+test('docs/errors.md has a section for every error type, and no others, and states whether it is retried', () => {
   const text = page('errors.md');
   assertSame(headingsOf(text), Object.keys(activityErrorTypes));
   for (const [name, { retryable }] of Object.entries(activityErrorTypes)) {
     const [, section = ''] = text.split(`## ${name}\n`);
-    const [said = ''] = section.split('\n## ');
-    assert.equal(/It is retried\s+automatically\./.test(said), retryable, name);
+    const [body = ''] = section.split('\n## ');
+    assert.equal(/It is retried\s+automatically\./.test(body), retryable, name);
   }
 });
 
@@ -139,7 +174,7 @@ const root = join(import.meta.dirname, '..');
 const sources = globSync('!(node_modules)/**/*.{ts,sh}', { cwd: root });
 const manual = ['README.md', 'CHANGELOG.md', ...globSync('{docs,deploy}/**/*.md', { cwd: root })];
 
-/** As GitHub makes them of the headings. */
+/** The anchors that GitHub generates from the headings. */
 function anchorsOf(file: string): string[] {
   const text = readFileSync(join(root, file), 'utf8');
   return [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
