@@ -64,7 +64,7 @@ function only(checks: Check[]): Check {
   return found[0]!;
 }
 
-describe('checkClusterAccess', { timeout: 300_000 }, () => {
+describe('checkClusterAccess', { concurrency: 4, timeout: 300_000 }, () => {
   it('passes when nothing is missing', async (t) => {
     const checks = await check(t);
     assert.deepEqual(notGood(checks), []);
@@ -87,7 +87,7 @@ Host key verification failed.' >&2; exit 255`,
       `echo '@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @
 Host key verification failed.' >&2; exit 255`,
       /does not match the known host key/,
-      /Find out why/,
+      /find out whether the machine was replaced/,
     ],
     [
       'a rejected SSH key',

@@ -34,7 +34,7 @@ async function look(
   token = apiToken,
 ) {
   const api = await fakeApi(t, openshift(change), { tokens: [token] });
-  const { transport, looks } = wellMasters(words);
+  const { transport, observedNodes } = wellMasters(words);
   const address = { address: '192.0.2.1' };
   const cluster = {
     ...clusterWith('master-0', api.kubeconfig),
@@ -43,243 +43,253 @@ async function look(
   const { signal } = new AbortController();
   const seen = await observeControlPlane(cluster, transport, signal, { briefIfWell });
   const reads = api.calls.filter(({ method }) => method === 'GET');
-  const asked = reads.map(({ path, query, asTable }) => `${path}?${query.toString()} ${asTable}`);
-  return { seen, calls: api.calls, asked, looks, findings: diagnose(seen, nothingOpen) };
+  const requests = reads.map(({ path, query, asTable }) => `${path}?${query.toString()} ${asTable}`);
+  return { seen, calls: api.calls, requests, observedNodes, findings: diagnose(seen, nothingOpen) };
 }
 
-describe('observing a healthy cluster', { concurrency: 4 }, () => {
-  it('makes at most 15 API calls and has no findings', async (t) => {
-    const { seen, calls, findings } = await look(t);
-    assert.deepEqual(findings, []);
-    assert.ok(calls.length <= 15, calls.map(({ path }) => path).join('\n'));
-    assert.equal(seen.cost.apiCalls, calls.length);
-  });
-
-  it('warns about an expiring cpr token without additional calls', async (t) => {
-    const usual = await look(t);
-    const token = ownToken({ old: 25 });
-    const { seen, calls, findings } = await look(t, undefined, true, {}, token);
-    assert.deepEqual(
-      findings.map(({ code, severity }) => [code, severity]),
-      [['OwnTokenEnding', 'warning']],
-    );
-    assert.equal(calls.length, usual.calls.length);
-    assert.equal(seen.ownToken?.account, 'control-plane-recovery/cpr');
-    assert.doesNotMatch(JSON.stringify([seen, findings]), /eyJ/);
-  });
-
-  it('does not report an outage when the cpr token has expired', async (t) => {
-    const { findings } = await look(t, refuse, true, {}, ownToken({ old: 31 }));
-    assert.deepEqual(
-      findings.map(({ code }) => code),
-      ['OwnTokenEnding'],
-    );
-  });
-
-  it('reports the nodes, version and pools', async (t) => {
-    const { seen } = await look(t);
-    const { version, pools, hosts } = seen.platform;
-    const [nodes, waiting] = [valueIn(seen.workers), valueIn(seen.waitingRequests)];
-    assert.deepEqual(
-      nodes.map(({ name, ready }) => [name, ready]),
-      workers.map((name) => [name, 'True']),
-    );
-    assert.deepEqual([waiting, valueIn(hosts)], [[], []]);
-    assert.equal(valueIn(version).version, '4.16.21');
-    assert.deepEqual(
-      valueIn(pools).map(({ updating }) => updating),
-      [false, false],
-    );
-    assert.ok(seen.masters.every(({ node }) => valueIn(node).ready === 'True' && valueIn(node).isMaster));
-  });
-
-  it('lists pods from the API server cache, not from etcd', async (t) => {
-    for (const briefIfWell of [true, false]) {
-      const { calls } = await look(t, () => undefined, briefIfWell);
-      const lists = calls.filter(({ path }) => path.endsWith('/pods'));
-      assert.ok(lists.length >= 3);
-      assert.ok(lists.every(({ query }) => query.get('resourceVersion') === '0'));
-    }
-  });
-
-  it('reads only from the cache, so that it works while etcd is unresponsive', async (t) => {
-    const { calls } = await look(t, notReady);
-    const exact = calls.filter(
-      ({ method, query }) => method === 'GET' && query.get('resourceVersion') !== '0',
-    );
-    assert.deepEqual(
-      exact.map(({ path }) => path),
-      ['/version'],
-    );
-  });
-
-  it('reads Nodes and Leases uncached when a change may follow', async (t) => {
-    const { calls } = await look(t, () => undefined, false);
-    const asked = calls.filter(({ path }) => /\/(nodes|leases)\/[^/]+$/.test(path));
-    assert.ok(asked.length >= masters.length);
-    assert.ok(asked.every(({ query }) => !query.has('resourceVersion')));
-  });
-
-  it('skips data that only a plan needs', async (t) => {
-    const { seen, calls } = await look(t);
-    for (const reading of [seen.powers, seen.bootstrapSecret, seen.csrs, seen.platform.operators])
-      assert.equal(!reading.known && reading.cause, 'NotAsked');
-    assert.ok(calls.every(({ method, path }) => method === 'GET' && !path.includes('/secrets/')));
-  });
-});
-
-it('consecutive observations share connections, and a new kubeconfig takes effect immediately', async (t) => {
-  const [api, other] = await Promise.all([fakeApi(t, openshift()), fakeApi(t, openshift())]);
-  const { transport } = wellMasters();
-  const { signal } = new AbortController();
-  const lookOnce = () => observeControlPlane(clusterWith('master-0', api.kubeconfig), transport, signal);
-  await lookOnce();
-  const first = api.connections();
-  await lookOnce();
-  assert.equal(api.connections(), first);
-  copyFileSync(other.kubeconfig, api.kubeconfig);
-  assert.equal((await lookOnce()).api.known, true);
-  assert.equal(api.connections(), first);
-  assert.ok(other.connections() > 0);
-});
-
-describe('an observation with a finding', { concurrency: 4 }, () => {
-  it('also reads the details', async (t) => {
-    const { seen, findings } = await look(t, notReady);
-    assert.deepEqual(
-      findings.map(({ code, node }) => [code, node]),
-      [['NodeNotReady', 'master-1']],
-    );
-    assert.equal(seen.csrs.known, true);
-    assert.notEqual(!seen.powers.known && seen.powers.cause, 'NotAsked');
-  });
-
-  it('repeats no API call, and checks each master once', async (t) => {
-    const { asked, looks } = await look(t, notReady);
-    assert.deepEqual(
-      asked.filter((call, index) => asked.indexOf(call) !== index),
-      [],
-    );
-    assert.deepEqual(looks.toSorted(), masters);
-  });
-});
-
-describe('pending CSRs', { concurrency: 4 }, () => {
-  const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
-  const waiting = (count: number) => (call: FakeCall) => {
-    if (call.path !== path) return undefined;
-    const names = Array.from({ length: count }, (_, number) => `csr-${number}`);
-    const spec = { signerName: 'kubernetes.io/kubelet-serving', username: 'system:node:master-1' };
-    const rows = names.map((name) => [name, '5m', spec.signerName, spec.username, null, 'Pending']);
-    if (call.asTable) return table(requestColumns, ...rows);
-    const name = call.query.get('fieldSelector')?.replace('metadata.name=', '');
-    const items = names.filter((one) => one === name);
-    const creationTimestamp = '2026-11-22T20:00:00Z';
-    return { body: { items: items.map((one) => ({ metadata: { name: one, creationTimestamp }, spec })) } };
-  };
-
-  it('are reported with their node and creation time', async (t) => {
-    const { seen } = await look(t, waiting(1));
-    assert.deepEqual(valueIn(seen.waitingRequests), [
-      {
-        name: 'csr-0',
-        kind: 'serving',
-        requester: 'system:node:master-1',
-        createdAt: '2026-11-22T20:00:00Z',
-        node: 'master-1',
-      },
-    ]);
-  });
-
-  it('are counted when there are thousands, and only ten are read in full', async (t) => {
-    const { seen, calls } = await look(t, waiting(4000));
-    assert.equal(valueIn(seen.waitingRequests).length + (seen.otherWaiting ?? 0), 4000);
-    assert.ok(JSON.stringify(seen).length < 200_000, 'the result is stored in the workflow history');
-    const whole = calls.filter(
-      (call) => call.path === path && !call.asTable && /name=/.test(call.query.get('fieldSelector') ?? ''),
-    );
-    assert.ok(whole.length <= 11, `${whole.length} calls`);
-  });
-});
-
-describe('the etcd operator log', { concurrency: 4 }, () => {
-  const pods = '/api/v1/namespaces/openshift-etcd-operator/pods';
-  const said = 'dial tcp 10.0.0.12:2379: connect: no route to host';
-  const operator = ({ path }: FakeCall): FakeAnswer | undefined => {
-    if (path === `${pods}/etcd-operator-7/log`) return { body: said };
-    if (path !== pods) return undefined;
-    return { body: { items: [{ metadata: { name: 'etcd-operator-7' }, status: { phase: 'Running' } }] } };
-  };
-
-  it('is read with a size limit while a member is unhealthy', async (t) => {
-    const { seen, calls } = await look(t, operator, true, { 'health.etcd.code': '503' });
-    assert.deepEqual(valueIn(seen.platform.unreached), [
-      { address: '10.0.0.12', because: 'no route to host', times: 1 },
-    ]);
-    const read = calls.find(({ path }) => path.endsWith('/log'));
-    assert.ok(Number(read?.query.get('limitBytes')) <= 256 * 1024);
-  });
-
-  it('is requested only once if the master that runs the operator is down', async (t) => {
-    const { seen, calls } = await look(
-      t,
-      (call) => (call.path.endsWith('/log') ? 'hang' : operator(call)),
-      true,
-      { 'health.etcd.code': '503' },
-    );
-    assert.match(seen.platform.unreached?.known === false ? seen.platform.unreached.why : '', /no response/);
-    assert.equal(calls.filter(({ path }) => path.endsWith('/log')).length, 1);
-  });
-
-  it('is not read while all members are healthy', async (t) => {
-    const { seen } = await look(t, (call) => operator(call) ?? notReady(call));
-    assert.equal(seen.platform.unreached, undefined);
-  });
-});
-
-describe('a limited observation', { concurrency: 4 }, () => {
-  it('still works with the RBAC role of an earlier release', async (t) => {
-    const { seen, findings, calls } = await look(t, ({ path }) => {
-      const isNew = /\/(nodes|leases|clusterversions\/version|machineconfigpools|baremetalhosts)$/.test(path);
-      if (isNew) return refused(403, 'is forbidden');
-      const name = path.split('/').at(-1) ?? '';
-      if (!masters.includes(name)) return undefined;
-      if (path.includes('/leases/')) return { body: { spec: { renewTime: new Date().toISOString() } } };
-      const status = { conditions: [{ type: 'Ready', status: 'True' }] };
-      return { body: { metadata: { labels: { 'node-role.kubernetes.io/master': '' } }, status } };
+// The suites run concurrently because two tests wait for real API timeouts.
+describe('a brief observation', { concurrency: true }, () => {
+  describe('observing a healthy cluster', { concurrency: 4 }, () => {
+    it('makes at most 15 API calls and has no findings', async (t) => {
+      const { seen, calls, findings } = await look(t);
+      assert.deepEqual(findings, []);
+      assert.ok(calls.length <= 15, calls.map(({ path }) => path).join('\n'));
+      assert.equal(seen.cost.apiCalls, calls.length);
     });
-    assert.deepEqual(
-      findings.filter(({ severity }) => severity !== 'info'),
-      [],
-    );
-    assert.ok(seen.masters.every(({ node }) => node.known));
-    assert.equal(seen.workers?.known, false);
-    assert.ok(calls.length < 25, `${calls.length} calls`);
+
+    it('warns about an expiring cpr token without additional calls', async (t) => {
+      const usual = await look(t);
+      const token = ownToken({ old: 25 });
+      const { seen, calls, findings } = await look(t, undefined, true, {}, token);
+      assert.deepEqual(
+        findings.map(({ code, severity }) => [code, severity]),
+        [['OwnTokenEnding', 'warning']],
+      );
+      assert.equal(calls.length, usual.calls.length);
+      assert.equal(seen.ownToken?.account, 'control-plane-recovery/cpr');
+      assert.doesNotMatch(JSON.stringify([seen, findings]), /eyJ/);
+    });
+
+    it('does not report an outage when the cpr token has expired', async (t) => {
+      const { findings } = await look(t, refuse, true, {}, ownToken({ old: 31 }));
+      assert.deepEqual(
+        findings.map(({ code }) => code),
+        ['OwnTokenEnding'],
+      );
+    });
+
+    it('reports the nodes, version and pools', async (t) => {
+      const { seen } = await look(t);
+      const { version, pools, hosts } = seen.platform;
+      const [nodes, waiting] = [valueIn(seen.workers), valueIn(seen.waitingRequests)];
+      assert.deepEqual(
+        nodes.map(({ name, ready }) => [name, ready]),
+        workers.map((name) => [name, 'True']),
+      );
+      assert.deepEqual([waiting, valueIn(hosts)], [[], []]);
+      assert.equal(valueIn(version).version, '4.16.21');
+      assert.deepEqual(
+        valueIn(pools).map(({ updating }) => updating),
+        [false, false],
+      );
+      assert.ok(seen.masters.every(({ node }) => valueIn(node).ready === 'True' && valueIn(node).isMaster));
+    });
+
+    it('lists pods from the API server cache, not from etcd', async (t) => {
+      for (const briefIfWell of [true, false]) {
+        const { calls } = await look(t, () => undefined, briefIfWell);
+        const lists = calls.filter(({ path }) => path.endsWith('/pods'));
+        assert.ok(lists.length >= 3);
+        assert.ok(lists.every(({ query }) => query.get('resourceVersion') === '0'));
+      }
+    });
+
+    it('reads only from the cache, so that it works while etcd is unresponsive', async (t) => {
+      const { calls } = await look(t, notReady);
+      const exact = calls.filter(
+        ({ method, query }) => method === 'GET' && query.get('resourceVersion') !== '0',
+      );
+      assert.deepEqual(
+        exact.map(({ path }) => path),
+        ['/version'],
+      );
+    });
+
+    it('reads Nodes and Leases uncached when a change may follow', async (t) => {
+      const { calls } = await look(t, () => undefined, false);
+      const requests = calls.filter(({ path }) => /\/(nodes|leases)\/[^/]+$/.test(path));
+      assert.ok(requests.length >= masters.length);
+      assert.ok(requests.every(({ query }) => !query.has('resourceVersion')));
+    });
+
+    it('skips data that only a plan needs', async (t) => {
+      const { seen, calls } = await look(t);
+      for (const reading of [seen.powers, seen.bootstrapSecret, seen.csrs, seen.platform.operators])
+        assert.equal(!reading.known && reading.cause, 'NotAsked');
+      assert.ok(calls.every(({ method, path }) => method === 'GET' && !path.includes('/secrets/')));
+    });
   });
 
-  it('completes all other calls when one times out', async (t) => {
-    const { seen } = await look(t, ({ path }) => (path.endsWith('/machineconfigpools') ? 'hang' : undefined));
-    assert.match(
-      seen.platform.pools?.known === false ? seen.platform.pools.why : '',
-      /no response within 8 s/,
-    );
-    assert.equal(valueIn(seen.platform.version).version, '4.16.21');
-    assert.ok(seen.masters.every(({ node }) => node.known));
+  it('consecutive observations share connections, and a new kubeconfig takes effect immediately', async (t) => {
+    const [api, other] = await Promise.all([fakeApi(t, openshift()), fakeApi(t, openshift())]);
+    const { transport } = wellMasters();
+    const { signal } = new AbortController();
+    const lookOnce = () => observeControlPlane(clusterWith('master-0', api.kubeconfig), transport, signal);
+    await lookOnce();
+    const first = api.connections();
+    await lookOnce();
+    assert.equal(api.connections(), first);
+    copyFileSync(other.kubeconfig, api.kubeconfig);
+    assert.equal((await lookOnce()).api.known, true);
+    assert.equal(api.connections(), first);
+    assert.ok(other.connections() > 0);
   });
 
-  it('reports an exhausted budget and keeps what it has read', async (t) => {
-    const names = Array.from({ length: 40_000 }, (_, number) => `operator-${number}-${'x'.repeat(400)}`);
-    const { seen } = await look(t, ({ path }) =>
-      path.endsWith('/clusteroperators')
-        ? table(operatorColumns, ...names.map((name) => [name, '4', 'True', 'False', 'False', '1d']))
-        : undefined,
-    );
-    assert.match(seen.cost.cutShort ?? '', /the limit of \d+ bytes was reached/);
-    assert.match(
-      seen.platform.clusterOperators.known ? '' : seen.platform.clusterOperators.why,
-      /the limit of \d+ bytes/,
-    );
-    assert.equal(seen.api.known, true);
+  describe('an observation with a finding', { concurrency: 4 }, () => {
+    it('also reads the details', async (t) => {
+      const { seen, findings } = await look(t, notReady);
+      assert.deepEqual(
+        findings.map(({ code, node }) => [code, node]),
+        [['NodeNotReady', 'master-1']],
+      );
+      assert.equal(seen.csrs.known, true);
+      assert.notEqual(!seen.powers.known && seen.powers.cause, 'NotAsked');
+    });
+
+    it('repeats no API call, and checks each master once', async (t) => {
+      const { requests, observedNodes } = await look(t, notReady);
+      assert.deepEqual(
+        requests.filter((call, index) => requests.indexOf(call) !== index),
+        [],
+      );
+      assert.deepEqual(observedNodes.toSorted(), masters);
+    });
+  });
+
+  describe('pending CSRs', { concurrency: 4 }, () => {
+    const path = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
+    const waiting = (count: number) => (call: FakeCall) => {
+      if (call.path !== path) return undefined;
+      const names = Array.from({ length: count }, (_, number) => `csr-${number}`);
+      const spec = { signerName: 'kubernetes.io/kubelet-serving', username: 'system:node:master-1' };
+      const rows = names.map((name) => [name, '5m', spec.signerName, spec.username, null, 'Pending']);
+      if (call.asTable) return table(requestColumns, ...rows);
+      const name = call.query.get('fieldSelector')?.replace('metadata.name=', '');
+      const items = names.filter((one) => one === name);
+      const creationTimestamp = '2026-11-22T20:00:00Z';
+      return { body: { items: items.map((one) => ({ metadata: { name: one, creationTimestamp }, spec })) } };
+    };
+
+    it('are reported with their node and creation time', async (t) => {
+      const { seen } = await look(t, waiting(1));
+      assert.deepEqual(valueIn(seen.waitingRequests), [
+        {
+          name: 'csr-0',
+          kind: 'serving',
+          requester: 'system:node:master-1',
+          createdAt: '2026-11-22T20:00:00Z',
+          node: 'master-1',
+        },
+      ]);
+    });
+
+    it('are counted when there are thousands, and only ten are read in full', async (t) => {
+      const { seen, calls } = await look(t, waiting(4000));
+      assert.equal(valueIn(seen.waitingRequests).length + (seen.otherWaiting ?? 0), 4000);
+      assert.ok(JSON.stringify(seen).length < 200_000, 'the result is stored in the workflow history');
+      const whole = calls.filter(
+        (call) => call.path === path && !call.asTable && /name=/.test(call.query.get('fieldSelector') ?? ''),
+      );
+      assert.ok(whole.length <= 11, `${whole.length} calls`);
+    });
+  });
+
+  describe('the etcd operator log', { concurrency: 4 }, () => {
+    const pods = '/api/v1/namespaces/openshift-etcd-operator/pods';
+    const said = 'dial tcp 10.0.0.12:2379: connect: no route to host';
+    const operator = ({ path }: FakeCall): FakeAnswer | undefined => {
+      if (path === `${pods}/etcd-operator-7/log`) return { body: said };
+      if (path !== pods) return undefined;
+      return { body: { items: [{ metadata: { name: 'etcd-operator-7' }, status: { phase: 'Running' } }] } };
+    };
+
+    it('is read with a size limit while a member is unhealthy', async (t) => {
+      const { seen, calls } = await look(t, operator, true, { 'health.etcd.code': '503' });
+      assert.deepEqual(valueIn(seen.platform.unreached), [
+        { address: '10.0.0.12', because: 'no route to host', times: 1 },
+      ]);
+      const read = calls.find(({ path }) => path.endsWith('/log'));
+      assert.ok(Number(read?.query.get('limitBytes')) <= 256 * 1024);
+    });
+
+    it('is requested only once if the master that runs the operator is down', async (t) => {
+      const { seen, calls } = await look(
+        t,
+        (call) => (call.path.endsWith('/log') ? 'hang' : operator(call)),
+        true,
+        { 'health.etcd.code': '503' },
+      );
+      assert.match(
+        seen.platform.unreached?.known === false ? seen.platform.unreached.why : '',
+        /no response/,
+      );
+      assert.equal(calls.filter(({ path }) => path.endsWith('/log')).length, 1);
+    });
+
+    it('is not read while all members are healthy', async (t) => {
+      const { seen } = await look(t, (call) => operator(call) ?? notReady(call));
+      assert.equal(seen.platform.unreached, undefined);
+    });
+  });
+
+  describe('a limited observation', { concurrency: 4 }, () => {
+    it('still works with the RBAC role of an earlier release', async (t) => {
+      const { seen, findings, calls } = await look(t, ({ path }) => {
+        const isNew = /\/(nodes|leases|clusterversions\/version|machineconfigpools|baremetalhosts)$/.test(
+          path,
+        );
+        if (isNew) return refused(403, 'is forbidden');
+        const name = path.split('/').at(-1) ?? '';
+        if (!masters.includes(name)) return undefined;
+        if (path.includes('/leases/')) return { body: { spec: { renewTime: new Date().toISOString() } } };
+        const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+        return { body: { metadata: { labels: { 'node-role.kubernetes.io/master': '' } }, status } };
+      });
+      assert.deepEqual(
+        findings.filter(({ severity }) => severity !== 'info'),
+        [],
+      );
+      assert.ok(seen.masters.every(({ node }) => node.known));
+      assert.equal(seen.workers?.known, false);
+      assert.ok(calls.length < 25, `${calls.length} calls`);
+    });
+
+    it('completes all other calls when one times out', async (t) => {
+      const { seen } = await look(t, ({ path }) =>
+        path.endsWith('/machineconfigpools') ? 'hang' : undefined,
+      );
+      assert.match(
+        seen.platform.pools?.known === false ? seen.platform.pools.why : '',
+        /no response within 8 s/,
+      );
+      assert.equal(valueIn(seen.platform.version).version, '4.16.21');
+      assert.ok(seen.masters.every(({ node }) => node.known));
+    });
+
+    it('reports an exhausted budget and keeps what it has read', async (t) => {
+      const names = Array.from({ length: 40_000 }, (_, number) => `operator-${number}-${'x'.repeat(400)}`);
+      const { seen } = await look(t, ({ path }) =>
+        path.endsWith('/clusteroperators')
+          ? table(operatorColumns, ...names.map((name) => [name, '4', 'True', 'False', 'False', '1d']))
+          : undefined,
+      );
+      assert.match(seen.cost.cutShort ?? '', /the limit of \d+ bytes was reached/);
+      assert.match(
+        seen.platform.clusterOperators.known ? '' : seen.platform.clusterOperators.why,
+        /the limit of \d+ bytes/,
+      );
+      assert.equal(seen.api.known, true);
+    });
   });
 });
 

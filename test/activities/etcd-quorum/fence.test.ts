@@ -15,7 +15,7 @@ function stateOf(node: FakeNode) {
   return `${data.join(' ')} ${node.has(manifest) ? 'manifest' : 'none'}`;
 }
 
-describe('fencing, starting and unfencing etcd on a master', () => {
+describe('fencing, starting and unfencing etcd on a master', { concurrency: 4 }, () => {
   for (const [before, script, end] of [
     [[], fence, 'none old none'],
     [[fence], start, 'restored old manifest'],

@@ -18,13 +18,13 @@ export function preparedMaster(t: TestContext) {
   node.write(`${member}/snap/db`, 'old');
   node.write(`${member}/wal/0.wal`, logOf('a1', entry(2, 5)));
   node.write(`${aside}/restored/member/snap/db`, 'restored');
-  const reach = { cluster: clusterWith('master-1'), transport, signal: t.signal };
+  const access = { cluster: clusterWith('master-1'), transport, signal: t.signal };
   return {
     ...node,
     /** Runs before each script. */
     shell,
     run: ([script, ...args]: readonly [NodeScriptName, ...string[]]) =>
       transport.run({ node: 'master-1', script, runId: 'run', args: ['master-1', ...args] }),
-    survey: () => inspectMaster(reach, 'master-1', { scope: 'all', runId: 'observe' }),
+    survey: () => inspectMaster(access, 'master-1', { scope: 'all', runId: 'observe' }),
   };
 }

@@ -12,7 +12,7 @@ async function directoryWith(t: TestContext, ...logs: Buffer[]) {
   return (await master.survey()).directories[0]!;
 }
 
-describe('inspecting a master', () => {
+describe('inspecting a master', { concurrency: 4 }, () => {
   it('reads IDs without losing precision, and the last entry even if a new leader overwrote others', async (t) => {
     const records = [
       entry(2, 300, Buffer.alloc(20_000, 1)),

@@ -15,7 +15,7 @@ function pageOf(sizes: Record<string, number>): string {
 
 describe('measureEtcdSpace', { concurrency: 2 }, () => {
   it('reports the size of each member, and reads object sizes from a follower', async (t) => {
-    const { masters, reach } = fullEtcd(t);
+    const { masters, access } = fullEtcd(t);
     masters.of('master-0').write(
       'fake/space/pages/AA==',
       pageOf({
@@ -26,7 +26,7 @@ describe('measureEtcdSpace', { concurrency: 2 }, () => {
         compact_rev_key: 3,
       }),
     );
-    const { members, kinds } = await measureEtcdSpace(reach);
+    const { members, kinds } = await measureEtcdSpace(access);
     assert.deepEqual(
       members.map(({ node }) => node),
       names,
@@ -45,25 +45,25 @@ describe('measureEtcdSpace', { concurrency: 2 }, () => {
   });
 
   it('reuses the object sizes while the revision is unchanged', async (t) => {
-    const { masters, reach } = fullEtcd(t);
+    const { masters, access } = fullEtcd(t);
     const before: Parameters<typeof measureEtcdSpace>[1] = new Map();
     const holds = (bytes: number) => {
       for (const name of names)
         masters.of(name).write('fake/space/pages/AA==', pageOf({ '/registry/configmaps/a/b': bytes }));
     };
     holds(3000);
-    const first = await measureEtcdSpace(reach, before);
+    const first = await measureEtcdSpace(access, before);
     holds(9000);
-    assert.deepEqual((await measureEtcdSpace(reach, before)).kinds, first.kinds);
+    assert.deepEqual((await measureEtcdSpace(access, before)).kinds, first.kinds);
     for (const one of before.values()) one.revision -= 1;
-    assert.notDeepEqual((await measureEtcdSpace(reach, before)).kinds, first.kinds);
+    assert.notDeepEqual((await measureEtcdSpace(access, before)).kinds, first.kinds);
   });
 
   it('reports unknown for a member with invalid metrics', async (t) => {
-    const { masters, reach } = fullEtcd(t);
+    const { masters, access } = fullEtcd(t);
     for (const name of names) masters.of(name).write('fake/space/pages/AA==', pageOf({}));
     masters.of('master-2').write('fake/space/quota', 'NaN');
-    const { members } = await measureEtcdSpace(reach);
+    const { members } = await measureEtcdSpace(access);
     assert.deepEqual(
       members.map(({ space }) => space.known),
       [true, true, false],

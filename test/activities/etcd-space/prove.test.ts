@@ -17,7 +17,7 @@ async function roomyEtcd(
   t: TestContext,
   { writes = true, hashOf = () => '77' }: { writes?: boolean; hashOf?: (node: string) => string } = {},
 ) {
-  const { masters, reach } = fullEtcd(t);
+  const { masters, access } = fullEtcd(t);
   for (const name of names) {
     masters.of(name).write('fake/space/file', String(300 * mebibyte));
     masters.of(name).write('fake/space/used', String(290 * mebibyte));
@@ -30,19 +30,19 @@ async function roomyEtcd(
     return refused(404, `there is no ${path}`);
   });
   const run = async (call: NodeScriptCall) => {
-    if (writes && ++asked === 4) masters.tell('revision', '4712');
+    if (writes && ++asked === 4) masters.writeShared('revision', '4712');
     if (call.script !== 'hash-etcd.sh') return await masters.transport.run(call);
     const id = decimalId(memberIds[call.node] ?? '');
     return { hash: hashWords(id, call.args?.[1] ?? '', hashOf(call.node)) };
   };
-  const cluster = { ...reach.cluster, api: { kubeconfig: api.kubeconfig } };
-  return { masters, reach: { ...reach, cluster, transport: { ...masters.transport, run } } };
+  const cluster = { ...access.cluster, api: { kubeconfig: api.kubeconfig } };
+  return { masters, access: { ...access, cluster, transport: { ...masters.transport, run } } };
 }
 
 describe('verifySpace', { concurrency: 2 }, () => {
   it('requires a committed write, databases below quota, no alarm and identical data', async (t) => {
-    const { reach } = await roomyEtcd(t);
-    const { proofs, outlook } = await verifySpace(reach, pins, times);
+    const { access } = await roomyEtcd(t);
+    const { proofs, outlook } = await verifySpace(access, pins, times);
     assert.equal(proofs.length, 4);
     assert.match(proofs.join('\n'), /from 4711 to 4712/);
     assert.match(proofs.join('\n'), /hash 77 at revision 4712/);
@@ -50,27 +50,27 @@ describe('verifySpace', { concurrency: 2 }, () => {
   });
 
   it('fails while no write is committed', async (t) => {
-    const { reach } = await roomyEtcd(t, { writes: false });
+    const { access } = await roomyEtcd(t, { writes: false });
     await assert.rejects(
-      verifySpace(reach, pins, times),
+      verifySpace(access, pins, times),
       fails('NotYetHealthy', /has not committed a write since revision 4711/),
     );
   });
 
   it('fails while the alarm is active or a database is over its quota', async (t) => {
-    const { masters, reach } = await roomyEtcd(t);
-    masters.tell('alarm', decimalId(memberIds['master-2'] ?? ''));
+    const { masters, access } = await roomyEtcd(t);
+    masters.writeShared('alarm', decimalId(memberIds['master-2'] ?? ''));
     masters.of('master-2').write('fake/space/file', String(3000 * mebibyte));
     await assert.rejects(
-      verifySpace(reach, pins, times),
+      verifySpace(access, pins, times),
       fails('NotYetHealthy', /reports the NOSPACE alarm.*master-2 is over its quota/),
     );
   });
 
   it('fails when a member has different data', async (t) => {
-    const { reach } = await roomyEtcd(t, { hashOf: (node) => (node === 'master-2' ? '78' : '77') });
+    const { access } = await roomyEtcd(t, { hashOf: (node) => (node === 'master-2' ? '78' : '77') });
     await assert.rejects(
-      verifySpace(reach, pins, times),
+      verifySpace(access, pins, times),
       fails('NotYetHealthy', /data differs at revision 4712/),
     );
   });

@@ -42,7 +42,7 @@ async function clusterOf(
     return answer(call);
   });
   const access = { inventory: () => cluster, transportOf: () => transport };
-  return { access, reach: { cluster, transport, signal }, called };
+  return { access, clusterAccess: { cluster, transport, signal }, called };
 }
 
 describe('examineKubelets', () => {
@@ -55,8 +55,8 @@ describe('examineKubelets', () => {
   ];
 
   it('examines every master, and worker nodes that are not Ready', async (t) => {
-    const { access, reach, called } = await clusterOf(t, nodes);
-    const { nodes: seen, notExamined } = await examineKubelets(access, reach, { cluster: 'fake' });
+    const { access, clusterAccess, called } = await clusterOf(t, nodes);
+    const { nodes: seen, notExamined } = await examineKubelets(access, clusterAccess, { cluster: 'fake' });
     assert.deepEqual(
       seen.map(({ name, isMaster, cordoned, ready }) => [name, isMaster, cordoned, ready]),
       [
@@ -74,14 +74,14 @@ describe('examineKubelets', () => {
 
   it('counts the worker nodes over its limit', async (t) => {
     const workers = Array.from({ length: 11 }, (_, index) => nodeObject(`worker-${index}`, 'Unknown'));
-    const { access, reach } = await clusterOf(t, workers);
-    const seen = await examineKubelets(access, reach, { cluster: 'fake' });
+    const { access, clusterAccess } = await clusterOf(t, workers);
+    const seen = await examineKubelets(access, clusterAccess, { cluster: 'fake' });
     assert.deepEqual([seen.nodes.length, seen.notExamined], [2 + 8, 3]);
   });
 
   it('reports every kubelet as unknown while the API cannot list Nodes', async (t) => {
-    const { access, reach, called } = await clusterOf(t, 'silent');
-    const { nodes: seen } = await examineKubelets(access, reach, { cluster: 'fake' });
+    const { access, clusterAccess, called } = await clusterOf(t, 'silent');
+    const { nodes: seen } = await examineKubelets(access, clusterAccess, { cluster: 'fake' });
     assert.deepEqual(
       seen.map(({ name, kubelet }) => [name, kubelet.known]),
       [
@@ -93,8 +93,8 @@ describe('examineKubelets', () => {
   });
 
   it('examines only the named node, Ready or not', async (t) => {
-    const { access, reach, called } = await clusterOf(t, nodes);
-    await examineKubelets(access, reach, { cluster: 'fake', node: 'worker-0' });
+    const { access, clusterAccess, called } = await clusterOf(t, nodes);
+    await examineKubelets(access, clusterAccess, { cluster: 'fake', node: 'worker-0' });
     assert.deepEqual(
       called.map(({ node, script }) => [node, script]),
       [['worker-0', 'examine-kubelet.sh']],
@@ -108,11 +108,11 @@ describe('restarting a master’s kubelet', () => {
 
   /** The health argument that the restart script receives when the other master reports `output`. */
   async function toldOf(t: TestContext, words: Record<string, string> | Error): Promise<string | undefined> {
-    const { reach, called } = await clusterOf(t, [], ({ script }) => {
+    const { clusterAccess, called } = await clusterOf(t, [], ({ script }) => {
       if (script === 'restart-stalled-kubelet.sh') return Promise.resolve(restarted);
       return words instanceof Error ? Promise.reject(words) : Promise.resolve(healthyWords(words));
     });
-    const { sentence } = await restartStalledKubelet(reach, run);
+    const { sentence } = await restartStalledKubelet(clusterAccess, run);
     assert.match(sentence, /stack traces of the hung kubelet are in the journal/);
     return called.find(({ script }) => script === 'restart-stalled-kubelet.sh')?.args?.[2];
   }

@@ -50,7 +50,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     assert.equal(seen.unit.loadState, 'loaded');
     assert.ok(seen.disk.writable);
     assert.match(seen.traces.join('\n'), /1 in futex_wait_queue[^]*SyncLoop/);
-    assert.deepEqual(on.told(), []);
+    assert.deepEqual(on.systemctlCalls(), []);
   });
 
   for (const [what, change, expected] of [
@@ -59,7 +59,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
       'reports a kubelet that responds on the second try as responsive',
       (on) => {
         hung(on);
-        on.meanwhile('rm "$CPR_ROOT/fake/hangs-10248"');
+        on.betweenProbes('rm "$CPR_ROOT/fake/hangs-10248"');
       },
       'answers',
     ],
@@ -72,7 +72,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
   it('gives no result for a kubelet that started between the two probes', async (t) => {
     const look = examined(t, (on) => {
       hung(on);
-      on.meanwhile('sed -i s/MainPID=77/MainPID=78/ "$CPR_ROOT/fake/units/kubelet"');
+      on.betweenProbes('sed -i s/MainPID=77/MainPID=78/ "$CPR_ROOT/fake/units/kubelet"');
     });
     await assert.rejects(look, /port 10248: it has only just started/);
   });
@@ -91,7 +91,7 @@ describe('examine-kubelet.sh', { concurrency: 4 }, () => {
     const gone = await examined(t, (on) => {
       hung(on);
       inKernel(on);
-      on.meanwhile(`echo 'State: S (sleeping)' >"$CPR_ROOT/${task}/status"`);
+      on.betweenProbes(`echo 'State: S (sleeping)' >"$CPR_ROOT/${task}/status"`);
     });
     assert.deepEqual(gone.process?.stuckIn, []);
   });

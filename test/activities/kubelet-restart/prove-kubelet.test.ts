@@ -22,9 +22,9 @@ async function proved(
     return { body: { metadata: { name: node }, status: { conditions: [{ type: 'Ready', status: ready }] } } };
   });
   const { signal } = new AbortController();
-  const reach = { cluster: clusterWith(master, api.kubeconfig), transport: on.transport, signal };
+  const access = { cluster: clusterWith(master, api.kubeconfig), transport: on.transport, signal };
   const input = { cluster: 'fake', node, runId: 'kr-1', soakMs: 0, timeoutMs: 1 };
-  return { on, result: proveKubeletServes(reach, input) };
+  return { on, result: proveKubeletServes(access, input) };
 }
 
 describe('verifying a restarted kubelet', { concurrency: 2 }, () => {

@@ -29,7 +29,7 @@ async function refuses(
   );
   fails('PreconditionFailed', message)(error);
   assert.deepEqual(error.details, [{ unbegun: true }]);
-  assert.deepEqual(on.told(), []);
+  assert.deepEqual(on.systemctlCalls(), []);
 }
 
 const quit = 'systemctl kill --kill-who=main --signal=SIGQUIT kubelet';
@@ -41,7 +41,7 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
     const said = await restart(on);
     assert.equal(said['changed'], 'yes');
     assert.equal(said['stacks'], 'yes');
-    assert.deepEqual(on.told(), [quit, go, 'systemctl restart --no-block kubelet']);
+    assert.deepEqual(on.systemctlCalls(), [quit, go, 'systemctl restart --no-block kubelet']);
   });
 
   it('lets systemd stop a kubelet that ignores the signal', async (t) => {
@@ -51,23 +51,23 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
     });
     const said = await restart(on);
     assert.equal(said['stacks'], 'no');
-    assert.equal(on.told().at(-1), 'systemctl restart --no-block kubelet');
+    assert.equal(on.systemctlCalls().at(-1), 'systemctl restart --no-block kubelet');
   });
 
   it('starts a stopped kubelet instead of restarting it, in case someone else just started it', async (t) => {
     const on = await stalledNode(t, stopped);
     assert.equal((await restart(on))['changed'], 'yes');
-    assert.deepEqual(on.told(), ['systemctl start --no-block kubelet']);
+    assert.deepEqual(on.systemctlCalls(), ['systemctl start --no-block kubelet']);
   });
 
   it('restarts once per attempt', async (t) => {
     const on = await stalledNode(t, hung);
     await restart(on);
-    const before = on.told();
+    const before = on.systemctlCalls();
     assert.equal((await restart(on))['changed'], 'no');
     hung(on);
     assert.equal((await restart(on))['changed'], 'no');
-    assert.deepEqual(on.told(), before);
+    assert.deepEqual(on.systemctlCalls(), before);
     assert.equal((await restart(on, '2'))['changed'], 'yes');
   });
 
@@ -78,13 +78,13 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
     on.remove('fake/http-6443');
     const said = await restart(on, '1', 'the etcd member on master-2 is not healthy');
     assert.equal(said['changed'], 'yes');
-    assert.deepEqual(on.told(), ['systemctl start --no-block kubelet']);
+    assert.deepEqual(on.systemctlCalls(), ['systemctl start --no-block kubelet']);
   });
 
   it('skips a kubelet that responds again', async (t) => {
     const on = await stalledNode(t);
     assert.equal((await restart(on))['changed'], 'no');
-    assert.deepEqual(on.told(), []);
+    assert.deepEqual(on.systemctlCalls(), []);
   });
 
   for (const [what, message, change] of [
@@ -134,7 +134,7 @@ describe('restart-stalled-kubelet.sh', { concurrency: 4 }, () => {
     await on.run('keep-kubelet-traces.sh');
     await on.run('conclude-run.sh', 'put back');
     await assert.rejects(restart(on), fails('PreconditionFailed', /aborted on this node/));
-    assert.deepEqual(on.told(), []);
+    assert.deepEqual(on.systemctlCalls(), []);
   });
 
   it('fails if the kubelet does not start', async (t) => {
@@ -153,7 +153,7 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
     const said = await restartRuntime(on);
     assert.deepEqual([said['changed'], said['unit']], ['yes', 'crio']);
     assert.equal((await restartRuntime(on))['changed'], 'no');
-    assert.deepEqual(on.told(), ['systemctl restart --no-block crio']);
+    assert.deepEqual(on.systemctlCalls(), ['systemctl restart --no-block crio']);
   });
 
   it('keeps waiting while systemd stops a runtime that has closed its socket', async (t) => {
@@ -162,14 +162,14 @@ describe('restart-runtime.sh', { concurrency: 4 }, () => {
     on.set('crio', { ActiveState: 'deactivating', TimeoutStopUSec: '3min 20s' });
     on.write('fake/runtime', 'refused');
     await assert.rejects(restartRuntime(on), fails('OutcomeUnknown', /still stopping.* 3min 20s/));
-    assert.equal(on.told().length, 1);
+    assert.equal(on.systemctlCalls().length, 1);
   });
 
   it('skips a runtime that responds after the default crictl timeout', async (t) => {
     const on = await stalledNode(t);
     on.write('fake/runtime', '3');
     assert.equal((await restartRuntime(on))['changed'], 'no');
-    assert.deepEqual(on.told(), []);
+    assert.deepEqual(on.systemctlCalls(), []);
   });
 
   it('refuses if the restart would kill containers', async (t) => {

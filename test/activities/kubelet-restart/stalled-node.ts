@@ -51,9 +51,9 @@ export interface StalledNode extends FakeNode {
   /** Sets properties of a systemd unit. */
   set: (unit: string, change: Record<string, string>) => void;
   /** The mutating systemctl calls, in order. */
-  told: () => string[];
+  systemctlCalls: () => string[];
   /** Sets shell code to run during the ten seconds between two probes. */
-  meanwhile: (shell: string) => void;
+  betweenProbes: (shell: string) => void;
 }
 
 /** A healthy master, modified by `change`. */
@@ -76,8 +76,8 @@ export async function stalledNode(
       const lines = Object.entries(units[unit]).map(([key, value]) => `${key}=${value}\n`);
       fake.write(`fake/units/${unit}`, lines.join(''));
     },
-    told: () => fake.calls().filter((call) => call.startsWith('systemctl')),
-    meanwhile: (shell) => command('sleep', `#!/bin/bash\n[ "$1" != 10 ] || { ${shell}; }\n`),
+    systemctlCalls: () => fake.calls().filter((call) => call.startsWith('systemctl')),
+    betweenProbes: (shell) => command('sleep', `#!/bin/bash\n[ "$1" != 10 ] || { ${shell}; }\n`),
   };
   command('systemctl', systemctl);
   const running = {

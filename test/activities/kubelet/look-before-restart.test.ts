@@ -13,56 +13,56 @@ const { signal } = new AbortController();
 
 interface Change {
   /** Overrides the output of a master. */
-  says?: (call: NodeScriptCall) => Record<string, string> | undefined;
+  output?: (call: NodeScriptCall) => Record<string, string> | undefined;
   /** The master that is not Ready. */
-  away?: string;
+  notReady?: string;
   /** Seconds since the signer renewed its Lease. */
   renewed?: number;
 }
 
-async function look(t: TestContext, { says, away, renewed = 0 }: Change = {}) {
-  const asked: string[] = [];
+async function look(t: TestContext, { output, notReady, renewed = 0 }: Change = {}) {
+  const calls: string[] = [];
   const api = await fakeApi(t, ({ path, query }) => {
     assert.equal(query.get('resourceVersion'), null, 'reads must bypass the cache');
     if (path === '/version') return { body: { gitVersion: 'v1.34.4' } };
     const renewTime = new Date(Date.now() - renewed * 1000).toISOString();
     if (path.includes('/leases/'))
       return { body: { spec: { holderIdentity: 'x', renewTime, leaseDurationSeconds: 15 } } };
-    const status = path.endsWith(`/${away}`) ? 'False' : 'True';
+    const status = path.endsWith(`/${notReady}`) ? 'False' : 'True';
     return { body: { metadata: { uid: 'u' }, status: { conditions: [{ type: 'Ready', status }] } } };
   });
   const transport = stubLane(async (call) => {
-    asked.push(`${call.node} ${call.args?.[1]}`);
-    return healthyWords({ nodeName: call.node, ...says?.(call) });
+    calls.push(`${call.node} ${call.args?.[1]}`);
+    return healthyWords({ nodeName: call.node, ...output?.(call) });
   });
   const { masters, ...cluster } = clusterWith('master-1', api.kubeconfig);
   const three = { ...masters, 'master-0': { address: '10.0.0.11' }, 'master-2': { address: '10.0.0.13' } };
   const seen = await observeBeforeRestart({ ...cluster, masters: three }, transport, 'master-1', signal);
-  return { seen, asked: asked.toSorted() };
+  return { seen, calls: calls.toSorted() };
 }
 
 describe('observeBeforeRestart', { concurrency: 4 }, () => {
   it('checks only the health of the other masters, which is enough to decide', async (t) => {
-    const { seen, asked } = await look(t, { away: 'master-1' });
-    assert.deepEqual(asked, ['master-0 health', 'master-1 15', 'master-2 health']);
+    const { seen, calls } = await look(t, { notReady: 'master-1' });
+    assert.deepEqual(calls, ['master-0 health', 'master-1 15', 'master-2 health']);
     assert.ok(seen);
     assert.equal(checkBeforeRestart(seen, 'master-1'), undefined);
   });
 
   const doubts: Record<string, Change> = {
     'the API server of another master is not ready': {
-      says: ({ node }) => (node === 'master-2' ? { 'health.api.code': '500' } : undefined),
+      output: ({ node }) => (node === 'master-2' ? { 'health.api.code': '500' } : undefined),
     },
     'the etcd member of another master is unresponsive': {
-      says: ({ node }) => (node === 'master-0' ? { 'health.etcd.code': '000 exit 28' } : undefined),
+      output: ({ node }) => (node === 'master-0' ? { 'health.etcd.code': '000 exit 28' } : undefined),
     },
     'another master is unreachable': {
-      says: ({ node }) => {
+      output: ({ node }) => {
         if (node === 'master-2') throw failure('NodeUnreachable', 'connection refused');
         return undefined;
       },
     },
-    'another master is not Ready': { away: 'master-2' },
+    'another master is not Ready': { notReady: 'master-2' },
     'the signer is down': { renewed: 600 },
   };
   for (const [doubt, change] of Object.entries(doubts)) {

@@ -26,7 +26,7 @@ const old = { notAfter: new Date(Date.now() - 86_400_000) };
 
 async function makeHealthy(node: FakeNode): Promise<void> {
   await giveCertificate(node);
-  node.knows('kubeconfig', 'system:node:master-1', 'system:nodes', 'system:authenticated');
+  node.setIdentity('kubeconfig', 'system:node:master-1', 'system:nodes', 'system:authenticated');
   node.write('etc/kubernetes/kubeconfig', bootstrapFile(durable));
   node.acceptTokens(durable);
   node.write('fake/http-6443', 'ok');
@@ -104,6 +104,14 @@ const states: Record<string, (node: FakeNode) => Promise<void> | void> = {
   },
 };
 
+/** Messages of the first release, with their current wording. */
+const reworded = {
+  'no private key in it': 'no private key in the file',
+  'it holds cluster-admin, and no look asks with that':
+    'it contains cluster-admin, which is never used for checks',
+  'there is no file to ask with': 'the file does not exist',
+};
+
 async function seenBy(node: FakeNode, approved?: Record<string, string>) {
   const look = await observeNode(approvedOnly(node.transport, approved), 'master-1', {});
   const { disk, ...kubelet } = look.kubelet;
@@ -112,7 +120,9 @@ async function seenBy(node: FakeNode, approved?: Record<string, string>) {
   const { etcd, apiServer } = look;
   // The fast path does not run kubectl, so it has no exit code to report.
   kubelet.identity.detail = kubelet.identity.detail.replace('exit code 1: error: ', '');
-  return { kubelet, writable: disk.writable, etcd, apiServer };
+  let text = JSON.stringify({ kubelet, writable: disk.writable, etcd, apiServer });
+  if (approved) for (const [before, now] of Object.entries(reworded)) text = text.replaceAll(before, now);
+  return JSON.parse(text) as unknown;
 }
 
 describe('the fast path of observe-kubelet.sh', { concurrency: 4 }, () => {

@@ -52,10 +52,10 @@ async function node(t: TestContext, change: (look: number) => Record<string, str
   const own = await certificate('O=system:nodes, CN=system:node:master-1', {
     notAfter: new Date(Date.now() + 30 * 86_400_000),
   });
-  const looks = { count: 0 };
+  const observations = { count: 0 };
   const now = new Date().toISOString();
   const transport = stubLane(async () => {
-    looks.count += 1;
+    observations.count += 1;
     return healthyWords({
       nodeTime: now,
       'identity.accepted': 'yes',
@@ -71,14 +71,14 @@ async function node(t: TestContext, change: (look: number) => Record<string, str
       'kubeconfig.caSha256': 'b'.repeat(64),
       'kubeconfig.certificatePath': clientCertificatePath,
       'kubeconfig.keyPath': clientCertificatePath,
-      ...change(looks.count),
+      ...change(observations.count),
     });
   });
   const renewed = { body: { spec: { renewTime: now } } };
   const fake = await fakeApi(t, (call) => (call.path.includes('/leases/') ? renewed : api(call)));
   const verify = (more: Partial<VerifyInput> = {}) =>
     verifyKubeletRecovery(clusterWith('master-1', fake.kubeconfig), transport, { ...input, ...more }, signal);
-  return { verify, looks };
+  return { verify, observations };
 }
 
 describe('verifyKubeletRecovery', { concurrency: 4 }, () => {
@@ -98,15 +98,15 @@ describe('verifyKubeletRecovery', { concurrency: 4 }, () => {
   });
 
   it('retries after a failed observation', async (t) => {
-    const { verify, looks } = await node(t, (look) => (look === 1 ? { nodeTime: 'nonsense' } : {}));
+    const { verify, observations } = await node(t, (look) => (look === 1 ? { nodeTime: 'nonsense' } : {}));
     await verify({ timeoutMs: 20_000 });
-    assert.equal(looks.count, 2);
+    assert.equal(observations.count, 2);
   });
 
   it('restarts the soak time when a criterion fails', async (t) => {
-    const { verify, looks } = await node(t, (look) => (look === 2 ? { certState: 'missing' } : {}));
+    const { verify, observations } = await node(t, (look) => (look === 2 ? { certState: 'missing' } : {}));
     await verify({ soakMs: 10, timeoutMs: 20_000 });
-    assert.equal(looks.count, 4);
+    assert.equal(observations.count, 4);
   });
 
   it('also checks the bootstrap kubeconfig after credentials are finalized', async (t) => {

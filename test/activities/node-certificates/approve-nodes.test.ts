@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { refused } from '../support/fakes/api.ts';
+import { shortenPauses } from '../support/short-pauses.ts';
 import { waitingCluster } from './kubelets.ts';
 
 const minute = 60_000;
 
 describe('nodes that wait for certificates', { concurrency: 8 }, () => {
+  shortenPauses();
+
   it('get client certificates, then serving certificates, masters first and one at a time', async (t) => {
     const on = await waitingCluster(t, ['worker-0', 'master-1', 'master-0']);
     const { changed, left } = await on.approve(['worker-0', 'master-1', 'master-0']);
@@ -85,8 +88,8 @@ describe('nodes that wait for certificates', { concurrency: 8 }, () => {
 
   it('are not changed if they are masters and most etcd members are unhealthy', async (t) => {
     const on = await waitingCluster(t, ['master-0', 'master-1', 'master-2']);
-    on.kubelets['master-1']!.etcd = 'ill';
-    on.kubelets['master-2']!.etcd = 'ill';
+    on.kubelets['master-1']!.etcd = 'unhealthy';
+    on.kubelets['master-2']!.etcd = 'unhealthy';
     const { left } = await on.approve(['master-0']);
     assert.match(left[0]?.because ?? '', /1 of 3 etcd members are known to be healthy/);
     assert.deepEqual(on.approved, []);

@@ -25,7 +25,7 @@ export interface FakeKubelet {
   cannotAsk?: true;
   /** A competing CSR appears whenever the kubelet creates one. */
   hasRival?: true;
-  etcd?: 'ill';
+  etcd?: 'unhealthy';
 }
 
 export interface WaitingCluster {
@@ -120,7 +120,7 @@ export async function waitingCluster(
   async function answer({ node, script }: NodeScriptCall): Promise<Record<string, string>> {
     const kubelet = kubelets[node];
     if (script === 'observe-kubelet.sh')
-      return healthyWords(kubelet?.etcd === 'ill' ? { 'health.etcd.code': '503' } : {});
+      return healthyWords(kubelet?.etcd === 'unhealthy' ? { 'health.etcd.code': '503' } : {});
     if (!kubelet || kubelet.isGone)
       throw failure('NodeUnreachable', `${node} is unreachable via ssh: timed out`);
     return script === 'restart-waiting-kubelet.sh' ? restart(node, kubelet) : look(node, kubelet);

@@ -6,6 +6,7 @@ import { retryWithBackoff } from '../../../activities/node-certificates/retry-wi
 import { certificateRequest } from '../support/certificates.ts';
 import { fails } from '../support/failures.ts';
 import { refused } from '../support/fakes/api.ts';
+import { shortenPauses } from '../support/short-pauses.ts';
 import { waitingCluster } from './kubelets.ts';
 
 const proof = { cluster: 'fake', nodes: ['worker-0'], soakMs: 0, timeoutMs: 0 };
@@ -78,6 +79,8 @@ describe('the subject alternative names of a CSR', () => {
 });
 
 describe('verifying node certificates', { concurrency: 4 }, () => {
+  shortenPauses();
+
   it('reports what is missing, and passes once the certificates are issued', async (t) => {
     const on = await waitingCluster(t, ['worker-0']);
     const prove = () => on.run((activities) => activities.proveNodesServe(proof));

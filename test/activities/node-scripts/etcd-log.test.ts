@@ -13,6 +13,10 @@ async function hostAfter(t: TestContext, change: (on: FakeNode) => void): Promis
   return parseHost(await on.transport.run({ ...call, args: ['master-1'] }));
 }
 
+function writeLog(on: FakeNode, lines: string[]): void {
+  on.write('fake/logs/etcd-0', lines.map((line) => `2026 stderr F ${line}\n`).join(''));
+}
+
 /** Messages from etcd 3.5 and 3.6, and from bbolt 1.3 and 1.4. */
 const unreadable = [
   '{"level":"fatal","caller":"etcdserver/storage.go:96","msg":"failed to open WAL","error":"wal: file not found"}',
@@ -80,20 +84,17 @@ describe('etcd logs in observe-etcd.sh', { concurrency: 4 }, () => {
     diskFull: ['write /var/lib/etcd/member/wal/0.tmp: no space left on device'],
   })) {
     it(`detects the pattern: ${sign}`, async (t) => {
-      for (const line of lines) {
-        const { log } = await hostAfter(t, (on) => on.write('fake/logs/etcd-0', `2026 stderr F ${line}\n`));
-        const others = Object.entries(log).filter(([name, count]) => name !== sign && count > 0);
-        assert.deepEqual([log[sign as keyof typeof log], others], [1, []], line);
-      }
+      const { log } = await hostAfter(t, (on) => writeLog(on, lines));
+      const others = Object.entries(log).filter(([name, count]) => name !== sign && count > 0);
+      // A line counts at most once, so the total shows that every line matched.
+      assert.deepEqual([log[sign as keyof typeof log], others], [lines.length, []]);
     });
   }
 
-  for (const line of outside) {
-    it(`does not report corrupt data for: ${line.slice(0, 90)}`, async (t) => {
-      const { log } = await hostAfter(t, (on) => on.write('fake/logs/etcd-0', `2026 stderr F ${line}\n`));
-      assert.equal(log.dataCorrupt, 0);
-    });
-  }
+  it('does not report corrupt data for lock errors, permission errors or harmless messages', async (t) => {
+    const { log } = await hostAfter(t, (on) => writeLog(on, outside));
+    assert.equal(log.dataCorrupt, 0);
+  });
 
   for (const [masters, peers, corrupt] of [
     [3, 2, 1],

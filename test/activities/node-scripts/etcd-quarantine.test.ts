@@ -146,11 +146,10 @@ cp() { [ ! -e "$CPR_ROOT/fake/full" ] && command cp "$@"; }
     const on = master(t);
     const before = on.read(manifest);
     on.write('fake/pod-stuck', '');
-    for (let n = 1; on.has(manifest); n++) {
-      assert.ok(n < 60, 'the manifest is eventually removed');
-      killBefore(on, n);
-      await assert.rejects(run(on, 'quarantine-etcd.sh'));
-    }
+    // The first sleep is in the wait for the pod, after the manifest was removed.
+    on.write('fake/die', `[ "$0" = bash ] || return 0\nsleep() { kill -9 $$; }\n`);
+    await assert.rejects(run(on, 'quarantine-etcd.sh'), fails('OutcomeUnknown'));
+    assert.equal(on.has(manifest), false);
     hurry(on);
     await assert.rejects(run(on, 'quarantine-etcd.sh'), /did not stop.*the etcd manifest is back in place/s);
     assert.equal(on.read(manifest), before);
@@ -243,12 +242,13 @@ async function quarantined(t: TestContext): Promise<FakeNode> {
 }
 
 describe('restore-etcd.sh', { concurrency }, () => {
-  it('restores everything, and leaves nothing of the run behind', async (t) => {
+  it('restores everything once, and leaves nothing of the run behind', async (t) => {
     const wanted = treeOf(master(t));
     const on = await quarantined(t);
     assert.equal((await run(on, 'restore-etcd.sh'))['changed'], 'yes');
     assert.deepEqual(treeOf(on), wanted);
     assert.equal(on.has(aside), false);
+    assert.equal((await run(on, 'restore-etcd.sh'))['changed'], 'no');
   });
 
   it('restores only the manifest when the member was removed', async (t) => {
@@ -260,12 +260,6 @@ describe('restore-etcd.sh', { concurrency }, () => {
     assert.equal(on.read(manifest), before);
     assert.equal(on.has(member), false);
     assert.equal(on.has(`${aside}/member/snap/db`), true);
-  });
-
-  it('changes nothing the second time', async (t) => {
-    const on = await quarantined(t);
-    await run(on, 'restore-etcd.sh');
-    assert.equal((await run(on, 'restore-etcd.sh'))['changed'], 'no');
   });
 
   it('never replaces new data with old data', async (t) => {

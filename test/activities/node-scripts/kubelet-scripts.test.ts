@@ -115,24 +115,17 @@ describe('back-up-kubelet.sh', { concurrency }, () => {
 });
 
 describe('install-bootstrap.sh', { concurrency }, () => {
-  it('replaces only the approved file, readable only by root', async (t) => {
+  it('replaces only the approved file, once, readable only by root', async (t) => {
     const on = await backedUp(t);
     on.acceptTokens(newToken);
     const content = bootstrapFile(newToken).trimEnd();
-    const said = await run(on, 'install-bootstrap.sh', [node, hashOf(on.read(present))], content);
+    const args = [node, hashOf(on.read(present))];
+    const said = await run(on, 'install-bootstrap.sh', args, content);
     assert.equal(said['changed'], 'yes');
     assert.equal(on.read(present), content);
     assert.equal(said['sha256'], hashOf(content));
     assert.equal(statSync(join(on.root, present)).mode & 0o777, 0o600);
-  });
-
-  it('changes nothing the second time', async (t) => {
-    const on = await backedUp(t);
-    on.acceptTokens(newToken);
-    const before = hashOf(on.read(present));
-    await run(on, 'install-bootstrap.sh', [node, before], bootstrapFile(newToken));
-    const said = await run(on, 'install-bootstrap.sh', [node, before], bootstrapFile(newToken));
-    assert.equal(said['changed'], 'no');
+    assert.equal((await run(on, 'install-bootstrap.sh', args, content))['changed'], 'no');
   });
 
   it('checks the token with curl, never as an argument, and accepts a rejection as final', async (t) => {

@@ -97,26 +97,26 @@ describe('when the machine-config operator updates the API CA bundle on a node',
   it('the durable file gets the new bundle, unless the bundle lacks the approved CA', async (t) => {
     const { on, expected } = await backedUp(t);
     const cluster = await fakeCluster(t);
-    const reach = {
+    const access = {
       cluster: cluster.connection,
       transport: on.transport,
       signal: new AbortController().signal,
     };
     const pins = { cluster: 'fake', node, runId, server: nodeServer, caSha256: hashOf(oldCa) };
-    assert.equal((await backUpKubelet(reach, pins)).changed, false);
+    assert.equal((await backUpKubelet(access, pins)).changed, false);
     cluster.interfere = ({ path }) => {
       if (path.endsWith('/token')) queueMicrotask(() => on.acceptTokens(...cluster.minted));
       return undefined;
     };
     for (const path of [bootstrap, own]) giveAuthorities(on, path, oldCa, newCa);
-    await installBootstrapCredential(reach, { ...pins, expectedBootstrapSha256: expected });
+    await installBootstrapCredential(access, { ...pins, expectedBootstrapSha256: expected });
     on.acceptTokens(cluster.durableToken);
     giveAuthorities(on, bootstrap, newCa, oldCa);
-    assert.equal((await installDurableBootstrap(reach, pins)).changed, true);
+    assert.equal((await installDurableBootstrap(access, pins)).changed, true);
     const written = parse(on.read(bootstrap)) as Kubeconfig;
     const authorities = written.clusters[0]?.cluster['certificate-authority-data'] ?? '';
     assert.equal(Buffer.from(authorities, 'base64').toString(), oldCa + newCa);
     giveAuthorities(on, own, newCa);
-    await assert.rejects(installDurableBootstrap(reach, pins), /is not the approved CA/);
+    await assert.rejects(installDurableBootstrap(access, pins), /is not the approved CA/);
   });
 });

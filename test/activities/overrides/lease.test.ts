@@ -6,6 +6,7 @@ import { readLease } from '../../../activities/overrides/read-override.ts';
 import { type Override, overrideTargets } from '../../../domain/overrides/override.ts';
 import type { ActivityErrorType } from '../../../domain/run/error-types.ts';
 import { leaseObject, type LeaseObject } from '../support/lease-object.ts';
+import { shortenPauses } from '../support/short-pauses.ts';
 import { stubLane } from '../support/stub-lane.ts';
 
 const target = 'etcd-unsafe-override';
@@ -48,6 +49,8 @@ async function rejects(done: Promise<unknown>, type: ActivityErrorType): Promise
 }
 
 describe('setting an override', { concurrency: 4 }, () => {
+  shortenPauses();
+
   it('writes once, is idempotent, and reads back as held', async (t) => {
     const object = await leaseObject(t, target, found);
     assert.equal((await set(object)).changed, true);

@@ -27,15 +27,15 @@ const away = () => Promise.reject(new Error('Temporal is not responding'));
 const goesOn = () => Promise.resolve(false);
 type Pausing = Parameters<typeof pauseUnlessOver>;
 /** Other runs count as still running unless a test overrides `isOver`. */
-const pauseRemediators = (reach: Pausing[0], named: Pausing[1], isOver: Pausing[2] = goesOn) =>
-  pauseUnlessOver(reach, named, isOver);
+const pauseRemediators = (access: Pausing[0], named: Pausing[1], isOver: Pausing[2] = goesOn) =>
+  pauseUnlessOver(access, named, isOver);
 
 async function stage(t: TestContext, theirs: { annotations?: object; requests?: string[] } = {}) {
   const api = await fakeObjects(t);
   api.put(machines, { metadata: { annotations: theirs.annotations }, spec: { maxUnhealthy: 1 } });
   api.put(nodes, { spec: theirs.requests ? { pauseRequests: theirs.requests } : {} });
-  const reach = { cluster: api.connection, transport: noLane(), signal: new AbortController().signal };
-  return { api, reach };
+  const access = { cluster: api.connection, transport: noLane(), signal: new AbortController().signal };
+  return { api, access };
 }
 
 function standing(api: FakeObjects) {
@@ -46,32 +46,32 @@ function standing(api: FakeObjects) {
 
 describe('other remediators', { concurrency: 4 }, () => {
   it('are paused in the name of the run, once, and resumed', async (t) => {
-    const { api, reach } = await stage(t);
-    const first = await pauseRemediators(reach, pins);
+    const { api, access } = await stage(t);
+    const first = await pauseRemediators(access, pins);
     assert.equal(first.changed, true);
     assert.match(
       first.sentence,
       /MachineHealthCheck openshift-machine-api\/all is paused; NodeHealthCheck all is paused/,
     );
     assert.deepEqual(standing(api), { annotations: { [paused]: ours }, requests: [ours] });
-    assert.equal((await pauseRemediators(reach, pins)).changed, false);
+    assert.equal((await pauseRemediators(access, pins)).changed, false);
     assert.equal(api.writes().length, 2);
-    assert.equal((await resumeRemediators(reach, pins)).changed, true);
+    assert.equal((await resumeRemediators(access, pins)).changed, true);
     assert.deepEqual(standing(api), { annotations: {}, requests: undefined });
-    assert.equal((await resumeRemediators(reach, pins)).changed, false);
+    assert.equal((await resumeRemediators(access, pins)).changed, false);
   });
 
   it('stay paused, on pause and on resume, if someone else paused them', async (t) => {
-    const { api, reach } = await stage(t, {
+    const { api, access } = await stage(t, {
       annotations: { [paused]: 'maintenance of Anna', other: 'x' },
       requests: ['maintenance of Anna'],
     });
-    await pauseRemediators(reach, pins);
+    await pauseRemediators(access, pins);
     assert.deepEqual(standing(api), {
       annotations: { [paused]: 'maintenance of Anna', other: 'x' },
       requests: ['maintenance of Anna', ours],
     });
-    const { sentence } = await resumeRemediators(reach, pins);
+    const { sentence } = await resumeRemediators(access, pins);
     assert.match(sentence, /paused by someone else \(maintenance of Anna\) and was left unchanged/);
     assert.deepEqual(standing(api), {
       annotations: { [paused]: 'maintenance of Anna', other: 'x' },
@@ -80,72 +80,72 @@ describe('other remediators', { concurrency: 4 }, () => {
   });
 
   it('also count as paused with an empty annotation', async (t) => {
-    const { api, reach } = await stage(t, { annotations: { [paused]: '' } });
-    await pauseRemediators(reach, pins);
-    await resumeRemediators(reach, pins);
+    const { api, access } = await stage(t, { annotations: { [paused]: '' } });
+    await pauseRemediators(access, pins);
+    await resumeRemediators(access, pins);
     assert.deepEqual(standing(api).annotations, { [paused]: '' });
   });
 
   it('are not resumed by a different run', async (t) => {
-    const { api, reach } = await stage(t);
-    await pauseRemediators(reach, pins);
-    assert.equal((await resumeRemediators(reach, { ...pins, runId: 'er-10' })).changed, false);
+    const { api, access } = await stage(t);
+    await pauseRemediators(access, pins);
+    assert.equal((await resumeRemediators(access, { ...pins, runId: 'er-10' })).changed, false);
     assert.deepEqual(standing(api).requests, [ours]);
   });
 
   it('are taken over and resumed if a finished run left them paused', async (t) => {
-    const { api, reach } = await stage(t, {
+    const { api, access } = await stage(t, {
       annotations: { [paused]: left },
       requests: [left, 'maintenance of Anna'],
     });
-    assert.equal((await pauseRemediators(reach, pins, isLeft)).changed, true);
+    assert.equal((await pauseRemediators(access, pins, isLeft)).changed, true);
     assert.deepEqual(standing(api), {
       annotations: { [paused]: ours },
       requests: ['maintenance of Anna', ours],
     });
-    assert.equal((await pauseRemediators(reach, pins, isLeft)).changed, false);
-    await resumeRemediators(reach, pins);
+    assert.equal((await pauseRemediators(access, pins, isLeft)).changed, false);
+    await resumeRemediators(access, pins);
     assert.deepEqual(standing(api), { annotations: {}, requests: ['maintenance of Anna'] });
   });
 
   it('are left to another run that paused them and is still running', async (t) => {
-    const { api, reach } = await stage(t, { annotations: { [paused]: left }, requests: [left] });
-    const { sentence } = await pauseRemediators(reach, pins);
+    const { api, access } = await stage(t, { annotations: { [paused]: left }, requests: [left] });
+    const { sentence } = await pauseRemediators(access, pins);
     assert.match(sentence, /paused by someone else \(control-plane-recovery run 0123456789ab\)/);
     assert.deepEqual(standing(api), { annotations: { [paused]: left }, requests: [left, ours] });
-    await resumeRemediators(reach, pins);
+    await resumeRemediators(access, pins);
     assert.deepEqual(standing(api), { annotations: { [paused]: left }, requests: [left] });
   });
 
   it('are left alone when it is unknown whether the other run has ended', async (t) => {
-    const { api, reach } = await stage(t, { annotations: { [paused]: left }, requests: [left] });
-    await assert.rejects(pauseRemediators(reach, pins, away), /is not responding/);
+    const { api, access } = await stage(t, { annotations: { [paused]: left }, requests: [left] });
+    await assert.rejects(pauseRemediators(access, pins, away), /is not responding/);
     assert.equal(api.writes().length, 0);
   });
 
   it('stay active while remediating a master, because only then can they cancel the remediation', async (t) => {
-    const { api, reach } = await stage(t);
+    const { api, access } = await stage(t);
     const busyWith = (name: string) =>
       api.put(nodes, { spec: {}, status: { unhealthyNodes: [{ name, remediations: [{}] }] } });
-    const cluster = { ...reach.cluster, masters: { 'master-1': { address: '10.78.0.12' } } };
+    const cluster = { ...access.cluster, masters: { 'master-1': { address: '10.78.0.12' } } };
     busyWith('master-1');
-    const { sentence } = await pauseRemediators({ ...reach, cluster }, pins);
+    const { sentence } = await pauseRemediators({ ...access, cluster }, pins);
     assert.match(sentence, /NodeHealthCheck all is left active: it has started remediating master-1/);
     assert.equal(standing(api).requests, undefined);
     busyWith('worker-1');
-    await pauseRemediators({ ...reach, cluster }, pins);
+    await pauseRemediators({ ...access, cluster }, pins);
     assert.deepEqual(standing(api).requests, [ours]);
   });
 
   it('are skipped if deleted', async (t) => {
-    const { api, reach } = await stage(t);
+    const { api, access } = await stage(t);
     api.objects.delete(machines);
-    const { sentence } = await pauseRemediators(reach, pins);
+    const { sentence } = await pauseRemediators(access, pins);
     assert.match(sentence, /openshift-machine-api\/all is gone; NodeHealthCheck all is paused/);
   });
 
   it('are reread after a conflict', async (t) => {
-    const { api, reach } = await stage(t);
+    const { api, access } = await stage(t);
     let raced = false;
     api.interfere = ({ method, path }) => {
       if (method !== 'PATCH' || path !== nodes || raced) return undefined;
@@ -153,22 +153,22 @@ describe('other remediators', { concurrency: 4 }, () => {
       api.put(nodes, { spec: { pauseRequests: ['just now'] } });
       return undefined;
     };
-    await pauseRemediators(reach, pins);
+    await pauseRemediators(access, pins);
     assert.deepEqual(standing(api).requests, ['just now', ours]);
   });
 
   it('are paused only once when the response is lost', async (t) => {
-    const { api, reach } = await stage(t);
+    const { api, access } = await stage(t);
     let lost = 0;
     api.interfere = ({ method }) => (method === 'PATCH' && lost++ === 0 ? 'after' : undefined);
-    assert.equal((await pauseRemediators(reach, pins)).changed, true);
+    assert.equal((await pauseRemediators(access, pins)).changed, true);
     assert.deepEqual(standing(api), { annotations: { [paused]: ours }, requests: [ours] });
   });
 
   it('cause an error if patching is forbidden', async (t) => {
-    const { api, reach } = await stage(t);
+    const { api, access } = await stage(t);
     api.interfere = ({ method }) =>
       method === 'PATCH' ? { status: 403, body: { message: 'forbidden' } } : undefined;
-    await assert.rejects(pauseRemediators(reach, pins), fails('ApiForbidden'));
+    await assert.rejects(pauseRemediators(access, pins), fails('ApiForbidden'));
   });
 });

@@ -27,7 +27,7 @@ interface Cluster {
   masters: FakeApi[];
   api: Kubernetes;
   /** How each server responds; tests may change it. Index 0 is the endpoint. */
-  answers: ApiAnswer[];
+  responders: ApiAnswer[];
   /** Open connections to masters. */
   open: Set<Duplex>;
 }
@@ -51,9 +51,9 @@ async function clusterWith(
   masters: ApiAnswer[] = [fine, fine, fine],
   { timeoutMs = 3000, budget = createBudget() } = {},
 ): Promise<Cluster> {
-  const answers = [first, ...masters];
+  const responders = [first, ...masters];
   const [endpoint, ...rest] = await Promise.all(
-    answers.map((_, index) => fakeApi(t, (call) => answers[index]!(call))),
+    responders.map((_, index) => fakeApi(t, (call) => responders[index]!(call))),
   );
   const open = new Set<Duplex>();
   const doors = rest.map(({ server }, index) => ({
@@ -68,7 +68,7 @@ async function clusterWith(
   const { kubeconfig } = endpoint!;
   const api = await connectKubernetes({ kubeconfig, budget, timeoutMs, masters: doors });
   t.after(() => api.close());
-  return { endpoint: endpoint!, masters: rest, api, answers, open };
+  return { endpoint: endpoint!, masters: rest, api, responders, open };
 }
 
 describe('the route to the API', { concurrency: 4 }, () => {
@@ -139,11 +139,11 @@ describe('the route to the API', { concurrency: 4 }, () => {
   });
 
   it('is kept while it works, and concurrent calls share one probe', async (t) => {
-    const { api, answers, endpoint, masters } = await clusterWith(t, cut);
+    const { api, responders, endpoint, masters } = await clusterWith(t, cut);
     await Promise.all(['/a', '/b', '/c', '/d'].map((path) => api.get(path)));
     const probes = masters[0]!.calls.filter(({ path }) => path === '/readyz').length;
     assert.equal(probes, 1);
-    answers[0] = fine;
+    responders[0] = fine;
     const soFar = endpoint.calls.length;
     await api.put('/e', {});
     await api.get('/f');
@@ -163,22 +163,22 @@ describe('the route to the API', { concurrency: 4 }, () => {
   });
 
   it('returns to the endpoint when the master fails', async (t) => {
-    const { api, answers } = await clusterWith(t, cut);
+    const { api, responders } = await clusterWith(t, cut);
     await api.get('/a');
-    answers[0] = fine;
-    answers[1] = cut;
+    responders[0] = fine;
+    responders[1] = cut;
     assert.deepEqual(await api.get('/b'), { path: '/b' });
     assert.equal(api.detour(), undefined);
   });
 
   it('does not resend a write whose response was lost', async (t) => {
-    const { api, answers, endpoint, masters } = await clusterWith(t, losesPosts);
+    const { api, responders, endpoint, masters } = await clusterWith(t, losesPosts);
     await assert.rejects(api.post('/x', {}), fails('ApiUnreachable'));
     const posts = [endpoint, ...masters].flatMap(({ calls }) =>
       calls.filter(({ method }) => method === 'POST'),
     );
     assert.equal(posts.length, 1);
-    answers[0] = cut;
+    responders[0] = cut;
     assert.deepEqual(await api.get('/x'), { path: '/x' }, 'the next read fails over');
     assert.equal(api.detour()?.master, 'master-0');
   });
@@ -202,9 +202,9 @@ describe('the route to the API', { concurrency: 4 }, () => {
   });
 
   it('is probed again by the next call', async (t) => {
-    const { api, answers } = await clusterWith(t, cut, [cut, cut, cut]);
+    const { api, responders } = await clusterWith(t, cut, [cut, cut, cut]);
     await assert.rejects(api.get('/x'), fails('ApiUnreachable'));
-    answers[2] = fine;
+    responders[2] = fine;
     assert.deepEqual(await api.get('/x'), { path: '/x' });
     assert.equal(api.detour()?.master, 'master-1');
   });

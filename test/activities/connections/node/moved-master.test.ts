@@ -27,10 +27,10 @@ const call: NodeScriptCall = {
 interface Network {
   transport: NodeTransport;
   /** Every address that was dialed, in order. */
-  dialled: () => string[];
+  dialed: () => string[];
   /** Sets the shell code that simulates the host at this address. */
   at: (address: string, shell: string) => void;
-  asked: () => number;
+  lookups: () => number;
 }
 
 /** Simulates hosts by address; all other addresses are unreachable. */
@@ -39,7 +39,7 @@ function network(t: TestContext, findAddresses: FindAddresses = () => Promise.re
   const file = (name: string) => join(directory, name);
   const ssh = `#!/bin/bash
 for argument in "$@"; do case $argument in HostName=*) address=\${argument#*=} ;; esac; done
-echo "$address" >> '${file('dialled')}'
+echo "$address" >> '${file('dialed')}'
 nonce=$(sed -n "s/^CPR_NONCE='\\(.*\\)'$/\\1/p" <<<"$(cat)")
 begin() { echo "@@cpr-begin run-1 restart-kubelet $nonce"; }
 [ -e "${directory}/$address" ] && . "${directory}/$address"
@@ -47,27 +47,27 @@ echo "ssh: connect to host $address port 22: No route to host" >&2
 exit 255
 `;
   writeFileSync(file('ssh'), ssh, { mode: 0o755 });
-  writeFileSync(file('dialled'), '');
+  writeFileSync(file('dialed'), '');
   const sockets = createControlSockets();
   t.after(() => {
     sockets.remove();
     rmSync(directory, { recursive: true });
   });
-  let asked = 0;
+  let lookups = 0;
   const transport = createSshTransport(clusterWith('master-1'), {
     ssh: file('ssh'),
     sockets,
     moved: new Map(),
     findAddresses: (...of) => {
-      asked += 1;
+      lookups += 1;
       return findAddresses(...of);
     },
   });
   return {
     transport,
-    dialled: () => readFileSync(file('dialled'), 'utf8').trim().split('\n'),
+    dialed: () => readFileSync(file('dialed'), 'utf8').trim().split('\n'),
     at: (address, shell) => writeFileSync(file(address), `${shell}\n`),
-    asked: () => asked,
+    lookups: () => lookups,
   };
 }
 
@@ -78,37 +78,37 @@ const stranger = `begin; echo "@@cpr-result run-1 restart-kubelet $nonce precond
 
 describe('a master whose address changed', { concurrency: 4 }, () => {
   it('is reached at the address from the cluster when the inventory address is unreachable', async (t) => {
-    const { transport, at, dialled } = network(t);
+    const { transport, at, dialed } = network(t);
     at(NEW, works);
     await transport.run(call);
-    assert.deepEqual(dialled(), [OLD, NEW]);
+    assert.deepEqual(dialed(), [OLD, NEW]);
   });
 
   it('is found even if another host now has its old address', async (t) => {
-    const { transport, at, dialled } = network(t);
+    const { transport, at, dialed } = network(t);
     at(OLD, 'echo "Host key verification failed." >&2; exit 255');
     at(NEW, works);
     await transport.run(call);
-    assert.deepEqual(dialled(), [OLD, NEW]);
+    assert.deepEqual(dialed(), [OLD, NEW]);
   });
 
   it('is dialed at the new address next time, and found again after it moves back', async (t) => {
-    const { transport, at, dialled, asked } = network(t);
+    const { transport, at, dialed, lookups } = network(t);
     at(NEW, works);
     await transport.run(call);
     await transport.run(call);
-    assert.deepEqual(dialled(), [OLD, NEW, NEW]);
-    assert.equal(asked(), 1, 'the address is looked up only when necessary');
+    assert.deepEqual(dialed(), [OLD, NEW, NEW]);
+    assert.equal(lookups(), 1, 'the address is looked up only when necessary');
     at(NEW, 'exit 255');
     at(OLD, works);
     await transport.run(call);
     await transport.run(call);
-    assert.deepEqual(dialled(), [OLD, NEW, NEW, NEW, OLD, OLD]);
-    assert.equal(asked(), 1);
+    assert.deepEqual(dialed(), [OLD, NEW, NEW, NEW, OLD, OLD]);
+    assert.equal(lookups(), 1);
   });
 
   it('is not confused with another host at its address', async (t) => {
-    const { transport, at, dialled } = network(t);
+    const { transport, at, dialed } = network(t);
     at(OLD, stranger);
     at(NEW, works);
     await transport.run(call);
@@ -116,39 +116,39 @@ describe('a master whose address changed', { concurrency: 4 }, () => {
     await assert.rejects(transport.run(call), fails('PreconditionFailed', /calls itself 'master-2'/));
     at(NEW, works);
     await transport.run(call);
-    assert.deepEqual(dialled(), [OLD, NEW, NEW, OLD, OLD, NEW]);
+    assert.deepEqual(dialed(), [OLD, NEW, NEW, OLD, OLD, NEW]);
   });
 
   it('is not tried at another address once a script has started', async (t) => {
-    const { transport, at, dialled } = network(t);
+    const { transport, at, dialed } = network(t);
     at(OLD, 'begin; exit 255');
     at(NEW, works);
     await assert.rejects(transport.run(call), /connection lost/);
-    assert.deepEqual(dialled(), [OLD]);
+    assert.deepEqual(dialed(), [OLD]);
   });
 
   it('is not tried at another address when the correct host refuses', async (t) => {
-    const { transport, at, dialled } = network(t);
+    const { transport, at, dialed } = network(t);
     at(OLD, 'echo "sudo: a password is required" >&2; exit 1');
     at(NEW, works);
     await assert.rejects(transport.run(call), /password is required/);
-    assert.deepEqual(dialled(), [OLD]);
+    assert.deepEqual(dialed(), [OLD]);
   });
 
   it('is reported as unreachable with the error for each address', async (t) => {
-    const { transport, at, dialled } = network(t);
+    const { transport, at, dialed } = network(t);
     at(NEW, 'echo "Host key verification failed." >&2; exit 255');
     await assert.rejects(
       transport.run(call),
       fails('NodeUnreachable', /10\.0\.0\.12 port 22: No route to host; at 10\.0\.0\.22: Host key/),
     );
-    assert.deepEqual(dialled(), [OLD, NEW]);
+    assert.deepEqual(dialed(), [OLD, NEW]);
   });
 
   it('is unreachable when the cluster has no other address', async (t) => {
-    const { transport, dialled } = network(t, () => Promise.resolve([]));
+    const { transport, dialed } = network(t, () => Promise.resolve([]));
     await assert.rejects(transport.run(call), fails('NodeUnreachable'));
-    assert.deepEqual(dialled(), [OLD]);
+    assert.deepEqual(dialed(), [OLD]);
   });
 });
 

@@ -23,78 +23,78 @@ describe('the SSH transport', { concurrency: 4 }, () => {
     assert.deepEqual({ ...(await transport.run(call)) }, { a: 'x\ny' });
   });
 
-  const failures: { name: string; ssh: string[]; type: ActivityErrorType; says: RegExp }[] = [
+  const failures: { name: string; ssh: string[]; type: ActivityErrorType; expected: RegExp }[] = [
     {
       name: 'reports exit code 255 as unreachable',
       ssh: ['echo "ssh: connect to host 10.0.0.12 port 22: Connection refused" >&2', 'exit 255'],
       type: 'NodeUnreachable',
-      says: /Connection refused/,
+      expected: /Connection refused/,
     },
     {
       name: 'reports exit code 255 during a script as unreachable, not as failed',
       ssh: [nonce, begin, 'exit 255'],
       type: 'NodeUnreachable',
-      says: /connection lost/,
+      expected: /connection lost/,
     },
     {
       name: 'reports an exit without a result as an unknown outcome',
       ssh: [nonce, begin, 'exit 0'],
       type: 'OutcomeUnknown',
-      says: /without a result line/,
+      expected: /without a result line/,
     },
     {
       name: 'reports a sudo failure as an unknown outcome, with its message',
       ssh: ['echo "sudo: a password is required" >&2', 'exit 1'],
       type: 'OutcomeUnknown',
-      says: /password is required/,
+      expected: /password is required/,
     },
     {
       name: 'reports a killed script as an unknown outcome',
       ssh: [nonce, begin, 'kill -9 $$'],
       type: 'OutcomeUnknown',
-      says: /killed by a signal/,
+      expected: /killed by a signal/,
     },
     {
       name: 'ignores the result of another call',
       ssh: [nonce, begin, 'nonce=0000', result('ok')],
       type: 'OutcomeUnknown',
-      says: /without a result line/,
+      expected: /without a result line/,
     },
     {
       name: 'rejects two results',
       ssh: [nonce, begin, result('ok'), result('ok')],
       type: 'OutcomeUnknown',
-      says: /without a result line/,
+      expected: /without a result line/,
     },
     {
       name: 'rejects a malformed result',
       ssh: [nonce, begin, result('fine')],
       type: 'OutcomeUnknown',
-      says: /without a result line/,
+      expected: /without a result line/,
     },
     {
       name: 'reports a failed script with its error message',
       ssh: [nonce, begin, result(`failed ${values('error=No space left on device')}`)],
       type: 'NodeScriptFailed',
-      says: /master-1: back-up-kubelet: No space left/,
+      expected: /master-1: back-up-kubelet: No space left/,
     },
     {
       name: 'reports a failed precondition',
       ssh: [nonce, begin, result(`precondition ${values('error=it changed')}`)],
       type: 'PreconditionFailed',
-      says: /it changed/,
+      expected: /it changed/,
     },
     {
       name: 'reports a held lock as an unknown outcome',
       ssh: [nonce, begin, result(`busy ${values('error=lock')}`)],
       type: 'OutcomeUnknown',
-      says: /lock/,
+      expected: /lock/,
     },
   ];
-  for (const { name, ssh, type, says } of failures) {
+  for (const { name, ssh, type, expected } of failures) {
     it(name, async (t) => {
       const transport = laneBy(t, 'master-1', ssh.join('\n'));
-      await assert.rejects(transport.run(call), fails(type, says));
+      await assert.rejects(transport.run(call), fails(type, expected));
     });
   }
 

@@ -48,7 +48,7 @@ interface Kubelet {
   transport: NodeTransport;
   api: FakeApi;
   /** Names of the existing pods. */
-  there: () => string[];
+  existing: () => string[];
   connection: ClusterConnection;
   /** The full specs of all pods that were created. */
   made: () => Record<string, unknown>[];
@@ -64,8 +64,8 @@ async function kubelet(
     change = (_call: FakeCall): FakeAnswer | undefined => undefined,
   } = {},
 ): Promise<Kubelet> {
-  const there = new Map<string, object>();
-  for (const pod of left) there.set((pod as { metadata: { name: string } }).metadata.name, pod);
+  const existing = new Map<string, object>();
+  for (const pod of left) existing.set((pod as { metadata: { name: string } }).metadata.name, pod);
   const answer = (asked: FakeCall): FakeAnswer => {
     const { method, path, body } = asked;
     const changed = change(asked);
@@ -73,16 +73,16 @@ async function kubelet(
     if (path === '/version') return { body: { gitVersion: 'v1.34.4' } };
     if (path === '/api/v1/namespaces/openshift-etcd/pods')
       return { body: { items: [etcdPod('master-0'), etcdPod('master-1')] } };
-    if (path === pods && method === 'GET') return { body: { items: [...there.values()] } };
+    if (path === pods && method === 'GET') return { body: { items: [...existing.values()] } };
     if (path === pods) {
       const pod = body as { metadata: { name: string } };
-      there.set(pod.metadata.name, { ...pod, status: { phase: 'Running' } });
+      existing.set(pod.metadata.name, { ...pod, status: { phase: 'Running' } });
       return losesPost ? 'cut' : { status: 201, body: pod };
     }
     const name = path.slice(pods.length + 1);
-    if (!path.startsWith(`${pods}/`) || !there.has(name)) return refused(404, 'not found');
-    const pod = there.get(name);
-    if (method === 'DELETE') there.delete(name);
+    if (!path.startsWith(`${pods}/`) || !existing.has(name)) return refused(404, 'not found');
+    const pod = existing.get(name);
+    if (method === 'DELETE') existing.delete(name);
     return { body: pod };
   };
   const api = await fakeApi(t, answer, {
@@ -94,7 +94,7 @@ async function kubelet(
     transport: createPodTransport(connection, 50),
     api,
     connection,
-    there: () => [...there.keys()],
+    existing: () => [...existing.keys()],
     made: () =>
       api.calls.flatMap(({ method, path, body }) =>
         method === 'POST' && path === pods ? [body as Record<string, unknown>] : [],
@@ -120,11 +120,17 @@ async function until(holds: () => boolean): Promise<void> {
 }
 
 describe('the pod transport', { concurrency: 4 }, () => {
+  it('kills a hung script and reports an unknown outcome', async (t) => {
+    const { transport } = await kubelet(t, [nonce, begin, 'exec sleep 60'].join('\n'));
+    // Long enough for the script to start on a busy machine; an earlier timeout counts as unreachable.
+    await assert.rejects(transport.run({ ...call, timeoutMs: 4_000 }), fails('OutcomeUnknown'));
+  });
+
   it('returns the script result, then deletes the pod', async (t) => {
     const said = [nonce, 'echo hello', begin, result(`ok ${base64('a=x\0')}`)].join('\n');
-    const { transport, there } = await kubelet(t, said);
+    const { transport, existing } = await kubelet(t, said);
     assert.deepEqual({ ...(await transport.run(call)) }, { a: 'x' });
-    await until(() => there().length === 0);
+    await until(() => existing().length === 0);
   });
 
   it('runs a real script to completion although stdin stays open', async (t) => {
@@ -174,10 +180,10 @@ describe('the pod transport', { concurrency: 4 }, () => {
   });
 
   it('leaves no pod behind when the response to its creation was lost', async (t) => {
-    const { transport, there, made } = await kubelet(t, 'exit 1', { losesPost: true });
+    const { transport, existing, made } = await kubelet(t, 'exit 1', { losesPost: true });
     await assert.rejects(transport.run(call), fails('ApiUnreachable'));
     assert.equal(made().length, 1);
-    await until(() => there().length === 0);
+    await until(() => existing().length === 0);
   });
 
   it('deletes a pod that did not start', async (t) => {
@@ -192,19 +198,19 @@ describe('the pod transport', { concurrency: 4 }, () => {
     for (const [look, signal] of looks) {
       const change = (asked: FakeCall) =>
         asked.method === 'GET' && asked.path.startsWith(`${pods}/`) ? look(asked) : undefined;
-      const { transport, there, made } = await kubelet(t, 'exit 1', { change });
+      const { transport, existing, made } = await kubelet(t, 'exit 1', { change });
       await assert.rejects(transport.run({ ...call, ...(signal && { signal }) }));
       assert.equal(made().length, 1);
-      await until(() => there().length === 0);
+      await until(() => existing().length === 0);
     }
   });
 
   it('deletes pods left by killed workers, but not pods that may be in use', async (t) => {
     const left = [podOf('ended', 'Failed', 20), podOf('stuck', 'Running', 30), podOf('in-use', 'Running', 5)];
-    const { transport, there, api } = await kubelet(t, [nonce, begin, result('ok')].join('\n'), { left });
+    const { transport, existing, api } = await kubelet(t, [nonce, begin, result('ok')].join('\n'), { left });
     await transport.run(call);
-    await until(() => there().length === 1);
-    assert.deepEqual(there(), ['in-use']);
+    await until(() => existing().length === 1);
+    assert.deepEqual(existing(), ['in-use']);
     const selector = api.calls
       .find(({ method, path }) => path === pods && method === 'GET')
       ?.query.get('labelSelector');
@@ -245,25 +251,19 @@ describe('the pod transport', { concurrency: 4 }, () => {
   ];
   for (const [what, upgrade, type, says] of failures) {
     it(what, async (t) => {
-      const { transport, there } = await kubelet(t, upgrade);
+      const { transport, existing } = await kubelet(t, upgrade);
       await assert.rejects(transport.run(call), fails(type, says));
-      await until(() => there().length === 0);
+      await until(() => existing().length === 0);
     });
   }
 
   it('reports a lost connection as unreachable, and deletes the pod', async (t) => {
-    const { transport, there } = await kubelet(t, (request, socket) => {
+    const { transport, existing } = await kubelet(t, (request, socket) => {
       execInShell([nonce, begin, 'sleep 60'].join('\n'))(request, socket);
       setTimeout(() => socket.destroy(), 300);
     });
     await assert.rejects(transport.run(call), fails('NodeUnreachable'));
-    await until(() => there().length === 0);
-  });
-
-  it('kills a hung script and reports an unknown outcome', async (t) => {
-    const { transport } = await kubelet(t, [nonce, begin, 'exec sleep 60'].join('\n'));
-    // Long enough for the script to start on a busy machine; an earlier timeout counts as unreachable.
-    await assert.rejects(transport.run({ ...call, timeoutMs: 4_000 }), fails('OutcomeUnknown'));
+    await until(() => existing().length === 0);
   });
 
   it('reports a missing permission to create pods', async (t) => {

@@ -15,6 +15,7 @@ import {
   pins,
   runId,
 } from '../../support/fakes/masters.ts';
+import { shortenPauses } from '../../support/short-pauses.ts';
 
 const { signal } = new AbortController();
 const concurrency = 3;
@@ -43,17 +44,14 @@ function losingReplies(transport: NodeTransport): NodeTransport {
 const ids = (masters: FakeMasters) => masters.members().map((line) => line.split(' ')[0]);
 
 describe('removing a member', { concurrency }, () => {
-  it('removes only the approved member by ID, and waits until no survivor lists it', async (t) => {
+  shortenPauses();
+
+  it('removes only the approved member by ID, once, and waits until no survivor lists it', async (t) => {
     const masters = fakeMasters(t);
     const { changed } = await removeMember(masters.transport, pins(), signal);
     assert.equal(changed, true);
     assert.deepEqual(ids(masters), [memberIds['master-0'], memberIds['master-1']]);
     assert.match(removals(masters).join(), new RegExp(`member remove ${broken}$`));
-  });
-
-  it('changes nothing the second time', async (t) => {
-    const masters = fakeMasters(t);
-    await removeMember(masters.transport, pins(), signal);
     assert.equal((await removeMember(masters.transport, pins(), signal)).changed, false);
     assert.equal(removals(masters).length, 1);
   });
@@ -113,13 +111,16 @@ describe('removing a member', { concurrency }, () => {
 
   it('is not repeated when the response from etcd was lost', async (t) => {
     const masters = fakeMasters(t);
-    masters.tell('loses-reply');
+    masters.writeShared('loses-reply');
     assert.equal((await removeMember(masters.transport, pins(), signal)).changed, true);
   });
 
   it('fails with a retryable error and keeps the member when etcd refuses', async (t) => {
     const masters = fakeMasters(t);
-    masters.tell('refuses', 'Error: etcdserver: re-configuration failed due to not enough started members');
+    masters.writeShared(
+      'refuses',
+      'Error: etcdserver: re-configuration failed due to not enough started members',
+    );
     await assert.rejects(
       removeMember(masters.transport, pins(), signal),
       fails('OutcomeUnknown', /not enough started/),

@@ -52,7 +52,7 @@ describe('a snapshot', { concurrency }, () => {
   it('is taken only once per run, even if the cluster has new revisions', async (t) => {
     const masters = fakeMasters(t);
     const first = await takeSnapshot(masters.transport, pins(), signal);
-    masters.tell('revision', '9999');
+    masters.writeShared('revision', '9999');
     const second = await takeSnapshot(masters.transport, pins(), signal);
     assert.deepEqual({ ...second, changed: true, sentence: first.sentence }, first);
     assert.equal(second.changed, false);
@@ -71,7 +71,7 @@ describe('a snapshot', { concurrency }, () => {
     aged(55);
     assert.equal((await takeSnapshot(masters.transport, pins(), signal)).changed, false);
     aged(65);
-    masters.tell('revision', '9999');
+    masters.writeShared('revision', '9999');
     const second = await takeSnapshot(masters.transport, pins(), signal);
     assert.deepEqual([second.changed, second.revision], [true, 9999]);
     assert.notEqual(second.sha256, first.sha256);
@@ -211,7 +211,7 @@ async function stage(t: TestContext): Promise<Stage> {
 }
 
 describe('a snapshot copy', { concurrency }, () => {
-  it('contains the verified bytes, and needs the private key to decrypt', async (t) => {
+  it('is made once, contains the verified bytes, and needs the private key to decrypt', async (t) => {
     const { masters, directory, copy } = await stage(t);
     const { path, changed } = await copy();
     assert.equal(changed, true);
@@ -222,13 +222,8 @@ describe('a snapshot copy', { concurrency }, () => {
     const plain = await decrypter.decrypt(readFileSync(path));
     assert.deepEqual(Buffer.from(plain), readFileSync(join(masters.of('master-0').root, onNode)));
     assert.deepEqual(readdirSync(directory).length, 2, 'the copy and its record');
-  });
-
-  it('is made once', async (t) => {
-    const { directory, copy } = await stage(t);
-    const first = await copy();
     const second = await copy();
-    assert.deepEqual([second.path, second.changed], [first.path, false]);
+    assert.deepEqual([second.path, second.changed], [path, false]);
     assert.equal(readdirSync(directory).length, 2);
   });
 

@@ -102,7 +102,7 @@ async function slowHash({ node, script, args = [] }: NodeScriptCall): Promise<Re
 /** A timeout that expires after the first check. */
 const short = 1;
 
-describe('waiting for etcd', { concurrency: 2 }, () => {
+describe('waiting for etcd', { concurrency: 4 }, () => {
   it('returns when the revision is available', async (t) => {
     const { waited } = await waiting(t, { goal: 'revision', after: 2 }, { api: newRevision });
     assert.deepEqual((await waited).proofs, ['revision 3 is available']);

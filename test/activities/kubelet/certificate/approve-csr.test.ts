@@ -247,7 +247,7 @@ describe('approveKubeletCsr', { concurrency: 4 }, () => {
     };
     cluster.interfere = ({ method, path }) =>
       method === 'GET' && path.endsWith('/new') ? { body: other } : undefined;
-    await assert.rejects(approve(cluster), /was deleted or replaced/);
+    await assert.rejects(approve(cluster), /replaced by another/);
     assert.equal(puts(cluster).length, 0);
   });
 });

@@ -50,16 +50,16 @@ describe('the CSR of the running kubelet', { concurrency: 4 }, () => {
       const cluster = await fakeCluster(t);
       await filed(cluster, 'of-its-predecessor', 90_000);
       await filed(cluster, 'its-own', 50_000);
-      const reach = { cluster: cluster.connection, transport: transportOf(minutes * 60_000), signal };
-      assert.deepEqual((await noteWaitingRequest(reach, what)).before, ['uid-of-its-predecessor']);
+      const access = { cluster: cluster.connection, transport: transportOf(minutes * 60_000), signal };
+      assert.deepEqual((await noteWaitingRequest(access, what)).before, ['uid-of-its-predecessor']);
     });
   }
 
   it('is missing while only the previous kubelet has created one, regardless of clock skew', async (t) => {
     const cluster = await fakeCluster(t);
     await filed(cluster, 'of-its-predecessor', 90_000);
-    const reach = { cluster: cluster.connection, transport: transportOf(-600_000), signal };
-    await assert.rejects(noteWaitingRequest(reach, what), fails('CsrNotYetThere'));
+    const access = { cluster: cluster.connection, transport: transportOf(-600_000), signal };
+    await assert.rejects(noteWaitingRequest(access, what), fails('CsrNotYetThere'));
   });
 
   it('is found through a master when the endpoint is unreachable', async (t) => {

@@ -26,7 +26,7 @@ describe('the kubelet identity', { concurrency: 4 }, () => {
     const node = fakeNode(t);
     await withAdminKubeconfigs(node);
     await giveCertificate(node);
-    node.knows('kubeconfig', 'system:node:master-1', 'system:nodes', 'system:authenticated');
+    node.setIdentity('kubeconfig', 'system:node:master-1', 'system:nodes', 'system:authenticated');
     const { identity, adminKubeconfigs } = await look(node);
     assert.deepEqual(identity, {
       accepted: 'yes',
@@ -44,7 +44,7 @@ describe('the kubelet identity', { concurrency: 4 }, () => {
   it('is reported when it belongs to another node', async (t) => {
     const node = fakeNode(t);
     await giveCertificate(node);
-    node.knows('kubeconfig', 'system:node:master-2', 'system:nodes');
+    node.setIdentity('kubeconfig', 'system:node:master-2', 'system:nodes');
     const { identity } = await look(node);
     assert.deepEqual([identity.accepted, identity.username], ['yes', 'system:node:master-2']);
   });
@@ -200,7 +200,7 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     const node = fakeNode(t);
     put(node, 'kubelet-client-1.pem', pemOf(await certificate(own)));
     symlinkSync('kubelet-client-1.pem', join(node.root, pki, 'kubelet-client-current.pem'));
-    node.knows('kubeconfig', 'system:node:master-1', 'system:nodes');
+    node.setIdentity('kubeconfig', 'system:node:master-1', 'system:nodes');
     const { clientFiles } = await look(node);
     assert.deepEqual(
       clientFiles.map(({ isCurrent, accepted }) => [isCurrent, accepted]),
@@ -216,7 +216,7 @@ describe("the kubelet's certificate files", { concurrency: 4 }, () => {
     const node = fakeNode(t);
     await withAdminKubeconfigs(node);
     node.write('var/lib/kubelet/kubeconfig', node.read(`${admins}/localhost.kubeconfig`));
-    node.knows('kubeconfig', 'system:admin', 'system:masters');
+    node.setIdentity('kubeconfig', 'system:admin', 'system:masters');
     put(node, 'kubelet-client-1.pem', pemOf(await certificate(own)));
     symlinkSync('kubelet-client-1.pem', join(node.root, pki, 'kubelet-client-current.pem'));
     accept(node);

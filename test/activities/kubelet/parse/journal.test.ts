@@ -58,7 +58,7 @@ const wordings: Record<Line, string[]> = {
   ],
 };
 
-describe('journal patterns for authentication faults', () => {
+describe('journal patterns for authentication faults', { concurrency: 4 }, () => {
   for (const [name, lines] of Object.entries(wordings) as [Line, string[]][]) {
     it(`${name}: matches every wording and no other pattern`, async (t) => {
       const node = fakeNode(t);

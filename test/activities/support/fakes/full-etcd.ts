@@ -18,10 +18,10 @@ export function fullEtcd(t: TestContext) {
     on.write('fake/space/quota', String(2048 * mebibyte));
     on.write('fake/space/leader', name === 'master-1' ? '1' : '0');
   }
-  masters.tell('alarm', decimalId(memberIds['master-1'] ?? ''));
+  masters.writeShared('alarm', decimalId(memberIds['master-1'] ?? ''));
   const cluster = clusterWith('master-0');
   cluster.masters = Object.fromEntries(names.map((name) => [name, { address: '10.0.0.1' }]));
-  return { masters, reach: { cluster, transport: masters.transport, signal: new AbortController().signal } };
+  return { masters, access: { cluster, transport: masters.transport, signal: new AbortController().signal } };
 }
 
 /** Sets the bytes in use after compaction. */

@@ -25,13 +25,13 @@ export interface FakeMasters {
   members(): string[];
   setMembers(lines: string[]): void;
   /** Writes a cluster-wide control file, such as `loses-reply`, `refuses` or `revision`. */
-  tell(file: string, content?: string): void;
+  writeShared(file: string, content?: string): void;
 }
 
 export function fakeMasters(t: TestContext): FakeMasters {
   const shared = mkdtempSync(join(tmpdir(), 'cpr-etcd-'));
   t.after(() => rmSync(shared, { recursive: true }));
-  const tell = (file: string, content = '') => writeFileSync(join(shared, file), content);
+  const writeShared = (file: string, content = '') => writeFileSync(join(shared, file), content);
   const nodes = new Map<string, FakeNode>();
   // Created lazily, because most tests need only one or two.
   const of = (name: string) => {
@@ -51,11 +51,11 @@ export function fakeMasters(t: TestContext): FakeMasters {
         .filter((line) => line !== '')
         .map((line) => line.replace(/^\d+/, (id) => BigInt(id).toString(16))),
     setMembers: (lines) =>
-      tell('members', lines.map((line) => `${line.replace(/^[0-9a-f]+/, decimalId)}\n`).join('')),
-    tell,
+      writeShared('members', lines.map((line) => `${line.replace(/^[0-9a-f]+/, decimalId)}\n`).join('')),
+    writeShared,
   };
-  tell('cluster', decimalId(clusterId));
-  tell('revision', '4711');
+  writeShared('cluster', decimalId(clusterId));
+  writeShared('revision', '4711');
   masters.setMembers(Object.entries(memberIds).map(([name, id]) => `${id} ${name} ${peerOf(name)}`));
   return masters;
 }

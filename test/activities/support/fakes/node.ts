@@ -25,7 +25,7 @@ export interface FakeNode {
   /** Sets the tokens that the API accepts from this node. */
   acceptTokens(...tokens: string[]): void;
   /** Sets the identity that the API returns for the kubeconfig with this file name. */
-  knows(kubeconfig: string, username: string, ...groups: string[]): void;
+  setIdentity(kubeconfig: string, username: string, ...groups: string[]): void;
 }
 
 export const nodeServer = 'https://api-int.lab.test:6443';
@@ -58,7 +58,7 @@ export function fakeNode(t: TestContext, name = 'master-1'): FakeNode {
       node.write('fake/unit', `${lines.join('\n')}\n`);
     },
     acceptTokens: (...tokens) => node.write('fake/accepted-tokens', `${tokens.join('\n')}\n`),
-    knows: (file, username, ...groups) => {
+    setIdentity: (file, username, ...groups) => {
       const userInfo = { username, groups };
       node.write(`fake/who/${file}`, JSON.stringify({ kind: 'SelfSubjectReview', status: { userInfo } }));
     },

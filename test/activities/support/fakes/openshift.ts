@@ -107,11 +107,11 @@ function mirrorPods(fieldSelector: string): FakeAnswer {
 /** Masters with a healthy kubelet, API server and etcd member. Also records each observed node. */
 export function wellMasters(change: Record<string, string> = {}): {
   transport: NodeTransport;
-  looks: string[];
+  observedNodes: string[];
 } {
-  const looks: string[] = [];
+  const observedNodes: string[] = [];
   const transport = stubLane(async ({ node }) => {
-    looks.push(node);
+    observedNodes.push(node);
     const own = await certificate(`O=system:nodes, CN=${nodeCommonName(node)}`);
     return healthyWords({
       nodeName: node,
@@ -138,5 +138,5 @@ export function wellMasters(change: Record<string, string> = {}): {
       ...change,
     });
   });
-  return { transport, looks };
+  return { transport, observedNodes };
 }
