@@ -75,9 +75,7 @@ const groups: [string, Declare[]][] = [
 
 export function buildProgram(withContext: WithContext): Command {
   const program = new Command('cpr')
-    .description(
-      'Recover broken Kubernetes and OpenShift control planes with durable, human-approved runbooks.',
-    )
+    .description('Recover broken OpenShift control planes with durable, human-approved runbooks.')
     .option(
       '--config <file>',
       'Inventory file (default: CPR_CONFIG, ./clusters.yaml, ~/.config/…, a running lab)',
@@ -113,5 +111,5 @@ function inherit(command: Command): void {
 
 function exitCodeHelp(): string {
   const lines = Object.entries(exitCodeMeanings).map(([code, meaning]) => `  ${code}  ${meaning}`);
-  return `Exit codes:\n${lines.join('\n')}\n\nUse "cpr <command> --help" for more information about a command.\nUse "cpr explain commands" for the full command reference.`;
+  return `Exit codes:\n${lines.join('\n')}\n\nUse "cpr <command> --help" for more information about a command.\nUse "cpr explain commands" for the command guide.`;
 }

@@ -172,7 +172,10 @@ test('docs/errors.md has a section for every error type, and no others, and stat
 
 const root = join(import.meta.dirname, '..');
 const sources = globSync('!(node_modules)/**/*.{ts,sh}', { cwd: root });
-const manual = ['README.md', 'CHANGELOG.md', ...globSync('{docs,deploy}/**/*.md', { cwd: root })];
+const manual = [
+  ...globSync('*.md', { cwd: root }),
+  ...globSync('{docs,deploy,workflows}/**/*.md', { cwd: root }),
+];
 
 /** The anchors that GitHub generates from the headings. */
 function anchorsOf(file: string): string[] {

@@ -14,7 +14,7 @@ export function version(): string {
   return current;
 }
 
-/** `0.1.0+3f9a0b12`, where the suffix hashes the workflow code. Equal versions can continue each other's runs. */
+/** `0.3.0+3f9a0b12`, where the suffix hashes the workflow code. Equal versions can continue each other's runs. */
 export function workerVersion(bundle: WorkflowBundle): string {
   return `${version()}+${workflowsHash(bundle)}`;
 }

@@ -14,7 +14,7 @@ export const declareAbort: Declare = (parent, withContext) => {
     .command('abort')
     .summary('Abort a recovery and roll it back')
     .description(
-      'Abort the open recovery at the next safe point.\n\nBefore the point of no return, all changes are rolled back. After it, the abort is refused and cpr suggests what to do instead.',
+      'Abort the open recovery at the next safe point.\n\nBefore the point of no return, all changes are rolled back. After it, the etcd runbooks stop and roll back what they still can; other runbooks refuse the abort and suggest what to do instead.',
     )
     .argument('<cluster>', 'Cluster name from the inventory')
     .requiredOption('--reason <text>', 'Reason, recorded in the report');

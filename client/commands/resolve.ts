@@ -12,7 +12,7 @@ export const declareResolve: Declare = (parent, withContext) => {
     .command('resolve')
     .summary('Retry, skip or abort a failed step')
     .description(
-      'Choose how to continue a recovery that is blocked on a failed step.\n\n`retry` runs the step again. `skip` continues without the step if the plan allows it, or leaves in place a change that an abort could not roll back. `abort` rolls back the reversible changes and ends the recovery.\n\nAfter the point of no return, `abort` is refused and cpr suggests what to do instead. If approvals are signed, `skip` and `abort` are also signed.',
+      'Choose how to continue a recovery that is blocked on a failed step.\n\n`retry` runs the step again. `skip` continues without the step if the plan allows it, or leaves in place a change that an abort could not roll back. `abort` rolls back the reversible changes and ends the recovery.\n\nAfter the point of no return, `abort` rolls back less or is refused; `cpr status` shows which. If approvals are signed, `skip` and `abort` are also signed.',
     )
     .argument('<cluster>', 'Cluster name from the inventory')
     .addArgument(new Argument('<action>', 'Action to take').choices(['retry', 'skip', 'abort']))

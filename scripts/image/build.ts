@@ -13,7 +13,7 @@ import { installProgram } from './program.ts';
 export interface WorkerImage {
   /** The archive. */
   file: string;
-  /** "localhost/control-plane-recovery:0.1.0". */
+  /** "localhost/control-plane-recovery:0.3.0". */
   name: string;
   digest: string;
   bytes: number;
