@@ -22,27 +22,28 @@ const stable: [string, () => EtcdObservation][] = [
   ['a removed member', () => memberRemoved(addressChanged())],
 ];
 
+/** Fails unless the observation leads to a plan: other verdicts have no digest to compare. */
+function digestFor(observation: EtcdObservation): string {
+  const verdict = decideEtcd(observation);
+  assert.ok(verdict.kind === 'proceed', `${answerOf(verdict)}: ${verdict.because}`);
+  return verdict.digest;
+}
+
 for (const [name, fixture] of stable) {
   test(`${name}: two observations give the same digest, so approvals stay valid`, () => {
-    const first = decideEtcd(fixture());
-    const second = decideEtcd(later(fixture()));
-    assert.equal(answerOf(first), 'proceed');
-    assert.equal(second.kind === 'proceed' && second.digest, first.kind === 'proceed' && first.digest);
+    assert.equal(digestFor(later(fixture())), digestFor(fixture()));
   });
 }
 
 const binding: [string, (observation: EtcdObservation) => unknown][] = [
-  ['another member', (seen) => everyId(seen, '8e9e05c52164694f', '8e9e05c521646950')],
-  [
-    'another new address',
-    (seen) => Object.assign(knownValue(etcdMaster(seen, 'master-2').node), { internalIps: ['10.78.0.77'] }),
-  ],
+  ['another member', (seen) => replaceInMasters(seen, '8e9e05c52164694f', '8e9e05c521646950')],
+  ['another new address', (seen) => replaceInMasters(seen, '10.78.0.23', '10.78.0.77')],
   [
     'another Node of the same name',
     (seen) => (knownValue(etcdMaster(seen, 'master-2').node).uid = 'reinstalled'),
   ],
   ['another key for the copy', (seen) => (knownValue(seen.copies).recipient = 'age1other')],
-  ['another cluster', (seen) => everyId(seen, 'cdf818194e3a8c32', 'cdf818194e3a8c33')],
+  ['another cluster', (seen) => replaceInMasters(seen, 'cdf818194e3a8c32', 'cdf818194e3a8c33')],
   ['other remediators', (seen) => (seen.remediators = known([], ''))],
 ];
 
@@ -50,9 +51,7 @@ for (const [name, change] of binding) {
   test(`the approval of a plan does not apply to ${name}`, () => {
     const observation = addressChanged();
     change(observation);
-    const other = decideEtcd(observation);
-    const first = decideEtcd(addressChanged());
-    assert.notEqual(other.kind === 'proceed' && other.digest, first.kind === 'proceed' && first.digest);
+    assert.notEqual(digestFor(observation), digestFor(addressChanged()));
   });
 }
 
@@ -99,7 +98,7 @@ function later(observation: EtcdObservation): EtcdObservation {
   return observation;
 }
 
-function everyId(observation: EtcdObservation, from: string, to: string): void {
+function replaceInMasters(observation: EtcdObservation, from: string, to: string): void {
   const text = JSON.stringify(observation.masters).replaceAll(from, to);
   observation.masters = JSON.parse(text);
 }
