@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import * as fc from 'fast-check';
 import type { ApprovalRequest } from '../../../domain/approvals/approval.ts';
 import { approvalRefusals, commandRefusals } from '../../../domain/approvals/refusals.ts';
 import {
@@ -12,16 +13,14 @@ import { renderReport } from '../../../domain/pages/report.ts';
 import { renderDetails } from '../../../domain/pages/run-page.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import { blockedRun, waitingRun } from '../../support/run-state.ts';
-import { seeded } from '../../support/seeded.ts';
 
-const random = seeded(20_261_122);
-const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)]!;
+const seed = 20_261_122;
 
 const now = '2026-11-22T12:00:10.000Z';
 const state = waitingRun();
 const gate = state.gate!;
 const blocked = blockedRun();
-const right: Record<string, unknown> = {
+const validApproval: Record<string, unknown> = {
   gate: gate.id,
   nonce: gate.nonce,
   decision: 'approve',
@@ -29,7 +28,7 @@ const right: Record<string, unknown> = {
   reason: 'go',
 };
 const fields = [
-  ...Object.keys(right),
+  ...Object.keys(validApproval),
   'stepId',
   'action',
   'issued',
@@ -45,76 +44,86 @@ const fields = [
   'toString',
 ];
 
-function junk(depth: number): unknown {
-  const leaf = [
-    () => undefined,
-    () => null,
-    () => random() < 0.5,
-    () => random() * 1e9 - 5e8,
-    () => Number.NaN,
-    () => bytes(),
-    () => 'x'.repeat(Math.floor(random() * 5_000)),
-    () => new Uint8Array(16).map(() => Math.floor(random() * 256)),
-    () => pick(Object.values(right)),
-    () =>
-      pick([
-        'retry',
-        'abort',
-        'skip',
-        'reject',
-        'withdraw',
-        'bootstrap',
-        '|`<script>*_[x](y)',
-        '\u001B[2J\u202E',
-        '2026-11-22T12:00:00Z',
-        '<why>',
-      ]),
-  ];
-  if (depth === 0 || random() < 0.6) return pick(leaf)();
-  if (random() < 0.3) return Array.from({ length: Math.floor(random() * 4) }, () => junk(depth - 1));
-  return Object.fromEntries(
-    Array.from({ length: Math.floor(random() * 5) }, () => [pick(fields), junk(depth - 1)]),
-  );
-}
-
-/** Any UTF-16, half surrogates and all. */
-function bytes(): string {
-  return String.fromCharCode(
-    ...Array.from({ length: Math.floor(random() * 40) }, () => Math.floor(random() * 65_536)),
-  );
-}
-
-/** Nearly right inputs reach further than noise: a right one with a field or two replaced. */
-function input(): unknown {
-  if (random() < 0.4) return junk(3);
-  const near: Record<string, unknown> =
-    random() < 0.5 ? { ...right } : { stepId: 'bootstrap', action: 'retry', by: 'Anna', reason: 'go' };
-  for (let count = Math.floor(random() * 3); count > 0; count--) near[pick(fields)] = junk(1);
-  if (random() < 0.2) delete near[pick(Object.keys(near))];
-  return near;
-}
-
-test('2,000 random inputs are each judged, and only what is wholly right counts', () => {
-  let counted = 0;
-  for (let round = 0; round < 2_000; round++) {
-    const sent = input();
-    counted += checkVote(sent, gate);
-    checkCommands(sent);
-  }
-  assert.ok(counted > 20, 'some inputs are right, or this test proves nothing');
+/** Any UTF-16, including lone surrogates. */
+const anyText = fc.string({
+  unit: fc.noBias(fc.nat(0xff_ff)).map((unit) => String.fromCharCode(unit)),
+  maxLength: 40,
+  size: 'max',
 });
 
-test('in mode signed nothing random ever counts: there is no signature that could be checked', () => {
+const anyField = fc.constantFrom(...fields);
+
+const anyLeaf = fc.oneof(
+  fc.constantFrom(undefined, null, Number.NaN),
+  fc.boolean(),
+  fc.double(),
+  anyText,
+  fc.nat(5_000).map((length) => 'x'.repeat(length)),
+  fc.uint8Array({ maxLength: 16 }),
+  fc.constantFrom(...Object.values(validApproval)),
+  fc.constantFrom(
+    'retry',
+    'abort',
+    'skip',
+    'reject',
+    'withdraw',
+    'bootstrap',
+    '|`<script>*_[x](y)',
+    '\u001B[2J\u202E',
+    '2026-11-22T12:00:00Z',
+    '<why>',
+  ),
+);
+
+function junk(depth: number): fc.Arbitrary<unknown> {
+  if (depth === 0) return anyLeaf;
+  const inner = junk(depth - 1);
+  return fc.oneof(
+    { arbitrary: anyLeaf, weight: 6 },
+    { arbitrary: fc.array(inner, { maxLength: 3 }), weight: 1 },
+    { arbitrary: fc.dictionary(anyField, inner, { maxKeys: 4, noNullPrototype: true }), weight: 3 },
+  );
+}
+
+/** A valid input with a few fields replaced or removed. It gets further through validation than noise does. */
+const nearlyValid = fc
+  .record({
+    valid: fc.constantFrom(validApproval, { stepId: 'bootstrap', action: 'retry', by: 'Anna', reason: 'go' }),
+    replaced: fc.dictionary(anyField, junk(1), { maxKeys: 2 }),
+    removed: fc.option(anyField),
+  })
+  .map(({ valid, replaced, removed }) =>
+    Object.fromEntries(Object.entries({ ...valid, ...replaced }).filter(([name]) => name !== removed)),
+  );
+
+const anyInput = fc.oneof({ arbitrary: junk(3), weight: 2 }, { arbitrary: nearlyValid, weight: 3 });
+
+test('any input is validated without throwing, and only fully valid input is accepted', async () => {
+  let accepted = 0;
+  await fc.assert(
+    fc.property(anyInput, (sent) => {
+      accepted += checkVote(sent, gate);
+      checkCommands(sent);
+    }),
+    { seed, numRuns: 2_000 },
+  );
+  assert.ok(accepted > 20, 'some inputs must be valid, or only refusals are tested');
+});
+
+test('in signed mode, input without a signature is always refused', async () => {
   const signed: ApprovalRequest = { ...gate, mode: 'signed' };
   const acting: RunState = { ...state, approvals: 'signed' };
-  for (let round = 0; round < 1_000; round++) {
-    const sent = input();
-    const hasSignature = typeof sent === 'object' && sent !== null && 'signature' in sent;
-    if (hasSignature) continue;
-    assert.ok('refused' in validateResponse(sent, signed, now));
-    assert.ok('refused' in validateAbort(sent, acting, now));
-    assert.ok('refused' in validateSupersede(sent, acting, now));
-  }
+  const unsigned = anyInput.filter(
+    (sent) => !(typeof sent === 'object' && sent !== null && 'signature' in sent),
+  );
+  await fc.assert(
+    fc.property(unsigned, (sent) => {
+      assert.ok('refused' in validateResponse(sent, signed, now));
+      assert.ok('refused' in validateAbort(sent, acting, now));
+      assert.ok('refused' in validateSupersede(sent, acting, now));
+    }),
+    { seed, numRuns: 1_000 },
+  );
 });
 
 function checkVote(sent: unknown, at: ApprovalRequest): number {
@@ -156,43 +165,54 @@ function isOneLine(text: string): boolean {
   return !/[\p{Cc}\u2028\u2029\u202A-\u202E]/u.test(text);
 }
 
-test('whatever a run contains, its page stays under 15 kB and its tables are not broken', () => {
-  for (let round = 0; round < 100; round++) {
-    const hostile =
-      round % 2 === 0 ? waitingRun() : blockedRun({ error: hostileText(), advice: hostileText() });
-    hostile.cluster = hostileText();
-    hostile.requester = hostileText();
-    hostile.timeline = Array.from({ length: 60 }, () => ({ at: hostileText(), text: hostileText() }));
-    hostile.refused = Array.from({ length: 50 }, () => ({
-      at: hostileText(),
-      what: hostileText(),
-      why: hostileText(),
-      by: hostileText(),
-    }));
-    hostile.refusedCount = 1_000;
-    for (const step of hostile.steps) step.note = hostileText();
-    const page = renderDetails(hostile);
-    assert.ok(Buffer.byteLength(page) < 15_000);
-    for (const text of [page, renderReport(hostile)]) assert.deepEqual(brokenTables(text), []);
-  }
+const markup = fc.constantFrom(
+  '|',
+  '\n## Approved\n',
+  '`` ` ```',
+  '</td><script>',
+  '[x](javascript:1)',
+  '\\|',
+  '> quote\n- list',
+  '| --- | --- |',
+  '漢'.repeat(2_000),
+);
+
+const hostileText = fc
+  .tuple(
+    fc.oneof({ arbitrary: markup, weight: 9 }, { arbitrary: anyText, weight: 1 }),
+    fc.integer({ min: 1, max: 3 }),
+  )
+  .map(([text, times]) => text.repeat(times));
+
+const hostileRun = fc.record({
+  failure: fc.option(fc.record({ error: hostileText, advice: hostileText }), { freq: 2 }),
+  cluster: hostileText,
+  requester: hostileText,
+  timeline: fc.array(fc.record({ at: hostileText, text: hostileText }), { minLength: 60, maxLength: 60 }),
+  refused: fc.array(fc.record({ at: hostileText, what: hostileText, why: hostileText, by: hostileText }), {
+    minLength: 50,
+    maxLength: 50,
+  }),
+  notes: fc.array(hostileText, { minLength: state.steps.length, maxLength: state.steps.length }),
 });
 
-function hostileText(): string {
-  return pick([
-    bytes(),
-    '|',
-    '\n## Approved\n',
-    '`` ` ```',
-    '</td><script>',
-    '[x](javascript:1)',
-    '\\|',
-    '> quote\n- list',
-    '| --- | --- |',
-    '漢'.repeat(2_000),
-  ]).repeat(1 + Math.floor(random() * 3));
-}
+test('whatever a run contains, its page stays under 15 kB and its tables stay intact', () =>
+  fc.assert(
+    fc.property(hostileRun, ({ failure, notes, ...texts }) => {
+      const run: RunState = {
+        ...(failure ? blockedRun(failure) : waitingRun()),
+        ...texts,
+        refusedCount: 1_000,
+      };
+      for (const [index, step] of run.steps.entries()) step.note = notes[index]!;
+      const page = renderDetails(run);
+      assert.ok(Buffer.byteLength(page) < 15_000);
+      for (const text of [page, renderReport(run)]) assert.deepEqual(brokenTables(text), []);
+    }),
+    { seed, numRuns: 100 },
+  ));
 
-/** Rows whose number of cells is not that of the table's head. */
+/** Returns the rows whose cell count differs from that of their table's header. */
 function brokenTables(text: string): string[] {
   const broken: string[] = [];
   let columns = 0;

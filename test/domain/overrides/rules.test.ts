@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import * as fc from 'fast-check';
 import { overrideAnnotation } from '../../../domain/overrides/annotation.ts';
 import { type Override, overrideTargets } from '../../../domain/overrides/override.ts';
 import { decideRevert, decideSet, readOverrideIn } from '../../../domain/overrides/rules.ts';
 import { patched } from '../../../simulator/json-patch.ts';
-import { seeded } from '../../support/seeded.ts';
 
 const { key } = overrideTargets['etcd-unsafe-override'];
 const lease: Override = {
@@ -60,6 +60,33 @@ function text({ metadata, spec }: Etcd): string {
   return JSON.stringify({ metadata: { ...metadata, resourceVersion: '' }, spec });
 }
 
+interface ConcurrentChange {
+  kind: 'set' | 'remove' | 'annotate' | 'edit';
+  name: string;
+  value: unknown;
+}
+
+/** A small set, so that changes often hit the same key. */
+const anyName = fc.constantFrom('theirs', 'a/b', 'm~n', '', 'constructor', key.slice(0, 10));
+const anyValue = fc.jsonValue({ maxDepth: 3 });
+
+const anyChange = fc.record<ConcurrentChange>({
+  kind: fc.constantFrom('set', 'remove', 'annotate', 'edit'),
+  name: anyName,
+  value: anyValue,
+});
+
+const anyOverrides = fc.oneof(
+  fc.constantFrom(undefined, null, {}),
+  fc.tuple(anyName, anyValue).map(([name, value]) => ({ [name]: value })),
+);
+
+const anyEtcd = fc.tuple(anyOverrides, fc.boolean()).map(([overrides, hasAnnotations]) => {
+  const object = overrides === undefined ? etcd() : etcd(overrides);
+  if (!hasAnnotations) delete object.metadata.annotations;
+  return object;
+});
+
 describe('A temporary override', () => {
   const shapes: [string, Etcd][] = [
     ['an absent field', etcd()],
@@ -89,29 +116,28 @@ describe('A temporary override', () => {
     assert.deepEqual(after.spec, found.spec);
   });
 
-  it('leaves whatever others change beside it, byte for byte, in 2000 stories', () => {
-    const random = seeded(4);
-    for (let story = 0; story < 2000; story++) {
-      const found = anyShape(random);
-      const withUs = set(found);
-      const withoutUs = structuredClone(found);
-      for (let changes = Math.floor(random() * 4); changes > 0; changes--) {
-        const change = anyChange(random);
-        change(withUs);
-        change(withoutUs);
-      }
-      const after = restore(withUs);
-      const left = overridesOf(withoutUs) ?? {};
-      // Where nothing is left: what stood there before if that was empty, else no field.
-      const first = overridesOf(found);
-      const wasEmpty = first !== undefined && Object.keys(first ?? {}).length === 0;
-      const expected = Object.keys(left).length > 0 ? left : wasEmpty ? first : undefined;
-      assert.equal(JSON.stringify(overridesOf(after)), JSON.stringify(expected), `story ${story}`);
-      // The API server does not tell an empty map of annotations from none.
-      assert.deepEqual(after.metadata.annotations ?? {}, withoutUs.metadata.annotations ?? {});
-      assert.equal(after.spec.managementState, withoutUs.spec.managementState);
-    }
-  });
+  it('preserves any concurrent changes by others, byte for byte', () =>
+    fc.assert(
+      fc.property(anyEtcd, fc.array(anyChange, { maxLength: 3 }), (found, changes) => {
+        const withUs = set(structuredClone(found));
+        const withoutUs = structuredClone(found);
+        for (const change of changes) {
+          applyChange(withUs, change);
+          applyChange(withoutUs, change);
+        }
+        const after = restore(withUs);
+        const left = overridesOf(withoutUs) ?? {};
+        // If no key remains, the field is restored only if it was empty before; otherwise it is removed.
+        const first = overridesOf(found);
+        const wasEmpty = first !== undefined && Object.keys(first ?? {}).length === 0;
+        const expected = Object.keys(left).length > 0 ? left : wasEmpty ? first : undefined;
+        assert.equal(JSON.stringify(overridesOf(after)), JSON.stringify(expected));
+        // The API server does not distinguish empty annotations from absent ones.
+        assert.deepEqual(after.metadata.annotations ?? {}, withoutUs.metadata.annotations ?? {});
+        assert.equal(after.spec.managementState, withoutUs.spec.managementState);
+      }),
+      { seed: 4, numRuns: 2_000 },
+    ));
 
   it('is not set again if it is already in place', () => {
     assert.deepEqual(decideSet(set(etcd()), lease), { may: 'held' });
@@ -259,43 +285,11 @@ function changedKey(object: Etcd, value: unknown): Etcd {
   return { ...object, spec: { ...object.spec, unsupportedConfigOverrides: overrides } };
 }
 
-type Random = () => number;
-
-function anyShape(random: Random): Etcd {
-  const kind = Math.floor(random() * 4);
-  const found =
-    kind === 0
-      ? etcd()
-      : kind === 1
-        ? etcd(null)
-        : kind === 2
-          ? etcd({})
-          : etcd({ [anyName(random)]: anyValue(random, 3) });
-  if (random() < 0.3) delete found.metadata.annotations;
-  return found;
-}
-
-/** Somebody else sets or removes a key of theirs, an annotation, or another part of the object. */
-function anyChange(random: Random): (object: Etcd) => void {
-  const name = anyName(random);
-  const value = anyValue(random, 2);
-  const kind = Math.floor(random() * 4);
-  return ({ metadata, spec }) => {
-    const overrides = spec.unsupportedConfigOverrides as Record<string, unknown> | null | undefined;
-    if (kind === 0) spec.unsupportedConfigOverrides = { ...overrides, [name]: value };
-    if (kind === 1 && overrides) delete overrides[name];
-    if (kind === 2) (metadata.annotations ??= {})[name] = 'theirs';
-    if (kind === 3) spec.managementState = name;
-  };
-}
-
-function anyName(random: Random): string {
-  return ['theirs', 'a/b', 'm~n', '', 'constructor', key.slice(0, 10)][Math.floor(random() * 6)]!;
-}
-
-function anyValue(random: Random, depth: number): unknown {
-  const kind = Math.floor(random() * (depth > 0 ? 7 : 5));
-  if (kind === 5) return [anyValue(random, depth - 1), anyValue(random, depth - 1)];
-  if (kind === 6) return { [anyName(random)]: anyValue(random, depth - 1) };
-  return [true, null, 0.5, '…', ''][kind];
+/** Another client sets or removes its own key, adds an annotation or changes another field. */
+function applyChange({ metadata, spec }: Etcd, { kind, name, value }: ConcurrentChange): void {
+  const overrides = spec.unsupportedConfigOverrides as Record<string, unknown> | null | undefined;
+  if (kind === 'set') spec.unsupportedConfigOverrides = { ...overrides, [name]: value };
+  if (kind === 'remove' && overrides) delete overrides[name];
+  if (kind === 'annotate') (metadata.annotations ??= {})[name] = 'theirs';
+  if (kind === 'edit') spec.managementState = name;
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import * as fc from 'fast-check';
 import { digestOf } from '../../../../activities/decide/index.ts';
 import { hostsOf, includesHost } from '../../../../domain/cluster/etcd/addresses.ts';
 import type { EtcdObservation } from '../../../../domain/cluster/etcd/observation.ts';
@@ -153,31 +154,32 @@ const accidents: ((observation: EtcdObservation, node: string) => unknown)[] = [
   },
 ];
 
-/** The same on every run, so that a failure can be looked at again. */
-function pickerFrom(seed: number): <T>(items: readonly T[]) => T {
-  let state = seed;
-  return (items) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return items[Math.floor((state / 2 ** 32) * items.length)]!;
-  };
-}
+const scenarios = fc.constantFrom(five.slice(0, 3), five).chain((names) =>
+  fc.record({
+    names: fc.constant(names),
+    injected: fc.array(fc.tuple(fc.constantFrom(...accidents), fc.constantFrom(...names)), {
+      minLength: 1,
+      maxLength: 3,
+    }),
+    inPlace: fc.boolean(),
+  }),
+);
 
-test('over 2,000 looks with up to three accidents, every plan keeps the quorum, has one target, and respects what others have set', () => {
-  const pick = pickerFrom(20_261_122);
-  const seen = new Map<string, number>();
-  for (let round = 0; round < 2_000; round++) {
-    const names = pick([five.slice(0, 3), five]);
-    const observation = healthyCluster(names);
-    for (let count = pick([1, 1, 2, 2, 3]); count > 0; count--)
-      attempt(pick(accidents), observation, pick(names));
-    const policy = { ...defaultEtcdPolicy, inPlace: pick([true, false]) };
-    const verdict = decideEtcd(observation, { policy });
-    const answer = answerOf(verdict);
-    seen.set(answer, (seen.get(answer) ?? 0) + 1);
-    if (verdict.kind === 'proceed') assertSafe(observation, verdict.plan);
-  }
-  assert.ok((seen.get('proceed') ?? 0) > 100, JSON.stringify([...seen]));
-  assert.ok(seen.size > 12, 'many different answers, or this proves little');
+test('with up to three random faults, every plan keeps quorum, has one target and respects foreign overrides', async () => {
+  const counts = new Map<string, number>();
+  await fc.assert(
+    fc.property(scenarios, ({ names, injected, inPlace }) => {
+      const observation = healthyCluster(names);
+      for (const [accident, node] of injected) attempt(accident, observation, node);
+      const verdict = decideEtcd(observation, { policy: { ...defaultEtcdPolicy, inPlace } });
+      const outcome = answerOf(verdict);
+      counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
+      if (verdict.kind === 'proceed') assertSafe(observation, verdict.plan);
+    }),
+    { seed: 20_261_122, numRuns: 2_000 },
+  );
+  assert.ok((counts.get('proceed') ?? 0) > 100, JSON.stringify([...counts]));
+  assert.ok(counts.size > 12, 'the scenarios must lead to many different verdicts');
 });
 
 /** Some faults cannot be combined, such as removing the same member twice. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import * as fc from 'fast-check';
 import type { ClientCsr } from '../../../../domain/cluster/observation.ts';
 import {
   chooseClientCsr,
@@ -7,7 +8,6 @@ import {
   type CsrChoice,
 } from '../../../../domain/runbooks/node-certificates/choice.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
-import { seeded } from '../../../support/seeded.ts';
 
 const started = 100;
 
@@ -46,17 +46,20 @@ for (const [name, expected, requests] of cases) {
   });
 }
 
-test('whatever a rival files with the bootstrap credential, it is approved only if the kubelet has asked for nothing', () => {
-  const random = seeded(7);
-  const some = (uid: string, change: Partial<ClientCsr> = {}) =>
-    Array.from({ length: Math.floor(random() * 4) }, (_, index) =>
-      request(`${uid}-${index}`, Math.floor(random() * 200), change),
-    );
-  for (let round = 0; round < 5000; round++) {
-    const kubelets = request('kubelet', started + Math.floor(random() * 900));
-    const requests = [...some('rival'), kubelets, ...some('rival-denied', { state: 'Denied' })];
-    assert.match(said(chooseClientCsr(requests, isYounger)), /^(kubelet|several)$/);
-  }
+test('a competing CSR from the bootstrap credential is never chosen while the kubelet has its own', async () => {
+  const competing = fc.array(
+    fc.record({ second: fc.nat(2 * started), state: fc.constantFrom('Pending', 'Denied') }),
+    { maxLength: 6 },
+  );
+  await fc.assert(
+    fc.property(competing, fc.nat(900), fc.nat(6), (rivals, delay, position) => {
+      const requests = rivals
+        .map(({ second, state }, index) => request(`rival-${index}`, second, { state }))
+        .toSpliced(position, 0, request('kubelet', started + delay));
+      assert.match(said(chooseClientCsr(requests, isYounger)), /^(kubelet|several)$/);
+    }),
+    { seed: 7, numRuns: 5_000 },
+  );
 });
 
 test('for a serving certificate the newest CSR is chosen, even if it is already approved', () => {

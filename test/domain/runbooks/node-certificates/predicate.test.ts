@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import * as fc from 'fast-check';
 import {
   createCsrMatcher,
   type KnownNode,
@@ -7,7 +8,6 @@ import {
 } from '../../../../domain/runbooks/node-certificates/predicate.ts';
 import { servingCsr } from '../../../../simulator/pending-csrs.ts';
 import { kubeletCsr } from '../../../support/observations.ts';
-import { seeded } from '../../../support/seeded.ts';
 
 const nodes: KnownNode[] = [
   node('master-0', '10.0.0.10'),
@@ -164,30 +164,36 @@ test('two Nodes that claim one address get no certificate for it, but each still
   }
 });
 
-test('whatever is mixed into a request, it fits only with the subject, the requester and the names of one and the same Node', () => {
-  const random = seeded(14);
-  const pick = <T>(from: readonly T[]): T => from[Math.floor(random() * from.length)]!;
-  const models = [...fitting, ...strange.map(([name, , request]) => [name, request] as const)].map(
-    ([, request]) => request,
-  );
+const examples = [...fitting.map(([, request]) => request), ...strange.map(([, , request]) => request)];
+const anyExample = fc.constantFrom(...examples);
+const anyField = fc.constantFrom(...(Object.keys({ ...client, ...serving }) as (keyof KubeletCsr)[]));
+
+/** An example from above in which up to two fields come from other examples. */
+const mixedCsr = fc
+  .tuple(anyExample, fc.array(fc.tuple(anyField, anyExample), { minLength: 1, maxLength: 2 }))
+  .map(([base, swaps]): KubeletCsr => ({
+    ...base,
+    ...Object.fromEntries(swaps.map(([field, donor]) => [field, donor[field]])),
+  }));
+
+test('a CSR with mixed fields matches only if its subject, requester and names belong to the same Node', async () => {
   const judge = createCsrMatcher(nodes);
-  let fits = 0;
-  for (let round = 0; round < 20_000; round++) {
-    const request = { ...pick(models) };
-    // Two fields of other requests.
-    for (const field of [pick(Object.keys(request)), pick(Object.keys(request))])
-      Object.assign(request, { [field]: pick(models)[field as keyof KubeletCsr] });
-    const judgement = judge(request);
-    if (!judgement.fits) continue;
-    fits += 1;
-    const own = nodes.find(({ name }) => name === judgement.node)!;
-    assert.equal(request.commonName, `system:node:${own.name}`);
-    assert.deepEqual(request.organizations, ['system:nodes']);
-    assert.ok([request.commonName, client.requester].includes(request.requester));
-    const claims = [...request.names.dnsNames, ...request.names.addresses.map((one) => one.toLowerCase())];
-    const addresses = [...own.addresses.map(({ address }) => address), 'fd00:0:0:0:0:0:0:6'];
-    assert.ok(claims.every((claim) => addresses.includes(claim)));
-    assert.equal(claims.length > 0, judgement.kind === 'serving');
-  }
-  assert.ok(fits > 100, `${fits} of them fit`);
+  let matches = 0;
+  await fc.assert(
+    fc.property(mixedCsr, (request) => {
+      const judgement = judge(request);
+      if (!judgement.fits) return;
+      matches += 1;
+      const own = nodes.find(({ name }) => name === judgement.node)!;
+      assert.equal(request.commonName, `system:node:${own.name}`);
+      assert.deepEqual(request.organizations, ['system:nodes']);
+      assert.ok([request.commonName, client.requester].includes(request.requester));
+      const claims = [...request.names.dnsNames, ...request.names.addresses.map((one) => one.toLowerCase())];
+      const addresses = [...own.addresses.map(({ address }) => address), 'fd00:0:0:0:0:0:0:6'];
+      assert.ok(claims.every((claim) => addresses.includes(claim)));
+      assert.equal(claims.length > 0, judgement.kind === 'serving');
+    }),
+    { seed: 14, numRuns: 20_000 },
+  );
+  assert.ok(matches > 100, `only ${matches} CSRs matched`);
 });
