@@ -18,7 +18,7 @@ export function runState(change: Partial<RunState> = {}): RunState {
     steps: [],
     refused: [],
     refusedCount: 0,
-    timeline: [{ at: observedAt, text: 'anna asked to recover lab' }],
+    timeline: [{ at: observedAt, text: 'anna requested recovery of lab' }],
     ...change,
   };
 }

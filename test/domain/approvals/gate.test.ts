@@ -46,10 +46,10 @@ test('approvals given under different rules are not valid', () => {
   assert.equal(rulesChanged(open, verdict.plan, gate()), undefined);
   assert.match(
     rulesChanged({ ...open, approvals: 'signed' }, verdict.plan, gate()) ?? '',
-    /now signed, they were open/,
+    /approval mode changed from open to signed/,
   );
   const more = { ...open, votes: { ...open.votes, irreversible: 2 } };
-  assert.match(rulesChanged(more, verdict.plan, gate()) ?? '', /now 2, they were 1/);
+  assert.match(rulesChanged(more, verdict.plan, gate()) ?? '', /required approvals changed from 1 to 2/);
 });
 
 test('a request stays open until it is approved, rejected or expired; a timeout never approves it', () => {

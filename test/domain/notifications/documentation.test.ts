@@ -68,7 +68,7 @@ it('docs/notifications.md shows the output of cpr notify', () => {
     { name: 'ops', kind: 'slack' as const },
   ];
   const sentence =
-    'ops was not told: it answers 404: no_service; check what /etc/cpr/notify/ops holds, or make a new webhook or key and put it there';
+    'Could not notify ops: the service returned HTTP 404: no_service; check the contents of /etc/cpr/notify/ops, or replace them with a new webhook URL or key';
   const failed = [{ at: '2026-11-22T11:50:00Z', sentence }];
   const screen = renderNotifiers(cluster, notifiers, failed, Date.parse(observedAt));
   assert.ok(page.includes(`\n${screen}\n`), `docs/notifications.md does not show:\n${screen}`);

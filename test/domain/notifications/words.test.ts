@@ -19,7 +19,7 @@ const told = (state: RunState, event: NotificationEvent, reminder = false) =>
 const ended = (status: OutcomeStatus, more: Partial<Outcome> = {}) =>
   told(
     waitingRun({
-      outcome: { status, sentence: 'It ended so.', evidence: [], votes: [], endedAt: at, ...more },
+      outcome: { status, sentence: 'The run ended.', evidence: [], votes: [], endedAt: at, ...more },
     }),
     'ended',
   );
@@ -49,7 +49,7 @@ describe('the notification text', () => {
 
   it('names the failed step and its error', () => {
     const { sentence, details, command } = told(blockedRun(), 'decision-needed');
-    assert.match(sentence, /^lab is waiting for a decision: .* “Install a bootstrap credential .*”\.$/);
+    assert.match(sentence, /^lab is waiting for a decision: .* “Install a one-hour bootstrap credential”\.$/);
     assert.equal(details[0], 'master-1: no space left on device (NodeScriptFailed)');
     assert.equal(command, 'cpr status lab');
   });
@@ -66,7 +66,7 @@ describe('the notification text', () => {
   it('says what was done after a successful recovery', () => {
     const { sentence, details, needsSomebody, run } = told(healedRun(), 'ended');
     assert.match(sentence, /^lab has recovered: the kubelet on master-1 is authenticated/);
-    assert.match(details[0] ?? '', /^Done: New bootstrap credential/);
+    assert.match(details[0] ?? '', /^Done: Installed a new bootstrap credential/);
     assert.equal(needsSomebody, false);
     assert.equal(run?.status, 'healed');
   });
@@ -77,8 +77,8 @@ describe('the notification text', () => {
       /^The plan for lab was not approved in time: the client certificate /,
     );
     assert.equal(ended('expired').command, 'cpr recover lab');
-    const sentence = 'anna aborted the run: wrong night. Nothing was done.';
-    assert.equal(ended('aborted', { sentence }).sentence, 'lab: anna aborted the run: wrong night.');
+    const sentence = 'anna aborted the run: wrong cluster. No changes were made.';
+    assert.equal(ended('aborted', { sentence }).sentence, 'lab: anna aborted the run: wrong cluster.');
   });
 
   const endings: [OutcomeStatus, string, boolean][] = [

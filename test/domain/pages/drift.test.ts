@@ -74,8 +74,8 @@ describe('the line diff of two plans', () => {
 
   it('marks old lines with a minus and new lines with a plus', () => {
     const lines = driftLines(before, drifted());
-    assert.ok(lines.includes('+ Because: For another reason.'), lines.join('\n'));
-    assert.ok(lines.some((line) => line.startsWith('- Because: ')));
+    assert.ok(lines.includes('+ Reason: For another reason.'), lines.join('\n'));
+    assert.ok(lines.some((line) => line.startsWith('- Reason: ')));
     assert.deepEqual(lines.slice(-2), [`- Digest ${before.digest}`, `+ Digest ${'b'.repeat(64)}`]);
   });
 

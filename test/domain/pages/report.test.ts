@@ -34,7 +34,7 @@ test('the report of a successful run is a complete incident report', () => {
     '(after 1 min 8 s)',
     'unverified names',
     '| `plan-1` | approve | Anna | unverified name | go |',
-    'before the first step (observing and waiting for approval) 1 min; in steps 6.4 s; total 1 min 8 s',
+    'before the first step (observing and waiting for approval) 1 min; in steps 6.4 s; in total 1 min 8 s',
     'stays valid for up to one hour',
     state.digest ?? '',
     'back-up-kubelet.sh',
@@ -120,12 +120,12 @@ test('the report of an aborted run lists the incomplete and the rolled back step
   const state = healedRun();
   const ended: StepState['state'][] = ['undone', 'undone', 'blocked', 'pending'];
   state.steps.forEach((step, index) => (step.state = ended[index] ?? 'pending'));
-  state.outcome = { ...state.outcome!, status: 'aborted', sentence: 'Anna aborted the run: wrong night.' };
+  state.outcome = { ...state.outcome!, status: 'aborted', sentence: 'Anna aborted the run: wrong cluster.' };
   const summary = unfolded(renderReport(state).split('## Run')[0] ?? '');
   for (const wanted of [
     /^Aborted on 22 November 2026/m,
     /\*\*What was done:\*\* Possibly incomplete: Restart the kubelet\. Rolled back: Back up/,
-    /\*\*Outcome:\*\* Anna aborted the run: wrong night\./,
+    /\*\*Outcome:\*\* Anna aborted the run: wrong cluster\./,
   ])
     assert.match(summary, wanted);
 });
@@ -137,7 +137,7 @@ test('the summary names skipped steps, even after a successful run', () => {
   const summary = unfolded(renderReport(state).split('## Run')[0] ?? '');
   assert.match(
     summary,
-    /\*\*What was done:\*\* .*Skipped, possibly incomplete: Install a bootstrap credential/,
+    /\*\*What was done:\*\* .*Skipped, possibly incomplete: Install a one-hour bootstrap credential/,
   );
   assert.match(summary, /\*\*Outcome:\*\* Completed except for skipped steps/);
 });

@@ -74,7 +74,7 @@ test('past the point of no return a blocked run offers no abort', () => {
 
 test('a finished run asks for no input', () => {
   const page = renderDetails(healedRun());
-  assert.match(page, /^## .*healed/);
+  assert.match(page, /^## .*: recovered/);
   assert.ok(!page.includes('Send a Signal') && !page.includes('cpr approve'));
 });
 

@@ -161,7 +161,7 @@ test('a ClusterOperator that was unhealthy before the node failed is named in th
   assert.ok(verdict.kind === 'proceed');
   const { pins, steps } = planOf<KubeletPlan>('KubeletAuthRecovery', verdict.plan);
   assert.deepEqual(pins.unwellBefore, ['monitoring']);
-  assert.match(steps.at(-1)?.proof ?? '', /except monitoring: unhealthy since before master-1 failed/);
+  assert.match(steps.at(-1)?.proof ?? '', /except monitoring: already unhealthy before master-1 failed/);
   const { missing } = verifyPlatformOperators(observation, 'master-1', pins.unwellBefore);
   assert.match(missing.join(), /except monitoring .*: dns; console$/);
 

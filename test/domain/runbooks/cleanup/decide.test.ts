@@ -101,7 +101,7 @@ describe('the cleanup plan', () => {
       kubelet.traces.runs = [leftRun({ hasDirectory: false, halfWritten: [half] })];
     });
     assert.deepEqual([steps[0]?.risk, steps[0]?.undo], ['irreversible', undefined]);
-    assert.deepEqual(steps[0]?.changes, [{ what: half, from: 'half-written', to: 'removed' }]);
+    assert.deepEqual(steps[0]?.changes, [{ what: half, from: 'partially written', to: 'removed' }]);
   });
 
   it('removes a temporary token from an otherwise clean backup', () => {

@@ -61,7 +61,7 @@ describe('the cleanup plan for a leftover override', () => {
       key?.what ?? '',
       /^\/spec\/unsupportedConfigOverrides\/useUnsupported.* of \/apis\/operator/,
     );
-    assert.match(key?.from ?? '', /^true, set temporarily for "recovery\/lab" \(run "run-1"\) until /);
+    assert.match(key?.from ?? '', /^true, overridden by "recovery\/lab" \(run "run-1"\) until /);
     assert.equal(key?.to, 'the state before the override: the key is removed, along with its field');
     assert.deepEqual([note?.from, note?.to], ['record of override "lease-1"', 'removed']);
     assert.match(step?.skipMeans ?? '', /the etcd operator's quorum guard is disabled/);

@@ -84,7 +84,7 @@ describe('a health check left paused by a finished run', () => {
     ]);
     assert.match(
       plan.residualRisk.join(),
-      /\/var\/lib\/etcd-recovery\/0b1c2d3e4f50 stays on master-1 until a person/,
+      /\/var\/lib\/etcd-recovery\/0b1c2d3e4f50 stays on master-1 until you delete it/,
     );
   });
 

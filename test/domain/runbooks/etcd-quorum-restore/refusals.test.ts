@@ -185,7 +185,7 @@ test('the cluster must still match the approved plan just before each change', (
   assert.match(checkBeforeFence(surveyed('runs', 'runs', 'off'), pins)!, /has a leader/);
   assert.equal(checkBeforeStart(surveyed('lost', 'lost', 'off'), pins), undefined);
   assert.match(checkBeforeStart(surveyed('lost', 'lost', 'stopped'), pins)!, /master-2 is reachable again/);
-  assert.match(checkBeforeStart(surveyed('lost', 'off', 'off'), pins)!, /master-1 cannot be reached/);
+  assert.match(checkBeforeStart(surveyed('lost', 'off', 'off'), pins)!, /master-1 is unreachable/);
   assert.match(checkBeforeStart(surveyed('lost', 'stopped', 'off'), pins)!, /has data again on master-1/);
 });
 

@@ -105,7 +105,7 @@ test('the plan states the range of lost writes by revision and time', () => {
   Object.assign(on(survey, 2), { snapshots: [snapshotFile()], lastWriteAt: '2026-11-22T08:00:07.000Z' });
   assert.match(
     summaryOf(quorumPlan(survey, { way: 'snapshot' })).impact,
-    /revision 70000 of 2026-11-21 08:00:00 UTC\. Lost: .* revision 80044 and 2026-11-22 08:00:07 UTC/,
+    /revision 70000 \(2026-11-21 08:00:00 UTC\)\. Lost: .* revision 80044 and 2026-11-22 08:00:07 UTC/,
   );
 });
 

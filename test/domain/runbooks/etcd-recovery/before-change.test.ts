@@ -76,12 +76,12 @@ const objections: [string, RegExp, (observation: EtcdObservation) => unknown][] 
   ['a survivor has failed', /quorum/, (seen) => memberDown(seen, 'master-0')],
   [
     'a survivor has stopped serving linearizable reads',
-    /could not determine|agree/,
+    /disagree: only some can reach the member on master-0/,
     (seen) => (knownValue(etcdMaster(seen, 'master-0').view.read).healthy = false),
   ],
   [
     'the member has recovered',
-    /do not agree|healthy/,
+    /disagree: only some can reach/,
     (seen) =>
       [0, 1].forEach((at) =>
         knownValue(seen.masters[at]!.view.reach).forEach((one) => Object.assign(one, { healthy: true })),
@@ -171,7 +171,7 @@ test('the run’s own override passes the check', () => {
   lease(observation, 'r');
   const owner = { workflow: 'recovery/lab', run: 'r' };
   assert.equal(checkBeforeChange(observation, plan, { policy, owner }), undefined);
-  assert.match(checkBeforeChange(observation, plan, { policy }) ?? '', /set outside this run/);
+  assert.match(checkBeforeChange(observation, plan, { policy }) ?? '', /another run/);
 });
 
 test('a cluster that has recovered is not changed', () => {

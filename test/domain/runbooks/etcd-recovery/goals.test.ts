@@ -43,7 +43,7 @@ test('a revision is complete when it is newer and, if the plan requires it, the 
   assert.deepEqual(wanting(4, asking), []);
   target(seen).certificates = known(stale, '');
   assert.deepEqual(wanting(4), []);
-  assert.match(wanting(4, asking).join(), /secret etcd-peer-master-2 is for 10.78.0.13/);
+  assert.match(wanting(4, asking).join(), /secret etcd-peer-master-2 covers 10.78.0.13/);
   target(seen).certificates = unknown('Forbidden', '');
   assert.match(wanting(4, asking).join(), /could not be read \(Forbidden\)/);
   seen.operator = unknown('timed out', '');

@@ -62,9 +62,7 @@ test('the history size is not estimated if some objects were not measured', () =
   const full = fullCluster();
   full.closer.unweighed = 70_000;
   const said = planOf(full).evidence.map(({ fact }) => fact);
-  assert.ok(
-    said.includes('contents: objects more than 9 MiB (timed out before measuring 70000 more objects)'),
-  );
+  assert.ok(said.includes('space usage: objects more than 9 MiB; 70000 more were not measured in time'));
 });
 
 test('a different member on a master changes the plan', () => {

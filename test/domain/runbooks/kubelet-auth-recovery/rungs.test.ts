@@ -1,11 +1,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { digestOf } from '../../../../activities/decide/index.ts';
+import {
+  type KubeletClass,
+  kubeletClassNames,
+} from '../../../../domain/cluster/kubelet/classification/classes.ts';
 import { known } from '../../../../domain/cluster/reading.ts';
 import { planOf } from '../../../../domain/run/plan.ts';
 import type { KubeletDecision } from '../../../../domain/runbooks/kubelet-auth-recovery/decide.ts';
 import type { KubeletPlan } from '../../../../domain/runbooks/kubelet-auth-recovery/plan/parameters.ts';
-import type { KubeletStrategy } from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
+import {
+  kubeletStrategies,
+  type KubeletStrategy,
+} from '../../../../domain/runbooks/kubelet-auth-recovery/strategies/strategy.ts';
 import { type Change, decideChanged } from '../../../support/decisions.ts';
 import {
   adminFile,
@@ -21,7 +28,7 @@ import { clientFile, kubeletOf, laterLook, observedAt, secondsAfter } from '../.
 import { assertUndoAsTold } from '../../../support/undo.ts';
 
 /** Each case is a variation of the incident on master-1, with the expected fault class, strategy and steps. */
-const climbs: [string, string, KubeletStrategy, string[], Change][] = [
+const climbs: [string, KubeletClass, KubeletStrategy, string[], Change][] = [
   [
     'its only CSR is pending approval',
     'C1',
@@ -186,7 +193,8 @@ for (const [what, kind, rung, steps, change] of climbs) {
       plan.steps.map(({ id }) => id),
       steps,
     );
-    assert.match(plan.because, new RegExp(String.raw`\(class ${kind}\)\. Rung ${rung}: `));
+    const names = `(fault class: ${kubeletClassNames[kind]}). Strategy "${kubeletStrategies[rung].name}": `;
+    assert.ok(plan.because.includes(names), plan.because);
     const points = plan.steps.filter(({ pointOfNoReturn }) => pointOfNoReturn);
     // Approving a CSR removes nothing that an abort would have to restore.
     assert.equal(points.length, rung === 'R0' ? 0 : 1);

@@ -166,7 +166,7 @@ test('a script that returned no result is not mistaken for an SSH failure', asyn
 test('the cluster is not reported as healthy while unresponsive worker nodes were not inspected', async () => {
   const verdict = await judgeStalled({}, ({ closer }) => (closer.notExamined = 40));
   assert.equal(verdict.kind === 'refuse' && verdict.reason, 'EvidenceIncomplete');
-  assert.match(verdict.because, /^40 workers .*--node/);
+  assert.match(verdict.because, /^40 worker nodes .*--node/);
 });
 
 test('a manifest removed while only the runtime is hung is detected from its mirror pod', async () => {

@@ -175,5 +175,5 @@ test('the run waits while the Nodes of kubelets without a certificate are still 
 
 test('the plan counts the worker nodes without a host key', async () => {
   const verdict = await plan(({ closer }) => (closer.withoutHostKey = ['worker-1']));
-  assert.match(verdict.plan.residualRisk[0]!, /1 of 2 workers \(worker-1\)/);
+  assert.match(verdict.plan.residualRisk[0]!, /1 of 2 worker nodes \(worker-1\)/);
 });

@@ -14,11 +14,11 @@ function waitingMaster() {
     memory: newMemory(),
     soakMs: 0,
     plan: { cluster: 'prod', target: 'prod', pins: { masters: ['master-0'], workers: [] } },
-    unpaused: (look: () => unknown) => look(),
-    beyondReturn: (act: () => unknown) => act(),
+    recheckAfterPause: (look: () => unknown) => look(),
+    pastPointOfNoReturn: (act: () => unknown) => act(),
     keep: () => {},
     fail: (message: string) => new Error(message),
-    do: {
+    activities: {
       readAwaitedCertificates: async () => ({
         nodes: known([{ name: 'master-0', pending: { client: on.waits ? 1 : 0, serving: 0 } }], ''),
       }),
