@@ -4,6 +4,7 @@ import { failure, failureFrom } from '../failure.ts';
 import type { Gateway } from '../gateway.ts';
 import { requireKnown } from '../inventory/require-known.ts';
 import { wrap } from '../render/text.ts';
+import { withLocalTimes } from '../render/time.ts';
 import { printResult } from '../terminal/output.ts';
 
 export interface PauseResult {
@@ -30,7 +31,8 @@ export async function setPaused(
     // A failure for one cluster must not prevent the others from being paused.
     rows.push(await (clusters.length === 1 ? row : row.catch((error: unknown) => failed(each, error))));
   }
-  await printResult(context, { data: { clusters: rows }, text: () => rows.map(renderRow).join('\n') });
+  const text = () => rows.map((row) => renderRow(row, context.io.now())).join('\n');
+  await printResult(context, { data: { clusters: rows }, text });
   return rows.find(({ exitCode }) => exitCode !== exitCodes.done)?.exitCode ?? exitCodes.done;
 }
 
@@ -75,6 +77,11 @@ const stateLabels: Record<string, string> = {
   'was not on': 'not paused',
 };
 
-function renderRow({ cluster, brake, sentence }: PauseResult): string {
-  return wrap(`${cluster}: ${stateLabels[brake] ?? brake}; ${sentence}`, '  ', undefined, '');
+function renderRow({ cluster, brake, sentence }: PauseResult, now: number): string {
+  return wrap(
+    `${cluster}: ${stateLabels[brake] ?? brake}; ${withLocalTimes(sentence, now)}`,
+    '  ',
+    undefined,
+    '',
+  );
 }

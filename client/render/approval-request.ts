@@ -44,9 +44,11 @@ export function timeLeft({ deadline }: ApprovalRequest, now: number): string {
   return formatDuration(left < 120_000 ? left : left - (left % 60_000));
 }
 
+const pastTense = { approve: 'Approved', reject: 'Rejected', withdraw: 'Withdrawn' };
+
 function approvalLine({ decision, by, proof, reason, withdrawnAt }: RecordedResponse): string {
   const who = proof ? `${by} (${proof.key})` : `${by} (not signed)`;
-  return `${withdrawnAt === undefined ? decision : `${decision}, withdrawn`}: ${who}: ${reason}`;
+  return `${pastTense[decision]} by ${who}${withdrawnAt === undefined ? '' : ', later withdrawn'}: ${reason}`;
 }
 
 /** How this plan differs from the previous one. */

@@ -2,6 +2,7 @@ import { labelOf } from '../../domain/pages/labels.ts';
 import { doneOf, endOf } from '../../domain/pages/run-summary.ts';
 import { headingOf } from '../../domain/pages/summaries.ts';
 import type { Outcome, RunState, StepState } from '../../domain/run/run.ts';
+import { sentenceCase } from '../../domain/text.ts';
 import { renderApprovalRequest } from './approval-request.ts';
 import { labeled } from './labeled.ts';
 import { renderPaused } from './pause.ts';
@@ -99,7 +100,7 @@ function renderOutcome(state: RunState, outcome: Outcome, { now, style, wide }: 
     wrap(withLocalTimes(endOf(state), now)),
     '',
     ...(status === 'healed' ? [] : [labeled('Done', doneOf(state) ?? '', style)]),
-    ...(owed ? [labeled('Follow-up', `${owed.what}. Tracked by: ${owed.keptBy}.`, style)] : []),
+    ...(owed ? [labeled('Follow-up', `${sentenceCase(owed.what)}. Tracked by ${owed.keptBy}.`, style)] : []),
     ...(handOver === undefined ? [] : [labeled('Next', handOver, style)]),
     labeled('Report', '', style, [`cpr report ${state.cluster}`]),
   ].join('\n');

@@ -1,3 +1,4 @@
+import { labelOf } from '../../domain/pages/labels.ts';
 import { shortRunId } from '../../domain/run/archived-report.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { failure } from '../failure.ts';
@@ -22,7 +23,9 @@ export async function requireRunById(gateway: Gateway, cluster: string, id: stri
   if (run && !another) return run;
   const older = run ? undefined : await gateway.runWithId(cluster, id);
   if (older) return older;
-  const known = runs.map(({ runId, incident = 'ended' }) => `${shortRunId(runId)} (${incident})`).join(', ');
+  const known = runs
+    .map(({ runId, incident = 'ended' }) => `${shortRunId(runId)} (${labelOf(incident)})`)
+    .join(', ');
   throw failure('NoRecovery', {
     what: `${run ? 'More than one run' : 'No run'} of recovery/${cluster} has an ID that starts with ${id}.`,
     where: describeTarget(gateway.place),

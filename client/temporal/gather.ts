@@ -29,7 +29,7 @@ export async function gather(
     next:
       check === undefined
         ? `Run \`cpr diagnose ${cluster}\` to find out why.`
-        : `Run \`cpr schedule show ${cluster}\` to list recent checks.`,
+        : `Run \`cpr schedule show ${cluster} -o json\` to list the IDs of recent checks.`,
   });
 }
 

@@ -3,6 +3,7 @@ import { runbookNamed } from '../../domain/runbooks/index.ts';
 import { recoveryWorkflowId, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { RunSummary, StartedRun } from '../gateway.ts';
+import { formatTime } from '../render/time.ts';
 import type { Session } from './connect.ts';
 import { translate } from './errors.ts';
 import { newestRun, stateOf } from './recoveries.ts';
@@ -55,7 +56,7 @@ async function join(
   const other = openNode === undefined ? open.runbook : `${runbook} for ${openNode}`;
   throw failure('AnotherRecoveryOpen', {
     what: `${other} is already open on ${cluster}. A cluster can have only one recovery at a time.`,
-    where: `${workflowId}, since ${startedAt.toISOString()}`,
+    where: `${workflowId}, since ${formatTime(startedAt, Date.now())}`,
     next: `Run \`cpr watch ${cluster}\` to follow it, or \`cpr abort ${cluster} --reason '…'\` to end it.`,
   });
 }

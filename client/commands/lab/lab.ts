@@ -48,7 +48,7 @@ const declareUp: Declare = (lab, withContext) => {
         'etcd operator to run for the platform; use none to let a real operator take over',
       ).choices(ETCD_OPERATORS),
     )
-    .option('--worker', 'Add a worker node (also to a running lab)')
+    .option('--worker', 'Add a worker node, even if the lab is already running')
     .addOption(downloadOption())
     .addOption(buildOption())
     .addHelpText(

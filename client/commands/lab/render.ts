@@ -47,7 +47,8 @@ export function renderLabStatus(status: {
     ? `\nThe ${platform.name} operators ${platform.running ? 'are running' : 'are not running; run `cpr lab up` to start them'}.`
     : '';
   const nodes = table(['NODE', 'ADDRESS', 'STATE'], rows);
-  return `The lab is ${status.state}.\n\n${nodes}${operators && `\n${operators}`}${next && `\n${next}`}`;
+  const state = status.state === 'half up' ? 'partially up' : status.state;
+  return `The lab is ${state}.\n\n${nodes}${operators && `\n${operators}`}${next && `\n${next}`}`;
 }
 
 export function renderFaults(

@@ -3,6 +3,7 @@ import { buildStatement, SHORT_EXPIRY_MS } from '../../approvals/statement.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
+import { formatTime } from '../../render/time.ts';
 import { sleep } from '../../terminal/interruptible.ts';
 import { printNote } from '../../terminal/output.ts';
 
@@ -37,7 +38,7 @@ function requireWaitingForApproval({ runbook, workflowId, startedAt }: RunSummar
     what: hasStartedSteps
       ? `${runbook} on ${cluster} has already started its steps (phase: ${phase}). Only a run that is waiting for approval can be superseded.`
       : `${runbook} on ${cluster} is not waiting for approval (phase: ${phase}).`,
-    where: `${workflowId}, since ${startedAt.toISOString()}`,
+    where: `${workflowId}, since ${formatTime(startedAt, Date.now())}`,
     next: hasStartedSteps
       ? `Run \`cpr watch ${cluster}\` to follow it, or \`cpr abort ${cluster} --reason '…'\` to roll back its reversible changes.`
       : `Run \`cpr watch ${cluster}\` to follow it, and try again when it is waiting for approval.`,

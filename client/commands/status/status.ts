@@ -12,7 +12,7 @@ export const declareStatus: Declare = (parent, withContext) => {
       'after',
       examples(
         ['cpr status', 'List all clusters and see which need attention'],
-        ['cpr status prod-eu-1', 'Show the latest recovery (exits with 6 if it is waiting for a person)'],
+        ['cpr status prod-eu-1', 'Show the latest recovery (exits with 6 if it needs your action)'],
       ),
     )
     .action(
