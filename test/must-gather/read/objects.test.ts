@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import * as fc from 'fast-check';
 import { stringify as toYaml } from 'yaml';
 import { objectsIn } from '../../../must-gather/read/objects.ts';
-import { seeded } from '../../support/seeded.ts';
 
 /** Matches the output of `oc`, which does not indent list items. */
 const stringify = (value: unknown) => toYaml(value, { indentSeq: false });
@@ -54,16 +54,15 @@ describe('the objects in a file', () => {
   it('are either complete or omitted, wherever the file is truncated', () => {
     const text = listOf('a', 'b', 'c');
     const whole = objectsIn(text);
-    const random = seeded(4);
-    for (let count = 0; count < 200; count += 1) {
-      const length = Math.floor(random() * text.length);
-      // A cut between two lines cannot be seen in the text.
-      if (text[length - 1] === '\n') continue;
-      assert.deepEqual(
-        objectsOrNone(text.slice(0, length)),
-        whole.slice(0, objectsOrNone(text.slice(0, length)).length),
-      );
-    }
+    // Truncation at a line boundary is undetectable.
+    const lengths = fc.nat(text.length - 1).filter((length) => text[length - 1] !== '\n');
+    fc.assert(
+      fc.property(lengths, (length) => {
+        const objects = objectsOrNone(text.slice(0, length));
+        assert.deepEqual(objects, whole.slice(0, objects.length));
+      }),
+      { seed: 4, numRuns: 200 },
+    );
   });
 
   it('cause an error if there are none', () => {
