@@ -17,7 +17,7 @@ describe('help', () => {
     for (const { path, command } of allCommands()) {
       if (command.commands.length > 0) continue;
       const { out } = await cpr(`${path} --help`);
-      assert.match(out, /\nExamples:\n {2}cpr /, path);
+      assert.match(out, /\nExamples:\n(?: {2}# .*\n)? {2}(?:source <\()?cpr /, path);
     }
   });
 

@@ -80,7 +80,7 @@ describe('the package, installed outside any checkout', () => {
     const env = { XDG_CACHE_HOME: join(product.folder, 'package.json') };
     const { code, stderr } = await product.cpr(['demo', '--simulated'], env);
     assert.equal(code, 1);
-    assert.match(stderr, /Cannot write to .*\s\(ENOTDIR\).*\sXDG_CACHE_HOME/s);
+    assert.match(stderr, /Cannot write to\s.*\s\(ENOTDIR\).*\sXDG_CACHE_HOME/s);
   });
 
   it('starts through a symlink', async () => {

@@ -16,7 +16,7 @@ describe('cpr approve', () => {
     assert.match(err, /, plan 3f9a0b12c4d5\n/);
     assert.match(
       err,
-      /Irreversible:\n !  3 {2}Approve the single CSR [^]* Pending → Approved\n +verify: the certificate is/,
+      /Irreversible:\n !  3 {2}Approve the single CSR [^]* Pending → Approved\n +verification: the certificate is/,
     );
     assert.match(err, /To approve as anna@bastion, type the cluster name: /);
     assert.match(out, /Approved: 1 of 1/);

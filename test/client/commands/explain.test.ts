@@ -85,7 +85,7 @@ describe('cpr explain', () => {
     const { code, err } = await cpr('explain SingerDown');
     assert.equal(code, 2);
     assert.match(err, /Unknown topic: SingerDown[^]*SignerDown/);
-    assert.match((await cpr('explain lease')).out, /^The override lease/);
+    assert.match((await cpr('explain lease')).out, /^Temporary overrides/);
     assert.match((await cpr('explain credential')).err, /AdminCredentialOnNode/);
   });
 

@@ -12,7 +12,10 @@ describe('cpr recover', () => {
   it('returns at the approval request, and shows the plan and how to respond', async () => {
     const { code, out } = await cpr('recover lab', runThrough(observing(), waiting()));
     assert.equal(code, 6);
-    assert.match(out, /^ {4}1 {2}Back up the kubelet credentials\n[^]*^ ! {2}3 {2}Approve the kubelet CSR$/m);
+    assert.match(
+      out,
+      /^ {4}1 {2}Back up the kubelet's credentials\n[^]*^ ! {2}3 {2}Approve the kubelet CSR$/m,
+    );
     assert.match(out, /^ {2}cpr approve lab\n/m);
     assert.match(out, /plan 3f9a0b12c4d5/);
     assert.match(out, /cpr reject lab --reason/);

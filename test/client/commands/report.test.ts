@@ -25,7 +25,7 @@ async function reported(options: string, terminalOut: boolean): Promise<string> 
 
 test('a terminal gets only the summary, and the command for the full report', async () => {
   const shown = await reported('', true);
-  assert.match(shown, /^# lab: .*\n\nRecovered on [^]*Follow-up:[^]*cpr report lab > incident\.md\n$/);
+  assert.match(shown, /^# lab: .*\n\nRecovered on [^]*Left to do:[^]*cpr report lab > incident\.md\n$/);
   assert.doesNotMatch(shown, /^## /m);
   assert.ok(shown.split('\n').length < 24);
 });

@@ -16,7 +16,7 @@ function refusal(handOver = 'Restore kube-controller-manager, then run `cpr reco
 test('a refusal shows the reason, the next step and the explain command', () => {
   assert.equal(
     renderRefusal(refusal(), view),
-    `Not started: no kube-controller-manager holds the leader Lease, so certificates
+    `Refused: no kube-controller-manager holds the leader Lease, so certificates
 cannot be signed.
 
 Next       Restore kube-controller-manager, then run \`cpr recover lab\` again.
@@ -40,11 +40,11 @@ test('a leading name keeps its capitalization', () => {
     ['A CSR is pending.', 'a CSR'],
   ]) {
     state.outcome!.sentence = sentence!;
-    assert.ok(renderRefusal(state, view).startsWith(`Not started: ${told} `));
+    assert.ok(renderRefusal(state, view).startsWith(`Refused: ${told} `));
   }
 });
 
-test('a run that was refused after its first step is shown as stopped, not "not started"', () => {
+test('a run that was refused after its first step is shown as stopped, not refused', () => {
   for (const begun of [{ steps: acting().steps }, { actedBefore: true as const }])
     assert.match(renderRefusal({ ...refusal(), ...begun }, view), /^Stopped: /);
 });

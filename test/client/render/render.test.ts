@@ -22,7 +22,8 @@ describe('screens', () => {
     'a running recovery': () => renderRun(acting(), view),
     'a running recovery, wide': () => renderRun(acting(), wide),
     'a blocked recovery': () => renderRun(blocked(), view),
-    'a recovery that requires follow-up': () => renderRun(ended('owed', { owed }), view),
+    'a recovery that requires follow-up': () =>
+      renderRun(ended('owed', { owed, sentence: 'master-1 is Ready.' }), view),
     'a paused recovery': () => renderRun({ ...acting(), paused: brake }, view),
     'a recovery whose plan has changed': () => renderRun(overtaken(), view),
     'a step that can be skipped': () => renderRun(skippable(), view),
@@ -119,6 +120,7 @@ function overtaken(): RunState {
   Object.assign(state.gate!, { id: 'plan-2', mode: 'signed', votes: [{ ...vote, at: startedAt, proof }] });
   const lines = ['  … 3 unchanged lines', '- bootstrap: old', '+ bootstrap: new'];
   const plans = { before: 'a', after: 'b', lines };
+  state.gate!.votesNeeded = 2;
   state.drifts = [{ gate: 'plan-1', at: startedAt, why: 'the bootstrap kubeconfig changed', ...plans }];
   return state;
 }

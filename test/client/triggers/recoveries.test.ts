@@ -74,7 +74,7 @@ describe('the recoveries API', () => {
     const told = recoveryResponseSchema.parse(body);
     assert.match(
       told.sentence,
-      /^Joined the open recovery: KubeletAuthRecovery for master-1 in lab is waiting for approval/,
+      /^Joined the open recovery: KubeletAuthRecovery for master-1 of lab is waiting for approval/,
     );
     assert.match(told.waitsFor ?? '', /^1 approval until /);
   });

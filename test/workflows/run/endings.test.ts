@@ -50,7 +50,7 @@ test('a run that was reset never claims that it made no changes', () => {
     expired(state, state.gate!),
     stopped(state, abort),
   ]) {
-    assert.doesNotMatch(`${end.sentence} ${end.handOver}`, /No changes were made\.|made no changes/);
+    assert.doesNotMatch(`${end.sentence} ${end.handOver}`, /No changes were made\.|made no changes\./);
     assert.match(end.sentence, /Any changes it made before then remain in place/);
     assert.match(end.handOver ?? '', /cpr diagnose lab/);
   }

@@ -60,7 +60,7 @@ test('while the run is open, the operation reports what it is waiting for, even 
   const cases = [
     [observing(), /^the plan, then its approval$/, 'cpr approve lab'],
     [waiting(), /^1 approval until /, 'cpr approve lab'],
-    [acting(), /^nothing \(the recovery is executing the plan\)$/, 'cpr watch lab'],
+    [acting(), /^nothing \(the recovery is applying changes\)$/, 'cpr watch lab'],
     [blocked(), /^a decision about step restart, which failed: ssh: connect/, 'cpr status lab'],
     [paused, /^recoveries to be resumed \(paused by olga: the switch/, 'cpr status lab'],
     // Until the run is closed, another request would join it.
