@@ -165,7 +165,7 @@ export interface DoctorGateway {
 export interface RunningWorker {
   /** Host and process: `bastion-1/4242`. */
   name: string;
-  /** `0.1.0+3f9a0b12`; absent for an older worker. */
+  /** `0.3.0+3f9a0b12`; absent for an older worker. */
   version?: string;
 }
 

@@ -20,6 +20,7 @@ import { networkUp } from './node/network.ts';
 import { createNode, foreignLab, startNode } from './node/node.ts';
 import { makeSshFiles, waitForSsh } from './node/ssh.ts';
 import { untilOperatorSettled } from './operator/settled.ts';
+import { changeDelays, type Delays } from './platform/delays.ts';
 import { installPlatform } from './platform/install.ts';
 import { startPlatform } from './platform/process.ts';
 import type { EtcdOperator, Platform } from './platforms.ts';
@@ -38,6 +39,8 @@ export interface UpOptions {
   worker?: boolean | undefined;
   /** Called if Kubernetes is not cached. Default: conda-forge, or a build. */
   chooseSource?: ChooseSource | undefined;
+  /** Delays for a new lab, applied from its first rollout. */
+  delays?: Partial<Delays> | undefined;
 }
 
 /** Space for containerd's images and etcd's log on three masters, plus headroom. */
@@ -56,6 +59,7 @@ export async function labUp({
   etcdOperator,
   worker = false,
   chooseSource,
+  delays,
 }: UpOptions): Promise<Lab> {
   const settings = labSettings();
   const unsupportedReason = unsupportedHostReason(thisMachine());
@@ -83,7 +87,7 @@ export async function labUp({
       etcdOperator: etcdOperator ?? 'stand-in',
       foundations,
     };
-    const lab = await start(settings, state, progress, signal);
+    const lab = await start(settings, state, { progress, signal, delays });
     return worker ? withWorker(lab, { progress, signal }) : lab;
   });
 }
@@ -125,13 +129,13 @@ async function isIntact(lab: Lab): Promise<boolean> {
 async function start(
   settings: LabSettings,
   state: LabState,
-  progress: Progress,
-  signal: AbortSignal | undefined,
+  { progress, signal, delays }: UpOptions,
 ): Promise<Lab> {
   mkdirSync(settings.dir, { recursive: true, mode: 0o755 });
   await requireRealFileSystem(settings);
   await requireSpace('the lab', settings.dir, DISK_BYTES);
   writeState(settings, state);
+  if (delays) changeDelays(settings, delays);
   try {
     await during(progress, 'certificates and files for four nodes', () => makeNodes(settings, state));
     await during(progress, 'nodes booted, SSH reachable', () => boot(settings, signal), { usually: '5 s' });

@@ -15,8 +15,8 @@ export interface NodeTest {
   flags: readonly string[];
   /** The timeout of one test. A file that hangs outside its tests is stopped a little later. */
   timeoutMinutes: number;
-  /** Print the output at the end, so that parallel runs do not interleave. */
-  printAtEnd?: boolean;
+  /** Receives the whole output at the end, so that parallel runs do not interleave. By default it is printed live. */
+  print?: (output: string) => void;
   env?: NodeJS.ProcessEnv;
 }
 
@@ -43,10 +43,10 @@ export async function nodeTest(tests: NodeTest, context: TierContext): Promise<R
     env: { ...color, ...tests.env },
     onLine: (line, stream) => {
       watchdog.reset(line);
-      if (!tests.printAtEnd) process[stream].write(`${line}\n`);
+      if (!tests.print) process[stream].write(`${line}\n`);
     },
   });
-  if (tests.printAtEnd) process.stdout.write(stdout + stderr);
+  tests.print?.(stdout + stderr);
   const json = await readFile(summary, 'utf8').catch(() => '');
   if (json === '') throw new Error(`node --test exited with code ${code} before reporting its results`);
   const result = JSON.parse(json) as Result;
@@ -56,10 +56,11 @@ export async function nodeTest(tests: NodeTest, context: TierContext): Promise<R
 }
 
 /** Only for the lab, where a real control plane on a busy machine can miss a timeout. */
-export async function retryOnce(attempt: () => Promise<Result>, { progress, signal }: TierContext) {
+export async function retryOnce(attempt: () => Promise<Result>, { progress, signal }: TierContext, beforeRetry?: () => Promise<void>): Promise<Result> {
   const first = await attempt();
   if (first.failed.length === 0 || signal.aborted) return first;
   progress.say(`Retrying after a failure: ${first.failed.map(({ name }) => name).join('; ')}`);
+  await beforeRetry?.();
   const second = await attempt();
   if (second.failed.length > 0) return second;
   return { ...second, passed: Math.max(0, second.passed - first.failed.length), flaky: first.failed };

@@ -47,7 +47,7 @@ test('the incident is diagnosed and recovered after approval without disrupting 
       ),
     );
     await t.test('the report records the node, the outcome and the approval', () => {
-      for (const text of [node, 'healed', 'grace', 'as planned']) assert.match(report, new RegExp(text));
+      for (const text of [node, 'recovered', 'grace', 'as planned']) assert.match(report, new RegExp(text));
     });
   });
 

@@ -59,7 +59,7 @@ test('the Web UI shows the plan, explains an invalid approval, and accepts an ap
     const { outcome } = await ended(recovery);
     assert.equal(outcome.status, 'healed', outcome.sentence);
     assert.equal(outcome.votes[0]?.by, 'ada');
-    assert.match(await page.metadata(), /healed/);
+    assert.match(await page.metadata(), /recovered/);
     await page.screenshot('3-healed');
     await page.history();
     await page.screenshot('4-history');

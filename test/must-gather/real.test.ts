@@ -7,7 +7,7 @@ import { look } from './support/archives.ts';
 
 /** Pieces of must-gathers of real clusters, each with what was wrong there. They are not part of the project. */
 const directory = join(import.meta.dirname, '../../../shared/must-gathers');
-const skip = existsSync(directory) ? false : `there is no ${directory}`;
+const skip = existsSync(directory) ? false : 'The real must-gathers in ../shared are not part of the repository.';
 
 interface Truth {
   archive: string;
@@ -60,9 +60,9 @@ const truths: Record<string, Truth> = {
   },
 };
 
-describe('the must-gather of a real cluster', { skip }, () => {
+describe('the must-gather of a real cluster', () => {
   for (const [name, { archive, wrong, notes = [], effects = [] }] of Object.entries(truths))
-    it(`shows ${name}, and nothing false beside it`, async () => {
+    it(`shows ${name}, and no false finding`, { skip }, async () => {
       const { observation, open, etcd, damage } = await look(join(directory, `${archive}.tar.gz`));
       assert.deepEqual(damage, []);
       const findings = diagnose(observation, open, etcd);

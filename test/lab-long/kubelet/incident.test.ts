@@ -82,7 +82,7 @@ test('the original incident: one diagnosis reports the cause and its consequence
         'metal3',
         'grace',
         'as planned',
-        'healed',
+        'recovered',
       ];
       for (const text of texts) assert.ok(report.includes(text), `the report includes ${text}`);
     });

@@ -8,18 +8,25 @@ export interface OwnLab {
   close: () => Promise<void>;
 }
 
+/** For tests that are not about the operator's timing. */
+export const shortDelays = {
+  installerWaitSeconds: 2,
+  etcdWaitsForClosedConnections: false,
+  operatorLeaseSeconds: 20,
+};
+
 /** A dedicated lab for one test file. `CPR_LAB_NAME` and `CPR_LAB_SUBNET` select a different one. */
 export async function ownLab(
   name: string,
   subnet: string,
   platform: Platform,
-  { worker = false } = {},
+  { worker = false, delays = {} } = {},
 ): Promise<OwnLab> {
   process.env['CPR_LAB_NAME'] ??= name;
   process.env['CPR_LAB_SUBNET'] ??= subnet;
   const progress = silentProgress();
   const ranBefore = (await openLab()) !== undefined;
-  const lab = await labUp({ progress, platform, worker });
+  const lab = await labUp({ progress, platform, worker, delays });
   return {
     lab,
     close: async () => {

@@ -4,7 +4,6 @@ import { recoveryWorkflowId } from '../../../../domain/run/run.ts';
 import type { QuorumPlan } from '../../../../domain/runbooks/etcd-quorum-restore/plan/parameters.ts';
 import { faultNamed } from '../../../../lab/faults/index.ts';
 import { silentProgress } from '../../../../lab/host/progress.ts';
-import { changeDelays } from '../../../../lab/platform/delays.ts';
 import type { Platform } from '../../../../lab/platforms.ts';
 import type { RecoveryResult } from '../../../../workflows/messages.ts';
 import { cpr, runCpr } from '../../../lab/support/cpr.ts';
@@ -13,18 +12,13 @@ import type { Writer } from '../../../lab/support/writer.ts';
 import { keyRing } from '../../../support/signing-keys.ts';
 import type { Recovery } from '../../../temporal/support/recoveries.ts';
 import { openEtcdStage, stepTimes, untilEtcdGate } from '../../support/etcd-recoveries.ts';
-import { ownLab } from '../../support/own-lab.ts';
+import { ownLab, shortDelays } from '../../support/own-lab.ts';
 
 export type Night = Awaited<ReturnType<typeof openNight>>;
 
 /** A lab with a fast operator, and two approvers with signing keys who use `cpr`. */
 export async function openNight(name: string, subnet: string, platform: Platform) {
-  const { lab, close } = await ownLab(name, subnet, platform);
-  changeDelays(lab.settings, {
-    installerWaitSeconds: 2,
-    etcdWaitsForClosedConnections: false,
-    operatorLeaseSeconds: 20,
-  });
+  const { lab, close } = await ownLab(name, subnet, platform, { delays: shortDelays });
   const keys = keyRing();
   const people = ['ada', 'grace'];
   for (const person of people) keys.make(person);

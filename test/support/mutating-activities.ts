@@ -1,0 +1,11 @@
+import { createDecideActivities } from '../../activities/decide/index.ts';
+import { runHistoryActivities } from '../../activities/temporal/activities.ts';
+import { isBlockedByPause } from '../../worker/interceptors/pausable-activities.ts';
+
+const offCluster = { ...createDecideActivities(), ...runHistoryActivities };
+
+/** A new activity counts as mutating until the worker lists it as safe during a pause. */
+export function isMutating(name: string): boolean {
+  if (name === 'resumeRemediators' || name === 'restoreLease') return true;
+  return isBlockedByPause(name) && !(name in offCluster);
+}

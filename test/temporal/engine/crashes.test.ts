@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { after, describe, it } from 'node:test';
+import { failure } from '../../../activities/failure.ts';
+import { runbooks } from '../../../domain/runbooks/index.ts';
+import { type Interception, simulate, type Simulator } from '../../simulator/simulator.ts';
+import { healthyCluster } from '../../simulator/state.ts';
+import { isMutating } from '../../support/mutating-activities.ts';
+import { castVote, resolveStep, voteAt } from '../support/approvals/commands.ts';
+import { type Incident, incidents } from '../support/incidents.ts';
+import { type Runbook, untilGate, untilState } from '../support/recoveries.ts';
+import { serveClusters } from '../support/served-clusters.ts';
+
+type Name = keyof Simulator['activities'];
+const mutating = (Object.keys(simulate(healthyCluster('any')).activities) as Name[]).filter(isMutating);
+
+/** Every other call fails, so each use of an activity fails once and is then retried by Temporal. */
+function crash(when: 'before' | 'after'): Interception {
+  return async (perform, call) => {
+    if (call % 2 === 0) return await perform();
+    if (when === 'after') await perform();
+    throw new Error(`injected crash ${when} the effect`);
+  };
+}
+
+/** The first call fails with a non-retryable error, so the step blocks until a person retries it. */
+const blockAfterEffect: Interception = async (perform, call) => {
+  const result = await perform();
+  if (call > 1) return result;
+  throw failure('NodeScriptFailed', 'injected error after the effect');
+};
+
+const cases = runbooks.flatMap(({ name }) =>
+  Object.entries(incidents[name] ?? assert.fail(`add an incident for ${name} to support/incidents.ts`)).map(
+    ([title, incident]) => ({ runbook: name as Runbook, title, incident }),
+  ),
+);
+
+describe('a run ends in the same state if every mutating activity fails before or after its effect', { concurrency: 6 }, () => {
+  const recoveries = serveClusters(cases.map((_, index) => `crash-${index}`));
+  const called = new Set<Name>();
+
+  async function run(name: string, runbook: Runbook, incident: Incident, interception?: Interception) {
+    const { abortAt } = incident;
+    const simulator = recoveries.host(incident.cluster(name));
+    for (const activity of mutating) if (interception) simulator.intercept(activity, interception);
+    if (abortAt) simulator.fail(abortAt, 'PreconditionFailed', Infinity);
+    const recovery = await recoveries.start({ name }, incident.request, runbook);
+    const { gate } = await untilGate(recovery);
+    for (const by of ['grace', 'radia'].slice(0, gate!.votesNeeded)) await castVote(recovery, voteAt(gate!, by));
+    for (;;) {
+      const { blocked } = await untilState(recovery, (state) => Boolean(state.blocked) || state.phase === 'closed');
+      if (!blocked) break;
+      const isAbort = blocked.error.includes('injected: PreconditionFailed');
+      assert.ok(isAbort || interception === blockAfterEffect, `${blocked.stepId} is blocked: ${blocked.error}`);
+      await resolveStep(recovery, { stepId: blocked.stepId, action: isAbort ? 'abort' : 'retry', by: 'grace', reason: 'test' });
+    }
+    const { outcome, state } = await recovery.result();
+    for (const activity of simulator.calls) called.add(activity);
+    return {
+      status: outcome.status,
+      // A retry that finds its change in place reports `already-so`.
+      steps: state.steps.map((step) => `${step.id} ${step.state.replace('already-so', 'done')}`),
+      effects: simulator.cluster.effects,
+    };
+  }
+
+  for (const [index, { runbook, title, incident }] of cases.entries()) {
+    it(`${runbook}: ${title}`, async () => {
+      const runWith = (interception?: Interception) => run(`crash-${index}`, runbook, incident, interception);
+      const expected = await runWith();
+      assert.equal(expected.status, incident.outcome ?? (incident.abortAt ? 'aborted' : 'healed'));
+      assert.notDeepEqual(expected.effects, []);
+      assert.deepEqual(await runWith(crash('before')), expected, 'crashes before each effect');
+      assert.deepEqual(await runWith(crash('after')), expected, 'crashes after each effect');
+      // A manual retry may repeat a restart on purpose, so the effects can differ.
+      const { status, steps } = await runWith(blockAfterEffect);
+      assert.deepEqual({ status, steps }, { status: expected.status, steps: expected.steps }, 'manual retries');
+    });
+  }
+
+  after(() => {
+    const missing = mutating.filter((name) => !called.has(name));
+    assert.deepEqual(missing, [], 'no incident calls these mutating activities');
+  });
+});

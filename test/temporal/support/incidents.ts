@@ -1,0 +1,68 @@
+import type { RecoveryRequest } from '../../../domain/run/run.ts';
+import { addressChanges, certificateBreaks, dataGoes, fillsUp, healthyEtcd } from '../../simulator/etcd/state.ts';
+import type { Simulator } from '../../simulator/simulator.ts';
+import { brokenCluster, healthyCluster, nodeIn, type TestCluster } from '../../simulator/state.ts';
+import { startedAgain } from '../../support/certificates.ts';
+import { afterOutage } from '../../support/etcd/quorum.ts';
+import { clusterWithWorkers } from '../../support/stalls.ts';
+
+export interface Incident {
+  cluster: (name: string) => TestCluster;
+  request?: Partial<RecoveryRequest>;
+  /** This activity always fails and the run is aborted there, which exercises the rollback. */
+  abortAt?: keyof Simulator['activities'];
+  /** Defaults to `healed`, or to `aborted` with `abortAt`. */
+  outcome?: string;
+}
+
+const changed =
+  (create: (name: string) => TestCluster, change: (cluster: TestCluster) => unknown) => (name: string) => {
+    const cluster = create(name);
+    change(cluster);
+    return cluster;
+  };
+const master = (cluster: TestCluster) => nodeIn(cluster, 'master-1');
+const corruptMember = (name: string) => dataGoes(healthyEtcd(name), 'corrupt');
+const lostQuorum = (name: string) => afterOutage(name, 'runs', 'lost', 'lost');
+
+/** Faults on simulated clusters, by runbook. The crash test requires that together they call every mutating activity. */
+export const incidents: Record<string, Record<string, Incident>> = {
+  KubeletAuthRecovery: {
+    'new bootstrap token': { cluster: brokenCluster },
+    'relinked certificate': { cluster: changed(brokenCluster, (cluster) => (master(cluster).kept = true)) },
+    'manual CSR': {
+      cluster: changed(brokenCluster, (cluster) => (cluster.bootstrapSecret = false)),
+      outcome: 'owed',
+    },
+    'admin bootstrap': {
+      cluster: changed(brokenCluster, (cluster) => (cluster.mayApprove = false)),
+      request: { breakGlass: true },
+    },
+    rollback: { cluster: brokenCluster, abortAt: 'recordCsrs' },
+  },
+  NodeCertificates: { 'cluster was off': { cluster: (name) => startedAgain(name, []) } },
+  KubeletRestart: {
+    'hung kubelet': { cluster: changed(clusterWithWorkers, (cluster) => (master(cluster).hangs = 'kubelet')) },
+    'hung runtime': { cluster: changed(clusterWithWorkers, (cluster) => (master(cluster).hangs = 'runtime')) },
+  },
+  EtcdSpace: { 'full database': { cluster: (name) => fillsUp(healthyEtcd(name)) } },
+  EtcdRecovery: {
+    'changed address': { cluster: (name) => addressChanges(healthyEtcd(name)) },
+    'corrupt data': { cluster: corruptMember },
+    'broken certificate': { cluster: (name) => certificateBreaks(healthyEtcd(name)) },
+  },
+  EtcdQuorumRestore: {
+    'one survivor': { cluster: lostQuorum },
+    rollback: { cluster: lostQuorum, abortAt: 'fenceMasters' },
+  },
+  Cleanup: {
+    'temporary credential': {
+      cluster: changed(healthyCluster, (cluster) => {
+        const [node, runId] = [master(cluster), '0b1c2d3e4f50'];
+        node.backups[runId] = { sha256: 'de'.repeat(32), kind: 'rejected' };
+        node.restarts.push(`${runId}/1`);
+        node.bootstrap = { sha256: '0a'.repeat(32), kind: 'temporary', by: runId };
+      }),
+    },
+  },
+};
