@@ -1,8 +1,9 @@
 import { during } from '../../host/progress.ts';
+import { waitUntil } from '../../host/wait.ts';
 import type { Fault } from '../fault.ts';
 import { untilEtcdHealthy } from '../shared/etcd-members.ts';
 import { type ManifestFault, putManifestBack, takeManifest } from '../shared/manifest.ts';
-import { untilHealthy } from '../shared/node-health.ts';
+import { on, untilHealthy } from '../shared/node-health.ts';
 
 const MANIFEST: ManifestFault = { fault: 'etcd-member-stopped', file: 'etcd-pod.yaml', container: 'etcd' };
 
@@ -23,5 +24,9 @@ export const etcdMemberStopped: Fault = {
     const healthy = () => untilEtcdHealthy(lab, node, signal);
     await during(progress, `${node}: etcd healthy`, healthy, { usually: '15 s' });
     await untilHealthy(lab, node, since, { progress, signal });
+    // The node's API server stays unready until it has reconnected to etcd.
+    const readyz = ['curl', '-fsSk', '--noproxy', '*', '-m', '5', 'https://localhost:6443/readyz'];
+    const isReady = () => on(lab, node, ...readyz).then((): true => true);
+    await waitUntil(`${node}: API server ready`, isReady, { withinMs: 120_000, signal });
   },
 };
