@@ -1,10 +1,11 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { codeOf, filesOf, type NodeScriptName, nodeScripts } from '../activities/node-scripts/scripts.ts';
-import { cacheDir, exists, keyOf } from '../lab/host/cache.ts';
+import { cacheDir, keyOf } from '../lab/host/cache.ts';
 import { terminalProgress } from '../lab/host/progress.ts';
 import { ensureCommands } from '../lab/host/requirements.ts';
 import { mustRun, run } from '../lab/host/run.ts';
+import { exists } from '../lib/files.ts';
 
 /** Runs ShellCheck on each node script as it is sent. That takes a second per script, so clean results are cached. */
 

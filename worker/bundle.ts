@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { access, glob, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { glob, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { bundleWorkflowCode, DefaultLogger, type Logger } from '@temporalio/worker';
+import { exists } from '../lib/files.ts';
 
 const root = resolve(import.meta.dirname, '..');
 /** Only an installed package has a prebuilt bundle here. */
@@ -57,13 +58,6 @@ async function sourcesDigest(): Promise<string> {
 function cachedBundles(): string {
   const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
   return join(cache, 'control-plane-recovery', 'bundles');
-}
-
-async function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
 }
 
 if (import.meta.main) console.log((await workflowBundle()).codePath);

@@ -1,5 +1,4 @@
-import { createHash, randomBytes } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { randomBytes } from 'node:crypto';
 import { type FileHandle, lstat, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -8,7 +7,7 @@ import {
   copyRecordIn,
   nameMatchesRecord,
 } from '../../domain/runbooks/etcd-recovery/snapshots/copies.ts';
-import { makeDirectory } from './make-directory.ts';
+import { hashFile, makeDirectory } from '../../lib/files.ts';
 
 /** Encrypted copies of etcd snapshots, in a directory on the worker's host. */
 
@@ -89,13 +88,8 @@ export async function removeCopy({ path }: StoredCopy): Promise<void> {
 
 /** The SHA-256 and length of a file. */
 export async function digestOf(path: string): Promise<{ sha256: string; bytes: number }> {
-  const hash = createHash('sha256');
-  let bytes = 0;
-  for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
-    hash.update(chunk);
-    bytes += chunk.length;
-  }
-  return { sha256: hash.digest('hex'), bytes };
+  const { hex, bytes } = await hashFile(path);
+  return { sha256: hex, bytes };
 }
 
 /** The leading dot hides unfinished copies from `listCopies`. */

@@ -1,6 +1,7 @@
-import { access, rm, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { exists } from '../../lib/files.ts';
 import { runBounded } from '../connections/bounded-command.ts';
 import { openLocked } from '../connections/locked-database.ts';
 import { failure } from '../failure.ts';
@@ -134,11 +135,7 @@ async function rebase(git: Git, gitDir: string, onto: string): Promise<void> {
 
 /** Also cleans up after a worker that was killed during a rebase. */
 async function abortOwnRebase(git: Git, gitDir: string): Promise<void> {
-  const isOurs = await access(join(gitDir, rebaseMarker)).then(
-    () => true,
-    () => false,
-  );
-  if (!isOurs) return;
+  if (!(await exists(join(gitDir, rebaseMarker)))) return;
   // Fails harmlessly if the rebase has finished.
   await git.try('rebase', '--abort');
   await rm(join(gitDir, rebaseMarker), { force: true });

@@ -1,7 +1,7 @@
 import { getClient } from '@temporalio/activity';
 import type { ArchivedReport } from '../../domain/run/archived-report.ts';
 import type { Outcome, RunState } from '../../domain/run/run.ts';
-import { makeDirectory } from '../connections/make-directory.ts';
+import { makeDirectory } from '../../lib/files.ts';
 import type { ReportActivities } from '../contract.ts';
 import { failure, isFailure, messageOf } from '../failure.ts';
 import { heartbeating } from '../heartbeat.ts';

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type ArchivedReport, archivePath } from '../../domain/run/archived-report.ts';
-import { makeDirectory } from '../connections/make-directory.ts';
+import { makeDirectory } from '../../lib/files.ts';
 
 /** Writes the report as Markdown and JSON. Idempotent. Returns the paths relative to `directory`. */
 export async function writeReport(directory: string, kept: ArchivedReport): Promise<string[]> {

@@ -1,6 +1,7 @@
+import { exists } from '../../lib/files.ts';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { buildOnce, cacheDir, exists, keyOf } from '../host/cache.ts';
+import { buildOnce, cacheDir, keyOf } from '../host/cache.ts';
 import { during, type Progress } from '../host/progress.ts';
 import { buildFlags, goBuild, type GoBuild, requiredVersion } from './go.ts';
 import { ensureGo } from './toolchain.ts';

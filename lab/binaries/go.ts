@@ -1,6 +1,7 @@
+import { exists } from '../../lib/files.ts';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { cacheDir, exists } from '../host/cache.ts';
+import { cacheDir } from '../host/cache.ts';
 import { isDiskFull, requireSpace } from '../host/disk.ts';
 import type { Step } from '../host/progress.ts';
 import { mustRun, type RunOptions } from '../host/run.ts';

@@ -1,4 +1,4 @@
-import { exists } from '../host/cache.ts';
+import { exists } from '../../lib/files.ts';
 import { messageOf } from '../host/message.ts';
 import { during, type Step } from '../host/progress.ts';
 import { canUseConda, CONDA_KUBERNETES, condaDir, ensureFromConda } from './conda.ts';

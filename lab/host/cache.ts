@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { readdir, rename, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { exists, hashFile } from '../../lib/files.ts';
 import { explainFullDisk, requireWritable } from './disk.ts';
 import { type LockOptions, withLock } from './lock.ts';
 
@@ -21,9 +20,7 @@ export function keyOf(...parts: readonly (string | Uint8Array)[]): string {
 
 /** Digest of a file's content: "sha256:…". */
 export async function digestOf(file: string, algorithm = 'sha256'): Promise<string> {
-  const hash = createHash(algorithm);
-  await pipeline(createReadStream(file), hash);
-  return `${algorithm}:${hash.digest('hex')}`;
+  return `${algorithm}:${(await hashFile(file, algorithm)).hex}`;
 }
 
 export interface OnceOptions extends LockOptions {
@@ -51,13 +48,6 @@ export async function buildOnce(
     await rename(path, target);
     return target;
   });
-}
-
-export async function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
 }
 
 /** Safe because no other process can be building while this process holds the lock. */

@@ -1,5 +1,6 @@
-import { access, constants } from 'node:fs/promises';
+import { constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
+import { exists } from '../../lib/files.ts';
 import { ensureTemporal } from '../binaries/ensure.ts';
 import { buildOnce, cacheDir } from '../host/cache.ts';
 import { DiskError } from '../host/disk.ts';
@@ -62,7 +63,7 @@ export async function resolveTemporalBinary(options: ResolveOptions): Promise<st
   if (env['TEMPORAL_CLI_PATH']) return requireUsable(env['TEMPORAL_CLI_PATH'], signal);
   for (const directory of (env['PATH'] ?? '').split(delimiter).filter(Boolean)) {
     const candidate = join(directory, 'temporal');
-    if (!(await isExecutable(candidate))) continue;
+    if (!(await exists(candidate, constants.X_OK))) continue;
     const problem = await unusableReason(candidate, signal);
     if (problem === undefined) return candidate;
     progress.say(`Skipping ${candidate}: ${problem}.`);
@@ -87,7 +88,7 @@ async function buildFromSource({
 }
 
 async function requireUsable(path: string, signal?: AbortSignal): Promise<string> {
-  const problem = (await isExecutable(path))
+  const problem = (await exists(path, constants.X_OK))
     ? await unusableReason(path, signal)
     : 'it is not an executable file';
   if (problem === undefined) return path;
@@ -133,13 +134,6 @@ async function downloadPrebuilt(options: ResolveOptions): Promise<string | undef
     }
   }
   return undefined;
-}
-
-async function isExecutable(path: string): Promise<boolean> {
-  return access(path, constants.X_OK).then(
-    () => true,
-    () => false,
-  );
 }
 
 function temporalArchive(): PinnedFile {

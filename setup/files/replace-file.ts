@@ -2,8 +2,8 @@ import type { Stats } from 'node:fs';
 import { type FileHandle, open, readFile, readlink, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { makeDirectory } from '../../activities/connections/make-directory.ts';
 import { removeStaleLock } from '../../activities/connections/stale-lock.ts';
+import { makeDirectory } from '../../lib/files.ts';
 import { setupError } from '../error.ts';
 
 /** Longer than any update takes, so an older file was left by a killed process. */

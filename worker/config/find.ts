@@ -1,6 +1,6 @@
-import { access } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { exists } from '../../lib/files.ts';
 import { type Inventory, loadInventory } from './inventory.ts';
 import { inventoryError } from './problems.ts';
 
@@ -68,11 +68,4 @@ function userInventory(env: NodeJS.ProcessEnv): string {
 async function requireFile(file: string, by: string): Promise<string> {
   if (await exists(file)) return file;
   throw inventoryError(file, [], `${file}: there is no such file (set by ${by})`);
-}
-
-async function exists(file: string): Promise<boolean> {
-  return access(file).then(
-    () => true,
-    () => false,
-  );
 }

@@ -5,7 +5,8 @@ import * as https from 'node:https';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { getCACertificates } from 'node:tls';
-import { digestOf, exists } from '../cache.ts';
+import { exists } from '../../../lib/files.ts';
+import { digestOf } from '../cache.ts';
 import { isDiskFull } from '../disk.ts';
 import type { Step } from '../progress.ts';
 

@@ -5,7 +5,15 @@ import { join } from 'node:path';
 import { nodeScripts } from '../../../activities/node-scripts/scripts.ts';
 
 const project = join(import.meta.dirname, '../../..');
-const copied = ['activities', 'domain', 'simulator', 'worker', 'workflows', 'scripts/keep-node-scripts.ts'];
+const copied = [
+  'activities',
+  'domain',
+  'lib',
+  'simulator',
+  'worker',
+  'workflows',
+  'scripts/keep-node-scripts.ts',
+];
 
 /**
  * The next release: all node scripts have another text, and the present ones were kept. A new text that changes a node

@@ -31,7 +31,7 @@ describe('cpr explain', () => {
   });
 
   it('knows every topic to which the program refers', () => {
-    const files = globSync('{domain,workflows,activities,worker,client,lab}/**/*.ts', { cwd: root });
+    const files = globSync('{domain,lib,workflows,activities,worker,client,lab}/**/*.ts', { cwd: root });
     const source = files.map((file) => readFileSync(join(root, file), 'utf8')).join('\n');
     const names = [...source.matchAll(/cpr explain ([\w-]+)/g)].map(([, name = '']) => name);
     const unknown = names.filter((name) => findTopics(manual, name).length === 0);

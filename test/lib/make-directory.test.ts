@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { makeDirectory } from '../../../activities/connections/make-directory.ts';
+import { makeDirectory } from '../../lib/files.ts';
 
 test('a directory is made with its parents, for its owner alone', async (t) => {
   const base = mkdtempSync(join(tmpdir(), 'cpr-copies-'));

@@ -1,5 +1,8 @@
-import { mkdir, stat } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { access, mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 
 /**
  * Creates a directory and its parents with mode 0700. Node's `recursive` option hangs if the file system returns ENOENT
@@ -24,4 +27,20 @@ function isDirectory(path: string): Promise<boolean> {
     (found) => found.isDirectory(),
     () => false,
   );
+}
+
+/** Whether `path` exists and this user has the permissions in `mode`, such as `constants.X_OK`. */
+export function exists(path: string, mode?: number): Promise<boolean> {
+  return access(path, mode).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** The hexadecimal hash and the length of a file. */
+export async function hashFile(path: string, algorithm = 'sha256'): Promise<{ hex: string; bytes: number }> {
+  const hash = createHash(algorithm);
+  const stream = createReadStream(path);
+  await pipeline(stream, hash);
+  return { hex: hash.digest('hex'), bytes: stream.bytesRead };
 }
