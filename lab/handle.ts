@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFileSync } from '../lib/atomic-file.ts';
 import type { Foundations } from './base/foundations.ts';
 import { type AuditEvent, parseAuditLog } from './cluster/api/audit-log.ts';
 import { adminApi, type Api, apiUrl } from './cluster/api/client.ts';
 import { type ClusterPki, openPki } from './cluster/certificates/cluster-pki.ts';
 import { inventoryPath } from './cluster/cpr-identity.ts';
 import { AUDIT_DIR, etcdCredential } from './cluster/node-files/paths.ts';
-import { replaceFile } from './host/replace-file.ts';
 import { run, type RunOptions, type RunResult } from './host/run.ts';
 import { currentAddress } from './node/address.ts';
 import { initPid, inNode } from './node/node.ts';
@@ -120,7 +120,7 @@ function workersOf(state: LabState | undefined): string[] {
 }
 
 export function writeState(settings: LabSettings, state: LabState): void {
-  replaceFile(stateFile(settings), `${JSON.stringify(state, null, 2)}\n`);
+  replaceFileSync(stateFile(settings), `${JSON.stringify(state, null, 2)}\n`);
 }
 
 export function readState(settings: LabSettings): LabState | undefined {

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { glob, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { glob, mkdir, readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { bundleWorkflowCode, DefaultLogger, type Logger } from '@temporalio/worker';
+import { replaceFile } from '../lib/atomic-file.ts';
 import { exists } from '../lib/files.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -36,9 +37,7 @@ export async function workflowBundle(
     }),
   });
   await mkdir(directory, { recursive: true });
-  const unfinished = `${codePath}.tmp-${process.pid}`;
-  await writeFile(unfinished, code);
-  await rename(unfinished, codePath);
+  await replaceFile(codePath, code);
   return { codePath };
 }
 

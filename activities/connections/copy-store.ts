@@ -1,5 +1,4 @@
-import { randomBytes } from 'node:crypto';
-import { type FileHandle, lstat, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { type FileHandle, lstat, open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   copyName,
@@ -7,6 +6,7 @@ import {
   copyRecordIn,
   nameMatchesRecord,
 } from '../../domain/runbooks/etcd-recovery/snapshots/copies.ts';
+import { partPath, replaceFile, stageFile } from '../../lib/atomic-file.ts';
 import { hashFile, makeDirectory } from '../../lib/files.ts';
 
 /** Encrypted copies of etcd snapshots, in a directory on the worker's host. */
@@ -62,22 +62,21 @@ export async function newCopy(
   await makeDirectory(directory);
   await removeUnfinished(directory, key);
   const path = join(directory, copyName(key));
-  const unfinished = join(directory, `${partPrefix(key)}${randomBytes(6).toString('hex')}.part`);
-  const file = await open(unfinished, 'wx', 0o600);
+  const prefix = join(directory, partPrefix(key));
+  const file = await stageFile(partPath(prefix), 0o600);
   return {
-    write: (bytes) => writeAll(file, bytes),
+    write: (bytes) => writeAll(file.handle, bytes),
     async finish(record) {
-      await file.sync();
-      await file.close();
-      await writeRecord(recordPath(path), record);
-      await rename(unfinished, path);
-      await syncDirectory(directory);
+      // The record must never describe data that is not on disk.
+      await file.handle.sync();
+      const text = `${JSON.stringify(record, undefined, 2)}\n`;
+      await replaceFile(recordPath(path), text, { mode: 0o600, temporary: partPath(prefix) });
+      await file.commit(path);
+      await using parent = await open(directory, 'r');
+      await parent.sync();
       return path;
     },
-    async discard() {
-      await file.close().catch(() => {});
-      await rm(unfinished, { force: true });
-    },
+    discard: async () => await file[Symbol.asyncDispose](),
   };
 }
 
@@ -94,37 +93,16 @@ export async function digestOf(path: string): Promise<{ sha256: string; bytes: n
 
 /** The leading dot hides unfinished copies from `listCopies`. */
 function partPrefix({ cluster, run }: Pick<CopyRecord, 'cluster' | 'run'>): string {
-  return `.etcd_${cluster}_${run}.`;
+  return `.etcd_${cluster}_${run}`;
 }
 
 /** Removes partial files left by a killed attempt of this run. */
 async function removeUnfinished(directory: string, key: Pick<CopyRecord, 'cluster' | 'run'>): Promise<void> {
   const names = await readdir(directory);
-  const old = names.filter((name) => name.startsWith(partPrefix(key)) && name.endsWith('.part'));
+  const old = names.filter((name) => name.startsWith(`${partPrefix(key)}.`) && name.endsWith('.part'));
   await Promise.all(old.map((name) => rm(join(directory, name), { force: true })));
 }
 
 export async function writeAll(file: FileHandle, bytes: Uint8Array): Promise<void> {
   for (let at = 0; at < bytes.length;) at += (await file.write(bytes, at)).bytesWritten;
-}
-
-async function writeRecord(path: string, record: CopyRecord): Promise<void> {
-  const unfinished = `${path}.part`;
-  const file = await open(unfinished, 'w', 0o600);
-  try {
-    await file.writeFile(`${JSON.stringify(record, undefined, 2)}\n`);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(unfinished, path);
-}
-
-async function syncDirectory(directory: string): Promise<void> {
-  const handle = await open(directory, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { replaceFile } from '../host/replace-file.ts';
+import { replaceFileSync } from '../../lib/atomic-file.ts';
 import { addressOf, type LabSettings } from '../settings.ts';
 
 /** The node's original address, unless a fault has changed it. */
@@ -12,7 +12,7 @@ export function currentAddress(settings: LabSettings, node: string): string {
 export function recordAddress(settings: LabSettings, node: string, address: string): void {
   const { [node]: _before, ...others } = changed(settings);
   const now = address === addressOf(settings, node) ? others : { ...others, [node]: address };
-  replaceFile(fileOf(settings), `${JSON.stringify(now, null, 2)}\n`);
+  replaceFileSync(fileOf(settings), `${JSON.stringify(now, null, 2)}\n`);
 }
 
 function changed(settings: LabSettings): Record<string, string> {

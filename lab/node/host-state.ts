@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { replaceFile } from '../host/replace-file.ts';
+import { replaceFileSync } from '../../lib/atomic-file.ts';
 import { run } from '../host/run.ts';
 import type { LabSettings } from '../settings.ts';
 import { hierarchies } from './cgroups.ts';
@@ -29,7 +29,7 @@ export function saveAndRaiseLimits(settings: LabSettings): void {
   if (!existsSync(file)) {
     const [other] = otherLabs(settings);
     // Another lab has already changed the host, and has saved its original state.
-    replaceFile(file, other ? readFileSync(other) : JSON.stringify(currentState()));
+    replaceFileSync(file, other ? readFileSync(other) : JSON.stringify(currentState()));
   }
   for (const [key, value] of Object.entries(RAISED)) {
     const path = join('/proc/sys', key);

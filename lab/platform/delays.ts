@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { replaceFile } from '../host/replace-file.ts';
+import { replaceFileSync } from '../../lib/atomic-file.ts';
 import type { LabSettings } from '../settings.ts';
 
 /** Can change while the lab runs, because the stand-ins read them at every step. */
@@ -43,7 +43,10 @@ export function readDelays(settings: LabSettings): Delays {
 }
 
 export function changeDelays(settings: LabSettings, changes: Partial<Delays>): void {
-  replaceFile(delaysFile(settings), `${JSON.stringify({ ...readDelays(settings), ...changes }, null, 2)}\n`);
+  replaceFileSync(
+    delaysFile(settings),
+    `${JSON.stringify({ ...readDelays(settings), ...changes }, null, 2)}\n`,
+  );
 }
 
 /** Resets these delays to their defaults. */

@@ -1,11 +1,12 @@
 import { createHash, type Hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { link, open, readFile, rm } from 'node:fs/promises';
+import { link, open, readFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import type { ReadableStream as NodeReadableStream } from 'node:stream/web';
 import { Decrypter } from 'age-encryption';
 import { digestOf, listCopies, type StoredCopy, writeAll } from '../../activities/connections/copy-store.ts';
 import { decodeTextFile } from '../../domain/text-file.ts';
+import { stageFile } from '../../lib/atomic-file.ts';
 
 /** Lists, verifies and decrypts encrypted snapshot copies on the worker's host. */
 
@@ -42,17 +43,12 @@ export async function checkCopy(copy: StoredCopy, identities: string[] = []): Pr
  * the copy does not match its record.
  */
 export async function decryptCopy(copy: StoredCopy, identities: string[], to: string): Promise<void> {
-  const unfinished = `${to}.part`;
-  const file = await open(unfinished, 'wx', 0o600);
-  try {
-    const faults = await decrypt(copy, identities, (bytes) => writeAll(file, bytes));
-    if (faults.length > 0) throw new Error(faults.join('; '));
-    await file.sync();
-    await link(unfinished, to);
-  } finally {
-    await file.close();
-    await rm(unfinished, { force: true });
-  }
+  await using file = await stageFile(`${to}.part`, 0o600);
+  const faults = await decrypt(copy, identities, (bytes) => writeAll(file.handle, bytes));
+  if (faults.length > 0) throw new Error(faults.join('; '));
+  await file.handle.sync();
+  // Unlike a rename, a link never overwrites `to`.
+  await link(file.path, to);
 }
 
 /** Reads the private keys from an `age-keygen` file. Throws if there are none. */

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFileSync } from '../../../lib/atomic-file.ts';
 import type { Lab } from '../../handle.ts';
-import { replaceFile } from '../../host/replace-file.ts';
 
 /** Faults keep their backups off the node, where runbooks and tests cannot find or damage them. */
 export function savedDir(lab: Lab, fault: string, node: string): string {
@@ -20,7 +20,7 @@ export async function saveFiles(
   if (code !== 0) throw new Error(`${node}: cannot save ${patterns.join(' ')}: ${stderr.trim()}`);
   const dir = savedDir(lab, fault, node);
   mkdirSync(dir, { recursive: true, mode: 0o700 });
-  replaceFile(join(dir, 'files.tar.base64'), stdout, { mode: 0o600 });
+  replaceFileSync(join(dir, 'files.tar.base64'), stdout, { mode: 0o600 });
 }
 
 export function isSaved(lab: Lab, fault: string, node: string): boolean {
