@@ -1,6 +1,6 @@
 import type { DatabaseSync } from 'node:sqlite';
-import { openLocked } from '../activities/connections/locked-database.ts';
 import { failure, messageOf } from '../activities/failure.ts';
+import { openLocked } from '../lib/locks.ts';
 import { withEtcd } from './etcd/state.ts';
 import { breakKubelet, healthyCluster, type SimulatedCluster } from './state.ts';
 

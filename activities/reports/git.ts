@@ -2,8 +2,8 @@ import { rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { exists } from '../../lib/files.ts';
+import { openLocked } from '../../lib/locks.ts';
 import { runBounded } from '../connections/bounded-command.ts';
-import { openLocked } from '../connections/locked-database.ts';
 import { failure } from '../failure.ts';
 
 /** Enough for a slow network. A hung command is killed along with its children. */

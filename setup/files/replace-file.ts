@@ -1,9 +1,10 @@
 import type { Stats } from 'node:fs';
-import { type FileHandle, open, readFile, readlink, rename, rm, stat } from 'node:fs/promises';
+import { type FileHandle, readFile, readlink, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { removeStaleLock } from '../../activities/connections/stale-lock.ts';
+import { copyOwner, type StagedFile } from '../../lib/atomic-file.ts';
 import { makeDirectory } from '../../lib/files.ts';
+import { claimFile } from '../../lib/locks.ts';
 import { setupError } from '../error.ts';
 
 /** Longer than any update takes, so an older file was left by a killed process. */
@@ -21,21 +22,13 @@ export async function changeFile(
 ): Promise<void> {
   const file = await targetOf(path);
   const unfinished = join(dirname(file), `.${basename(file)}.unfinished`);
-  const handle = await claim(unfinished, mode);
-  try {
-    const content = await change(await readIfExists(file));
-    if (content === undefined) return await rm(unfinished, { force: true });
-    await handle.writeFile(content);
-    await handle.sync();
-    const before = await stat(file).catch(() => undefined);
-    if (before) await takeOwnership(handle, file, before);
-    await rename(unfinished, file);
-  } catch (error) {
-    await rm(unfinished, { force: true });
-    throw error;
-  } finally {
-    await handle.close();
-  }
+  await using staged = await claim(unfinished, mode);
+  const content = await change(await readIfExists(file));
+  if (content === undefined) return;
+  await staged.handle.writeFile(content);
+  const before = await stat(file).catch(() => undefined);
+  if (before) await takeOwnership(staged.handle, file, before);
+  await staged.commit(file);
 }
 
 export async function readIfExists(file: string): Promise<Buffer | undefined> {
@@ -46,18 +39,16 @@ export async function readIfExists(file: string): Promise<Buffer | undefined> {
 }
 
 /** The temporary file doubles as the lock. */
-async function claim(unfinished: string, mode: number) {
-  await makeDirectory(dirname(unfinished)).catch((error: unknown) => {
-    throw cannotWrite(unfinished, error);
-  });
-  for (let tries = 0; tries < 300; tries++) {
-    try {
-      return await open(unfinished, 'wx', mode);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw cannotWrite(unfinished, error);
+async function claim(unfinished: string, mode: number): Promise<StagedFile> {
+  try {
+    await makeDirectory(dirname(unfinished));
+    for (let tries = 0; tries < 300; tries++) {
+      const staged = await claimFile(unfinished, mode, ABANDONED_MS);
+      if (staged) return staged;
+      await sleep(50);
     }
-    await removeStaleLock(unfinished, ABANDONED_MS);
-    await sleep(50);
+  } catch (error) {
+    throw cannotWrite(unfinished, error);
   }
   throw setupError('failed', `${unfinished} is locked by another \`cpr setup\` that has not finished.`);
 }
@@ -79,18 +70,10 @@ async function targetOf(path: string): Promise<string> {
   throw setupError('failed', `${path} is a symbolic link loop.`);
 }
 
-async function takeOwnership(handle: FileHandle, file: string, { uid, gid, mode }: Stats): Promise<void> {
-  const own = await handle.stat();
-  if (own.uid !== uid || own.gid !== gid) {
-    await handle.chown(uid, gid).catch(() => {
-      throw setupError(
-        'failed',
-        `${file} belongs to another user or group, and this user cannot preserve its ownership.`,
-        {
-          next: 'Run the command as the owner of the file, or with sudo.',
-        },
-      );
-    });
-  }
-  await handle.chmod(mode & 0o7777);
+async function takeOwnership(handle: FileHandle, file: string, before: Stats): Promise<void> {
+  await copyOwner(handle, before).catch(() => {
+    const what = `${file} belongs to another user or group, and this user cannot preserve its ownership.`;
+    throw setupError('failed', what, { next: 'Run the command as the owner of the file, or with sudo.' });
+  });
+  await handle.chmod(before.mode & 0o7777);
 }

@@ -1,12 +1,13 @@
-import { type FileHandle, open, readFile, realpath, rename, rm, stat } from 'node:fs/promises';
+import { type FileHandle, readFile, realpath, stat } from 'node:fs/promises';
 import { canI } from '../../activities/cluster/read-permissions.ts';
 import { createBudget } from '../../activities/connections/api/budget.ts';
 import { connectKubernetes, type Kubernetes } from '../../activities/connections/api/kubernetes.ts';
 import { type EmbeddedToken, readJwt, tokenIn } from '../../activities/connections/api/own-token.ts';
 import type { ClusterConnection } from '../../activities/connections/cluster.ts';
 import { createToken } from '../../activities/connections/objects/writes.ts';
-import { removeStaleLock } from '../../activities/connections/stale-lock.ts';
 import { isDueForRenewal, type OwnToken } from '../../domain/cluster/own-token.ts';
+import { copyOwner, type StagedFile } from '../../lib/atomic-file.ts';
+import { claimFile } from '../../lib/locks.ts';
 
 /** Longer than two API calls and a write can take, so an older file was left by a killed worker. */
 const ABANDONED_MS = 10 * 60_000;
@@ -28,18 +29,12 @@ export async function renewToken(
   const needsRenewal = isDueForRenewal(seen, new Date().toISOString());
   const path = await realpath(kubeconfig);
   // Create the file first, so that no token is issued if disk space or permissions are missing.
-  const file = needsRenewal ? await claim(newPath(path)) : undefined;
+  // It also locks out other workers that share the kubeconfig.
+  await using file = needsRenewal ? await claimFile(`${path}.renewing`, 0o600, ABANDONED_MS) : undefined;
   if (!file) return { token: seen, renewed: false };
-  try {
-    await takeOwnership(file, path);
-    const fresh = await replaceToken({ path, context, signal }, seen, file);
-    return { token: fresh ?? seen, renewed: fresh !== undefined };
-  } catch (error) {
-    await rm(newPath(path), { force: true });
-    throw error;
-  } finally {
-    await file.close();
-  }
+  await takeOwnership(file.handle, path);
+  const fresh = await replaceToken({ path, context, signal }, seen, file);
+  return { token: fresh ?? seen, renewed: fresh !== undefined };
 }
 
 interface KubeconfigTarget {
@@ -48,50 +43,33 @@ interface KubeconfigTarget {
   signal: AbortSignal;
 }
 
-/** The temporary file. It also locks out other workers that share the kubeconfig. */
-function newPath(path: string): string {
-  return `${path}.renewing`;
-}
-
 /** Returns undefined if another worker has just renewed the token. */
 async function replaceToken(
   { path, ...how }: KubeconfigTarget,
   old: EmbeddedToken,
-  file: FileHandle,
+  file: StagedFile,
 ): Promise<OwnToken | undefined> {
   const before = await readFile(path);
-  if (tokenIn(before, how.context)?.jwt !== old.jwt) {
-    await rm(newPath(path));
-    return undefined;
-  }
+  if (tokenIn(before, how.context)?.jwt !== old.jwt) return undefined;
   const fresh = await withApi({ path, ...how }, (api) => requestToken(api, old));
-  await file.writeFile(withToken(before, old.jwt, fresh.jwt));
-  await file.sync();
+  await file.handle.writeFile(withToken(before, old.jwt, fresh.jwt));
+  await file.handle.sync();
   // Test the new file itself; it is in the same directory, so relative paths resolve the same way. Any account may
   // request an access review, but an invalid token is rejected.
-  await withApi({ path: newPath(path), ...how }, (api) =>
+  await withApi({ path: file.path, ...how }, (api) =>
     canI(api, { group: '', resource: 'nodes', verb: 'get' }),
   );
   if (!before.equals(await readFile(path))) throw new Error('the kubeconfig changed during renewal');
-  await rename(newPath(path), path);
+  await file.commit(path);
   return fresh;
-}
-
-/** Returns undefined while another worker is renewing the token. */
-async function claim(path: string): Promise<FileHandle | undefined> {
-  await removeStaleLock(path, ABANDONED_MS);
-  return open(path, 'wx', 0o600).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'EEXIST') return undefined;
-    throw error;
-  });
 }
 
 /** Throws if the old file is read-only or its owner and group cannot be preserved. */
 async function takeOwnership(file: FileHandle, path: string): Promise<void> {
-  const [was, is] = await Promise.all([stat(path), file.stat()]);
+  const was = await stat(path);
   // A rename would still succeed, but read-only mode means that the file should not change.
   if ((was.mode & 0o222) === 0) throw Object.assign(new Error(`${path} is read-only`), { code: 'EACCES' });
-  if (was.uid !== is.uid || was.gid !== is.gid) await file.chown(was.uid, was.gid);
+  await copyOwner(file, was);
   await file.chmod(was.mode & 0o777);
 }
 
