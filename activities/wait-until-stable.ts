@@ -1,4 +1,5 @@
-import { pause, reportWaiting } from './heartbeat.ts';
+import { poll } from '../lib/wait.ts';
+import { reportWaiting } from './heartbeat.ts';
 
 interface WaitOptions {
   soakMs: number;
@@ -13,20 +14,23 @@ export async function waitUntilStable<Result extends { missing: string[] }>(
   timeoutError: (missing: string, result: Result) => Error,
   { soakMs, timeoutMs, pollMs, signal }: WaitOptions,
 ): Promise<Result> {
-  const deadline = Date.now() + timeoutMs;
   let stableSince: number | undefined;
-  for (;;) {
-    const result = await checkOnce();
-    const now = Date.now();
-    stableSince = result.missing.length > 0 ? undefined : (stableSince ?? now);
-    if (stableSince !== undefined && now - stableSince >= soakMs) {
-      reportWaiting([]);
-      return result;
-    }
-    if (now >= deadline) throw timeoutError(describeUnmet(result, soakMs), result);
-    reportUnmet(result, soakMs);
-    await pause(pollMs, signal);
-  }
+  let isStable = false;
+  const result = await poll(checkOnce, {
+    until({ missing }) {
+      const now = Date.now();
+      stableSince = missing.length > 0 ? undefined : (stableSince ?? now);
+      isStable = stableSince !== undefined && now - stableSince >= soakMs;
+      return isStable;
+    },
+    onWait: (unmet) => reportUnmet(unmet, soakMs),
+    timeoutMs,
+    everyMs: pollMs,
+    signal,
+  });
+  if (!isStable) throw timeoutError(describeUnmet(result, soakMs), result);
+  reportWaiting([]);
+  return result;
 }
 
 export function describeUnmet({ missing }: { missing: string[] }, soakMs: number): string {

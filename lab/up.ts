@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleep } from '../lib/wait.ts';
 import { ensureFoundations } from './base/foundations.ts';
 import type { ChooseSource } from './binaries/kubernetes.ts';
 import { apiUrl } from './cluster/api/client.ts';
@@ -174,7 +174,7 @@ async function boot(settings: LabSettings, signal: AbortSignal | undefined): Pro
   await networkUp(settings);
   for (const node of NODES) await startNode(settings, node);
   // A supervisor needs a moment before its node can be queried.
-  await sleep(500, undefined, { signal });
+  await sleep(500, signal);
   await Promise.all(NODES.map((node) => waitForSsh(settings, node, signal)));
 }
 

@@ -1,7 +1,7 @@
 import { mkdir, rm, rmdir, stat } from 'node:fs/promises';
 import type { DatabaseSync } from 'node:sqlite';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type StagedFile, stageFile } from './atomic-file.ts';
+import { sleep } from './wait.ts';
 
 /** SQLITE_BUSY: another process holds the lock. */
 const busy = 5;
@@ -23,7 +23,7 @@ export async function openLocked(path: string, signal: AbortSignal): Promise<Dat
       database.close();
       if ((error as { errcode?: number }).errcode !== busy) throw error;
     }
-    await sleep(retryMs, undefined, { signal });
+    await sleep(retryMs, signal);
   }
 }
 

@@ -1,5 +1,6 @@
-import { heartbeating, pause } from '../activities/heartbeat.ts';
+import { heartbeating } from '../activities/heartbeat.ts';
 import { scriptHashes } from '../activities/node-scripts/scripts.ts';
+import { sleep } from '../lib/wait.ts';
 import { activitiesOn, type SimulatedActivities } from './activities.ts';
 import { onCluster } from './file.ts';
 import { healthyCluster, type SimulatedCluster } from './state.ts';
@@ -15,7 +16,7 @@ export function createSimulatedActivities(fileOf: (cluster: string) => string): 
   const names = Object.keys(activitiesOn(healthyCluster('', {}))) as Name[];
   const activity = (name: Name) => (input: { cluster: string }) =>
     heartbeating(async (signal) => {
-      await pause(
+      await sleep(
         /^(observe|read|record|examine|measure|survey)/.test(name) ? observationDelayMs : actionDelayMs,
         signal,
       );

@@ -3,8 +3,8 @@ import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import { ownDirectory } from '../../domain/runbooks/etcd-quorum-restore/inspection.ts';
 import { listOf } from '../../domain/text.ts';
+import { sleep } from '../../lib/wait.ts';
 import { failure } from '../failure.ts';
-import { pause } from '../heartbeat.ts';
 import { inspectMember, type RestoreContext, runOn } from './context.ts';
 
 const POLL_MS = 3000;
@@ -26,7 +26,7 @@ export async function awaitOldMembers(
       run === 'started' ? await Promise.allSettled(listed.map((node) => inspectMember(context, node))) : [];
     const back = listed.filter((_, at) => results[at]?.status === 'fulfilled');
     if (back.length > 0) return { back };
-    await pause(POLL_MS, signal);
+    await sleep(POLL_MS, signal);
   } while (Date.now() < deadline);
   return { back: [] };
 }

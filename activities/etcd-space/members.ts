@@ -1,8 +1,9 @@
 import type { EtcdSpaceParameters } from '../../domain/runbooks/etcd-space/parameters.ts';
 import { listOf } from '../../domain/text.ts';
+import { poll } from '../../lib/wait.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
 import { failure } from '../failure.ts';
-import { pause, reportWaiting } from '../heartbeat.ts';
+import { reportWaiting } from '../heartbeat.ts';
 import { measureMember, type MemberMeasurement } from './measure.ts';
 
 /** Enough for 8 GB on a slow disk. */
@@ -18,20 +19,22 @@ export async function measureIdleMembers(
   access: ClusterAccess,
   pins: EtcdSpaceParameters,
 ): Promise<MemberMeasurement[]> {
-  const deadline = Date.now() + DEFRAGMENTED_MS;
-  for (;;) {
+  const measure = async () => {
     const members = await Promise.all(pins.members.map(({ node }) => measureMember(access, node)));
     refuseIfRestartNeeded(members);
     const busy = members.filter(({ isDefragmenting }) => isDefragmenting).map(({ node }) => node);
-    if (busy.length === 0) {
-      for (const member of members) requireApprovedMember(member, pins);
-      return members;
-    }
-    if (Date.now() > deadline)
-      throw failure('OutcomeUnknown', `etcd on ${listOf(busy)} is still being defragmented`);
-    reportWaiting([`etcd on ${listOf(busy)} is still being defragmented`]);
-    await pause(POLL_MS, access.signal);
-  }
+    return { members, unmet: busy.length > 0 ? `etcd on ${listOf(busy)} is still being defragmented` : '' };
+  };
+  const last = await poll(measure, {
+    until: ({ unmet }) => unmet === '',
+    onWait: ({ unmet }) => reportWaiting([unmet]),
+    timeoutMs: DEFRAGMENTED_MS,
+    everyMs: POLL_MS,
+    signal: access.signal,
+  });
+  if (last.unmet !== '') throw failure('OutcomeUnknown', last.unmet);
+  for (const member of last.members) requireApprovedMember(member, pins);
+  return last.members;
 }
 
 function refuseIfRestartNeeded(members: MemberMeasurement[]): void {

@@ -2,12 +2,12 @@ import { setImmediate } from 'node:timers/promises';
 import { clientSigner, servingSigner } from '../../domain/cluster/kubelet/names.ts';
 import { staleCsrAfterMs } from '../../domain/runbooks/node-certificates/pending.ts';
 import type { KubeletCsr } from '../../domain/runbooks/node-certificates/predicate.ts';
+import { sleep } from '../../lib/wait.ts';
 import { readAlternativeNames } from '../cluster/parse-certificates.ts';
 import { parseCsr } from '../cluster/parse-objects.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import type { CsrObject } from '../connections/objects/objects.ts';
 import { pagesOfCsrs } from '../connections/objects/reads.ts';
-import { pause } from '../heartbeat.ts';
 import { retryWithBackoff } from './retry-with-backoff.ts';
 
 export function parseKubeletCsr(object: CsrObject): KubeletCsr {
@@ -96,7 +96,7 @@ export function createCsrPoller(
     await last;
     next = undefined;
     const response = retryWithBackoff(signal, list);
-    last = response.then(() => pause(pauseAfter(responseTimeMs), signal)).catch(() => {});
+    last = response.then(() => sleep(pauseAfter(responseTimeMs), signal)).catch(() => {});
     return response;
   }
 

@@ -1,5 +1,5 @@
+import { sleep } from '../../lib/wait.ts';
 import { isFailure } from '../failure.ts';
-import { pause } from '../heartbeat.ts';
 
 const FIRST_PAUSE_MS = 1000;
 const MAX_TRIES = 6;
@@ -20,7 +20,7 @@ export async function retryWithBackoff<T>(
       const pauseMs = FIRST_PAUSE_MS * 2 ** (tries - 1);
       const isLastTry = tries === MAX_TRIES || Date.now() + pauseMs > until;
       if (isLastTry || !isFailure(error, 'ApiUnreachable')) throw error;
-      await pause(pauseMs, signal);
+      await sleep(pauseMs, signal);
     }
   }
 }

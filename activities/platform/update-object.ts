@@ -1,9 +1,9 @@
 import type { JsonPatch } from '../../domain/overrides/rules.ts';
+import { retry } from '../../lib/wait.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { isConflict } from '../connections/api/kubernetes-errors.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { failure, isFailure } from '../failure.ts';
-import { pause } from '../heartbeat.ts';
 
 /** Operators write status to the same object in bursts, and each conflict costs another read. */
 const MAX_TRIES = 10;
@@ -14,18 +14,14 @@ export async function retryOnConflict<T>(
   access: ClusterAccess,
   attempt: (api: Kubernetes) => Promise<T>,
 ): Promise<T> {
-  return await withApi(access, async (api) => {
-    for (let tries = 1; ; tries++) {
-      try {
-        return await attempt(api);
-      } catch (error) {
-        if (!isConflict(error)) throw error;
-        if (tries === MAX_TRIES)
-          throw failure('ApiUnreachable', 'could not update the object: too many conflicts');
-        await pause(PAUSE_MS, access.signal);
-      }
-    }
-  });
+  const schedule = { when: isConflict, maxTries: MAX_TRIES, everyMs: PAUSE_MS, signal: access.signal };
+  return await withApi(access, (api) =>
+    retry(() => attempt(api), schedule).catch((error: unknown) => {
+      throw isConflict(error)
+        ? failure('ApiUnreachable', 'could not update the object: too many conflicts')
+        : error;
+    }),
+  );
 }
 
 /** The patch's `test` operations are its precondition: if one fails, the error matches `isConflict`. */

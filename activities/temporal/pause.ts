@@ -1,10 +1,10 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { getClient } from '@temporalio/activity';
 import { findPause } from '../../domain/approvals/pause-reading.ts';
 import type { PauseReading } from '../../domain/approvals/pause.ts';
+import { poll } from '../../lib/wait.ts';
 import type { RunHistoryActivities } from '../contract.ts';
 import { messageOf } from '../failure.ts';
-import { heartbeating, pause } from '../heartbeat.ts';
+import { heartbeating } from '../heartbeat.ts';
 
 const POLL_MS = 1000;
 const TIMEOUT_MS = 3000;
@@ -12,11 +12,11 @@ const TRIES = 3;
 
 /** Retries, because an unknown pause state stops every run. */
 export async function readBrake({ workflowId }: { workflowId: string }): Promise<PauseReading> {
-  for (let tries = 1; ; tries++) {
-    const reading = await readOnce(workflowId);
-    if (reading.state !== 'unknown' || tries === TRIES) return reading;
-    await sleep(300);
-  }
+  return poll(() => readOnce(workflowId), {
+    until: ({ state }) => state !== 'unknown',
+    maxTries: TRIES,
+    everyMs: 300,
+  });
 }
 
 export function awaitBrake({
@@ -24,14 +24,10 @@ export function awaitBrake({
   unlike,
   forMs,
 }: Parameters<RunHistoryActivities['awaitBrake']>[0]): Promise<PauseReading> {
-  return heartbeating(async (signal) => {
-    const deadline = Date.now() + forMs;
-    for (;;) {
-      const reading = await readBrake({ workflowId });
-      if (hasChanged(reading, unlike) || Date.now() >= deadline) return reading;
-      await pause(POLL_MS, signal);
-    }
-  });
+  const until = (reading: PauseReading) => hasChanged(reading, unlike);
+  return heartbeating((signal) =>
+    poll(() => readBrake({ workflowId }), { until, timeoutMs: forMs, everyMs: POLL_MS, signal }),
+  );
 }
 
 async function readOnce(workflowId: string): Promise<PauseReading> {

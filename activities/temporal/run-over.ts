@@ -1,8 +1,9 @@
 import { type Override, overrideEndingMemo, watchdogId } from '../../domain/overrides/override.ts';
 import { nodeRunId, recoveryWorkflowId } from '../../domain/run/run.ts';
+import { poll } from '../../lib/wait.ts';
 import type { RunHistoryActivities } from '../contract.ts';
 import { failure } from '../failure.ts';
-import { heartbeating, pause } from '../heartbeat.ts';
+import { heartbeating } from '../heartbeat.ts';
 import { describeRun, hasEnded, listRuns, nodeRunIdOf } from './executions.ts';
 
 const POLL_MS = 2000;
@@ -13,14 +14,9 @@ export function awaitRunOver({
   run,
   forMs,
 }: Parameters<RunHistoryActivities['awaitRunOver']>[0]): ReturnType<RunHistoryActivities['awaitRunOver']> {
-  return heartbeating(async (signal) => {
-    const deadline = Date.now() + forMs;
-    for (;;) {
-      if (await isRunOver(workflow, run)) return { over: true };
-      if (Date.now() >= deadline) return { over: false };
-      await pause(POLL_MS, signal);
-    }
-  });
+  return heartbeating(async (signal) => ({
+    over: await poll(() => isRunOver(workflow, run), { timeoutMs: forMs, everyMs: POLL_MS, signal }),
+  }));
 }
 
 /** A run that continued as new has finished, although its workflow has not. */

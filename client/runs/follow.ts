@@ -1,7 +1,7 @@
 import type { RunState } from '../../domain/run/run.ts';
+import { sleepUnlessAborted, untilAborted } from '../../lib/wait.ts';
 import { CommandFailure } from '../failure.ts';
 import type { Gateway, RunRef } from '../gateway.ts';
-import { sleep, untilAborted } from '../terminal/interruptible.ts';
 
 /** The state of a run, or why it is currently unavailable. The run continues either way. */
 type PollResult = { state: RunState } | { trouble: string };
@@ -25,7 +25,7 @@ export async function* follow(
     if (!polled) return;
     yield polled;
     if ('state' in polled && polled.state.outcome) return;
-    await sleep(pollMs, signal);
+    await sleepUnlessAborted(pollMs, signal);
   }
 }
 

@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isGrpcServiceError, type WorkflowHandle } from '@temporalio/client';
 import type { UpdateDefinition } from '@temporalio/common';
+import { retry } from '../../lib/wait.ts';
 import type { Session } from './connect.ts';
 import { grpcCodes, isGrpcCode } from './errors.ts';
 
@@ -21,15 +21,11 @@ export function withinDeadline<T>({ client }: Session, call: () => Promise<T>): 
  * same run on a busy worker can trigger that, so rejected queries are retried until the deadline.
  */
 export async function sendQuery<T>(session: Session, query: () => Promise<T>): Promise<T> {
-  const until = Date.now() + RESPONSE_TIMEOUT_MS;
-  for (;;) {
-    try {
-      return await withinDeadline(session, query);
-    } catch (error) {
-      if (Date.now() > until || !isGrpcCode(error, grpcCodes.resourceExhausted)) throw error;
-    }
-    await sleep(RETRY_MS);
-  }
+  return retry(() => withinDeadline(session, query), {
+    when: (error) => isGrpcCode(error, grpcCodes.resourceExhausted),
+    timeoutMs: RESPONSE_TIMEOUT_MS,
+    everyMs: RETRY_MS,
+  });
 }
 
 /**

@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { describeRun, findPause } from '../../domain/approvals/pause-reading.ts';
 import { pauseFrom, type PauseRequest } from '../../domain/approvals/pause.ts';
+import { sleep } from '../../lib/wait.ts';
 import { brakeStateQuery, brakeWorkflowId, releaseUpdate, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { PauseGateway } from '../gateway.ts';

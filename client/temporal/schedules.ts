@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ScheduleDescription, ScheduleHandle } from '@temporalio/client';
+import { poll } from '../../lib/wait.ts';
 import { readCheckResult } from '../../worker/temporal/scheduled-checks.ts';
 import { type HealthCheckInput, healthCheckScheduleId, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
@@ -40,10 +40,7 @@ async function untilApplied(
   handle: ScheduleHandle,
   isApplied: (described: ScheduleDescription) => boolean,
 ): Promise<void> {
-  for (let tries = 0; tries < 150; tries++) {
-    if (isApplied(await handle.describe())) return;
-    await sleep(100);
-  }
+  if (await poll(async () => isApplied(await handle.describe()), { maxTries: 150, everyMs: 100 })) return;
   throw failure('TimedOut', {
     what: `Temporal accepted the change to the schedule of ${cluster}, but does not show it yet.`,
     next: `Check \`cpr schedule show ${cluster}\`. It is safe to repeat the command.`,

@@ -1,9 +1,10 @@
+import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { isPolling, queueTypes } from '../../worker/temporal/pollers.ts';
 import { clusterQueue, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { RunningWorker } from '../gateway.ts';
 import { describeTarget } from '../render/temporal-target.ts';
-import { cancelled, sleep } from '../terminal/interruptible.ts';
+import { cancelled } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
 import { grpcCodes, isGrpcCode, translate } from './errors.ts';
 import { withinDeadline } from './messaging.ts';
@@ -30,7 +31,7 @@ export async function requireWorkers(
     const missing = await unservedQueues(session, cluster);
     if (missing.length === 0) return;
     if (performance.now() >= until) throw noWorker(session, cluster, missing);
-    await sleep(everyMs, signal);
+    await sleepUnlessAborted(everyMs, signal);
     if (signal.aborted) throw cancelled();
   }
 }

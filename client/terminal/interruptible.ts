@@ -1,4 +1,4 @@
-import { setTimeout as wait } from 'node:timers/promises';
+import { untilAborted } from '../../lib/wait.ts';
 import { failure } from '../failure.ts';
 import type { WaitOptions } from '../gateway.ts';
 
@@ -13,24 +13,6 @@ export async function within<T>(
   const ended = await untilAborted(result, signal ? AbortSignal.any([signal, deadline]) : deadline);
   if (ended) return ended.value;
   throw signal?.aborted ? cancelled() : timeout();
-}
-
-/** The result of `work`, or undefined as soon as the signal is aborted. */
-export async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  const { promise, resolve } = Promise.withResolvers<undefined>();
-  const onAbort = () => resolve(undefined);
-  if (signal.aborted) onAbort();
-  signal.addEventListener('abort', onAbort, { once: true });
-  try {
-    return await Promise.race([work, promise]);
-  } finally {
-    signal.removeEventListener('abort', onAbort);
-  }
-}
-
-/** Sleeps, and returns early without throwing if the signal is aborted. */
-export async function sleep(ms: number, signal: AbortSignal): Promise<void> {
-  await wait(ms, undefined, { signal }).catch(() => undefined);
 }
 
 export function cancelled(what = 'Canceled.', next?: string): Error {

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../../lib/wait.ts';
 import { messageOf } from './message.ts';
 import { during, type Progress, type StepOptions } from './progress.ts';
 
@@ -20,18 +20,20 @@ export async function waitUntil(
   probe: () => Promise<true | string>,
   { withinMs, everyMs = 500, signal }: WaitOptions,
 ): Promise<void> {
-  const deadline = Date.now() + withinMs;
-  for (;;) {
+  const check = () => {
     signal?.throwIfAborted();
-    const result = await probe().catch((error: unknown) => {
+    return probe().catch((error: unknown) => {
       if (error instanceof PermanentFailure) throw error;
       return messageOf(error);
     });
-    if (result === true) return;
-    if (Date.now() > deadline)
-      throw new Error(`${what}: timed out after ${withinMs / 1000} s; last seen: ${result}`);
-    await sleep(everyMs, undefined, { signal });
-  }
+  };
+  const last = await poll(check, {
+    until: (result) => result === true,
+    timeoutMs: withinMs,
+    everyMs,
+    signal,
+  });
+  if (last !== true) throw new Error(`${what}: timed out after ${withinMs / 1000} s; last seen: ${last}`);
 }
 
 /** Runs `waitUntil` as a progress step. */

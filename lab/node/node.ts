@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../../lib/wait.ts';
 import { run, type RunOptions, type RunResult } from '../host/run.ts';
 import { ETCD_TOOLS, type LabSettings, nodeDir } from '../settings.ts';
 import { cgroupDriver, hierarchies, kill, killCgroups, makeCgroups, removeCgroups } from './cgroups.ts';
@@ -82,12 +82,7 @@ export async function cutPower(settings: LabSettings, node: string): Promise<voi
 }
 
 async function waitForExit(settings: LabSettings, node: string, withinMs: number): Promise<boolean> {
-  const deadline = Date.now() + withinMs;
-  while (supervisorPid(settings, node) !== undefined) {
-    if (Date.now() > deadline) return false;
-    await sleep(100);
-  }
-  return true;
+  return poll(() => supervisorPid(settings, node) === undefined, { timeoutMs: withinMs, everyMs: 100 });
 }
 
 /** Removes a node from the host, regardless of the state that an interrupted command left it in. */

@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '../../lib/wait.ts';
 import { mustRun, run, type RunOptions, type RunResult } from '../host/run.ts';
 import { addressOf, KNOWN_NODES, type LabSettings, LOGIN_USER, nodeDir } from '../settings.ts';
 import { currentAddress } from './address.ts';
@@ -59,18 +59,18 @@ export async function ssh(
 }
 
 export async function waitForSsh(settings: LabSettings, node: string, signal?: AbortSignal): Promise<void> {
-  const deadline = Date.now() + 60_000;
-  for (;;) {
-    const { code, stderr } = await ssh(settings, node, ['true'], { signal });
-    if (code === 0) return;
-    if (Date.now() > deadline) {
-      const log = join(nodeDir(settings, node), 'console.log');
-      throw new Error(
-        `${node} is unreachable over SSH after 60 s (${stderr.trim()}); see its console log: ${log}`,
-      );
-    }
-    await sleep(200, undefined, { signal });
-  }
+  const connect = () => ssh(settings, node, ['true'], { signal });
+  const last = await poll(connect, {
+    until: ({ code }) => code === 0,
+    timeoutMs: 60_000,
+    everyMs: 200,
+    signal,
+  });
+  if (last.code === 0) return;
+  const log = join(nodeDir(settings, node), 'console.log');
+  throw new Error(
+    `${node} is unreachable over SSH after 60 s (${last.stderr.trim()}); see its console log: ${log}`,
+  );
 }
 
 async function keygen(file: string, comment: string): Promise<void> {

@@ -1,5 +1,5 @@
 import { request } from 'node:https';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { retry, sleep } from '../../lib/wait.ts';
 import { responseMessage } from '../cluster/api/client.ts';
 import { messageOf } from '../host/message.ts';
 import { hasStarted, type Member, type MemberHealth } from './rules/types.ts';
@@ -55,17 +55,12 @@ export function openEtcd(
   };
   const list = () => any<{ members?: RawMember[] }>('/v3/cluster/member/list', { linearizable: true });
   return {
-    members: async () => {
-      const deadline = performance.now() + readTimeoutMs;
-      for (;;) {
-        try {
-          return ((await list()).members ?? []).map(readMember);
-        } catch (error) {
-          if (error instanceof EtcdError || performance.now() > deadline) throw error;
-        }
-        await sleep(1000);
-      }
-    },
+    members: () =>
+      retry(async () => ((await list()).members ?? []).map(readMember), {
+        when: (error) => !(error instanceof EtcdError),
+        timeoutMs: readTimeoutMs,
+        everyMs: 1000,
+      }),
     health: async (members) => {
       const results: MemberHealth[] = [];
       for (const member of members) results.push(await healthOf(credential, member));

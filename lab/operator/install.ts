@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { type Api, create } from '../cluster/api/client.ts';
 import { messageOf } from '../host/message.ts';
 import { MASTERS } from '../settings.ts';
@@ -27,7 +27,7 @@ export async function makeOperatorObjects(
     } catch (error) {
       log(`waiting for the API: ${messageOf(error)}`);
     }
-    await sleep(1000, undefined, { signal }).catch(() => {});
+    await sleepUnlessAborted(1000, signal);
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { type Api, ApiError, create } from '../cluster/api/client.ts';
 import type { Lab } from '../handle.ts';
 import { readDelays } from '../platform/delays.ts';
@@ -34,7 +34,7 @@ export async function holdLease(api: Api, signal: AbortSignal): Promise<void> {
     } catch (error) {
       if (error instanceof ApiError && error.status === 404) return;
     }
-    await sleep(POLL_MS, undefined, { signal }).catch(() => {});
+    await sleepUnlessAborted(POLL_MS, signal);
   }
 }
 
@@ -58,7 +58,7 @@ export async function awaitRestart(lab: Lab, signal: AbortSignal): Promise<void>
       await Promise.allSettled(containers.map(({ node, id }) => lab.sh(node, ['crictl', 'stop', id])));
     if (!isApiUp || containers.length === 0) waitingSince = Date.now();
     else if (Date.now() - waitingSince >= readDelays(lab.settings).operatorLeaseSeconds * 1000) return;
-    await sleep(5000, undefined, { signal }).catch(() => {});
+    await sleepUnlessAborted(5000, signal);
   }
 }
 

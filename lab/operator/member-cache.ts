@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { messageOf } from '../host/message.ts';
 import type { EtcdClient } from './etcd-client.ts';
 import type { MemberHealth } from './rules/types.ts';
@@ -30,7 +30,7 @@ export function memberCache(etcd: EtcdClient): MemberCache {
       while (!signal.aborted) {
         cached = undefined;
         if (isKnown()) cached = await fetchHealth();
-        await sleep(Array.isArray(cached) ? REFRESH_MS : RETRY_MS, undefined, { signal }).catch(() => {});
+        await sleepUnlessAborted(Array.isArray(cached) ? REFRESH_MS : RETRY_MS, signal);
       }
     },
   };

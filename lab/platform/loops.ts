@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleepUnlessAborted } from '../../lib/wait.ts';
 import type { Lab } from '../handle.ts';
 import { messageOf } from '../host/message.ts';
 
@@ -56,6 +56,6 @@ export async function repeat(
       if (text !== lastError) log(text);
       lastError = text;
     }
-    await sleep(everyMs, undefined, { signal }).catch(() => {});
+    await sleepUnlessAborted(everyMs, signal);
   }
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { openLab } from '../handle.ts';
 import { runEtcdOperator } from '../operator/run.ts';
 import { labSettings } from '../settings.ts';
@@ -21,7 +21,7 @@ async function keepRunning(signal: AbortSignal, work: () => Promise<void>): Prom
     await work().catch((error: unknown) =>
       write(`${new Date().toISOString()} etcd-operator failed: ${String(error)}`),
     );
-    await sleep(RESTART_MS, undefined, { signal }).catch(() => {});
+    await sleepUnlessAborted(RESTART_MS, signal);
   }
 }
 

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Connection } from '@temporalio/client';
+import { retry } from '../../lib/wait.ts';
 import { registerSearchAttributes } from '../../worker/temporal/search-attributes.ts';
 
 const pollMs = 50;
@@ -14,25 +14,17 @@ export async function untilHealthy(
   timeoutMs: number,
   signal?: AbortSignal,
 ): Promise<void> {
-  const deadline = Date.now() + timeoutMs;
-  let missing: unknown;
-  for (;;) {
+  const check = async () => {
     signal?.throwIfAborted();
-    try {
-      await listening(server.address);
-      await serving(server.address);
-      await checkWebUi(server.uiUrl);
-      return;
-    } catch (error) {
-      missing = error;
-    }
-    if (Date.now() > deadline) {
-      throw new Error(`The Temporal server at ${server.address} was not ready within ${timeoutMs / 1000} s`, {
-        cause: missing,
-      });
-    }
-    await sleep(pollMs, undefined, { signal }).catch(() => {});
-  }
+    await listening(server.address);
+    await serving(server.address);
+    await checkWebUi(server.uiUrl);
+  };
+  await retry(check, { when: () => true, timeoutMs, everyMs: pollMs, signal }).catch((cause: unknown) => {
+    signal?.throwIfAborted();
+    const message = `The Temporal server at ${server.address} was not ready within ${timeoutMs / 1000} s`;
+    throw new Error(message, { cause });
+  });
 }
 
 /** A gRPC client waits a second before it retries a refused connection. A plain socket can poll faster. */

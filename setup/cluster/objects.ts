@@ -1,9 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Manifest } from '../../activities/access/own-names.ts';
 import type { Kubernetes } from '../../activities/connections/api/kubernetes.ts';
 import type { ObjectMeta } from '../../activities/connections/objects/objects.ts';
 import { orUndefined } from '../../activities/connections/objects/reads.ts';
+import { poll } from '../../lib/wait.ts';
 import { setupError } from '../error.ts';
 import type { Step } from '../step.ts';
 
@@ -83,11 +83,8 @@ export async function removeObject(api: Kubernetes, manifest: Manifest): Promise
   const { uid } = manifest.metadata as ObjectMeta;
   const options = { apiVersion: 'v1', kind: 'DeleteOptions', ...(uid && { preconditions: { uid } }) };
   await orUndefined(api.delete(pathOf(manifest), options));
-  for (let tries = 0; tries < DELETE_TIMEOUT_S; tries++) {
-    if ((await orUndefined(api.get(pathOf(manifest)))) === undefined) return;
-    await sleep(1000);
-  }
-  throw beingDeleted(manifest);
+  const isGone = async () => (await orUndefined(api.get(pathOf(manifest)))) === undefined;
+  if (!(await poll(isGone, { maxTries: DELETE_TIMEOUT_S, everyMs: 1000 }))) throw beingDeleted(manifest);
 }
 
 function beingDeleted({ kind, metadata: { name } }: Manifest): Error {

@@ -1,10 +1,10 @@
 import type { Stats } from 'node:fs';
 import { type FileHandle, readFile, readlink, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { copyOwner, type StagedFile } from '../../lib/atomic-file.ts';
 import { makeDirectory } from '../../lib/files.ts';
 import { claimFile } from '../../lib/locks.ts';
+import { poll } from '../../lib/wait.ts';
 import { setupError } from '../error.ts';
 
 /** Longer than any update takes, so an older file was left by a killed process. */
@@ -42,11 +42,11 @@ export async function readIfExists(file: string): Promise<Buffer | undefined> {
 async function claim(unfinished: string, mode: number): Promise<StagedFile> {
   try {
     await makeDirectory(dirname(unfinished));
-    for (let tries = 0; tries < 300; tries++) {
-      const staged = await claimFile(unfinished, mode, ABANDONED_MS);
-      if (staged) return staged;
-      await sleep(50);
-    }
+    const staged = await poll(() => claimFile(unfinished, mode, ABANDONED_MS), {
+      maxTries: 300,
+      everyMs: 50,
+    });
+    if (staged) return staged;
   } catch (error) {
     throw cannotWrite(unfinished, error);
   }

@@ -1,5 +1,5 @@
 import { failure } from '../../activities/failure.ts';
-import { heartbeating, pause } from '../../activities/heartbeat.ts';
+import { heartbeating } from '../../activities/heartbeat.ts';
 import type { ActivityResult } from '../../domain/run/activities.ts';
 import type { Admission, QuorumActivities } from '../../domain/runbooks/etcd-quorum-restore/activities.ts';
 import {
@@ -11,6 +11,7 @@ import {
   checkBeforeFence,
   checkBeforeStart,
 } from '../../domain/runbooks/etcd-quorum-restore/preflight/before-change.ts';
+import { sleep } from '../../lib/wait.ts';
 import { change, unchanged } from '../actions.ts';
 import { observationOf } from '../observe.ts';
 import { kubeletReports } from '../state.ts';
@@ -65,7 +66,7 @@ export function simulatedQuorumActions(load: () => EtcdModel, clock: () => Date)
     admitNext: async ({ nodes }) => {
       // Avoids a busy loop: OldMemberGuard retries immediately for as long as a kubelet is broken.
       if (!nodes.every((node) => kubeletReports(load(), node)))
-        await heartbeating((signal) => pause(1000, signal));
+        await heartbeating((signal) => sleep(1000, signal));
       return admit(load(), nodes);
     },
     proveQuorumServes: async ({ pins }) => verifyVoters(load(), membersAtEnd(pins)),
@@ -76,7 +77,7 @@ export function simulatedQuorumActions(load: () => EtcdModel, clock: () => Date)
       return settled;
     },
     awaitOldMembers: async ({ pins, nodes }) => {
-      await heartbeating((signal) => pause(1000, signal));
+      await heartbeating((signal) => sleep(1000, signal));
       const state = restores()[pins.runId];
       if (state === 'aborted') return { back: [], over: 'The run was aborted before it restored anything.' };
       return { back: nodes.filter((node) => state === 'started' && etcdMasterIn(load(), node).ssh) };

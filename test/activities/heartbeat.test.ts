@@ -3,7 +3,8 @@ import { describe, it } from 'node:test';
 import { CancelledFailure } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import { heartbeating, pause } from '../../activities/heartbeat.ts';
+import { heartbeating } from '../../activities/heartbeat.ts';
+import { sleep } from '../../lib/wait.ts';
 
 /** Temporal's own warning about the failure that is wanted here would only frighten the reader. */
 function quiet(): MockActivityEnvironment {
@@ -21,7 +22,7 @@ describe('heartbeating', () => {
 
   it('turns an AbortError after a cancellation into Temporal’s own failure', async () => {
     const env = quiet();
-    const running = env.run(() => heartbeating((signal) => pause(60_000, signal)));
+    const running = env.run(() => heartbeating((signal) => sleep(60_000, signal)));
     setImmediate(() => env.cancel());
     await assert.rejects(running, (error) => error instanceof CancelledFailure);
   });

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '@temporalio/client';
+import { sleepUnlessAborted } from '../../lib/wait.ts';
 import { runbookQueue } from '../../workflows/messages.ts';
 import type { Logger } from '../logger.ts';
 import { type RunningWorkers, startWorkers, type WorkersOptions } from '../run-worker.ts';
@@ -73,7 +73,7 @@ export async function startWithHandover(
 /** Returns true once no other version serves the runs, or false if `signal` aborts first. */
 async function awaitHandover(context: HandoverContext, signal: AbortSignal): Promise<boolean> {
   for (;;) {
-    await sleep(context.timings.checkIntervalMs, undefined, { signal }).catch(() => {});
+    await sleepUnlessAborted(context.timings.checkIntervalMs, signal);
     if (signal.aborted) return false;
     // Do not take over while Temporal is unresponsive.
     const others = await otherWorkers(context).catch(() => undefined);

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleep } from '../../../lib/wait.ts';
 import { messageOf } from '../../failure.ts';
 import { redact } from '../../redact.ts';
 import { BudgetExceeded } from './budget.ts';
@@ -137,7 +137,7 @@ async function race(
   const signal = limits.signal ? AbortSignal.any([limits.signal, done.signal]) : done.signal;
   const attempts = routes.map(async (route, index) => {
     try {
-      if (index > 0) await sleep(index * HEAD_START_MS, undefined, { signal });
+      if (index > 0) await sleep(index * HEAD_START_MS, signal);
       await route.probe({ ...limits, timeoutMs: PROBE_MS, signal });
       return route;
     } catch (error) {

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll, sleep } from '../../../lib/wait.ts';
 import { failure } from '../../failure.ts';
 import { isNotFound } from '../api/kubernetes-errors.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
@@ -36,18 +36,15 @@ export async function startNodePod(
   signal: AbortSignal,
 ): Promise<void> {
   await api.post(podsPath, podFor(pod));
-  const until = performance.now() + START_MS;
-  for (;;) {
-    const { status } = await api.get<NodePod>(`${podsPath}/${pod.name}`);
-    if (status?.phase === 'Running') return;
-    if (status?.phase === 'Failed' || performance.now() >= until) {
-      throw failure(
-        'NodeUnreachable',
-        `${pod.node}: the pod did not start within ${START_MS / 1000} s: ${describe(status)}`,
-      );
-    }
-    await sleep(POLL_MS, undefined, { signal });
-  }
+  const { status } = await poll(() => api.get<NodePod>(`${podsPath}/${pod.name}`), {
+    until: (found) => found.status?.phase === 'Running' || found.status?.phase === 'Failed',
+    timeoutMs: START_MS,
+    everyMs: POLL_MS,
+    signal,
+  });
+  if (status?.phase === 'Running') return;
+  const why = `the pod did not start within ${START_MS / 1000} s: ${describe(status)}`;
+  throw failure('NodeUnreachable', `${pod.node}: ${why}`);
 }
 
 function describe({ phase = 'no phase', reason = '', message = '' }: NodePod['status'] = {}): string {

@@ -6,9 +6,10 @@ import {
   type MembersSeen,
 } from '../../../domain/runbooks/etcd-recovery/before-change.ts';
 import type { EtcdParameters } from '../../../domain/runbooks/etcd-recovery/plan/parameters.ts';
+import { poll } from '../../../lib/wait.ts';
 import type { NodeTransport } from '../../connections/node/transport.ts';
 import { failure, isFailure, messageOf } from '../../failure.ts';
-import { pause, reportWaiting } from '../../heartbeat.ts';
+import { reportWaiting } from '../../heartbeat.ts';
 import { readAllMembers } from '../observe/read-members.ts';
 
 /** A follower may lag briefly. */
@@ -98,13 +99,14 @@ async function readBack(
   wanted: Membership,
   signal: AbortSignal,
 ): Promise<{ membership: Membership; seen: MembersSeen[] }> {
-  for (let tries = 1; ; tries++) {
-    const seen = await readAllMembers(transport, pins, signal);
-    const membership = membershipOf(seen, pins);
-    if (membership === wanted || tries === MAX_READS) return { membership, seen };
-    reportWaiting([`not every healthy member reports the member as ${wanted} yet`]);
-    await pause(PAUSE_MS, signal);
-  }
+  const seen = await poll(() => readAllMembers(transport, pins, signal), {
+    until: (members) => membershipOf(members, pins) === wanted,
+    onWait: () => reportWaiting([`not every healthy member reports the member as ${wanted} yet`]),
+    maxTries: MAX_READS,
+    everyMs: PAUSE_MS,
+    signal,
+  });
+  return { membership: membershipOf(seen, pins), seen };
 }
 
 function membershipUnclearError(id: string, seen: MembersSeen[]): Error {

@@ -14,13 +14,13 @@ import {
   unsettledIn,
   verifyEtcdRecovered,
 } from '../../../domain/runbooks/etcd-recovery/postconditions.ts';
+import { sleep } from '../../../lib/wait.ts';
 import { type ApiSession, openApiSession, read } from '../../cluster/api-session.ts';
 import { createBudget } from '../../connections/api/budget.ts';
 import type { ClusterConnection } from '../../connections/cluster.ts';
 import type { NodeTransport } from '../../connections/node/transport.ts';
 import * as platform from '../../connections/objects/platform-reads.ts';
 import { failure, messageOf } from '../../failure.ts';
-import { pause } from '../../heartbeat.ts';
 import { parseEtcdOperator } from '../../platform/parse-platform.ts';
 import { describeUnmet, reportUnmet } from '../../wait-until-stable.ts';
 import type { AwaitEtcdInput } from '../contract.ts';
@@ -90,7 +90,7 @@ export async function awaitEtcd(
     const pauseMs = result.only === 'api' ? API_POLL_MS : usual;
     const lastCheckAt =
       heldSince === undefined ? deadline : startOfLastCheck(heldSince + soakMs, seenAt - startedAt);
-    await pause(Math.min(pauseMs, Math.max(50, Math.min(deadline, lastCheckAt) - now)), signal);
+    await sleep(Math.min(pauseMs, Math.max(50, Math.min(deadline, lastCheckAt) - now)), signal);
   }
 }
 

@@ -5,6 +5,7 @@ import type {
   KubeletActivities,
 } from '../../../domain/runbooks/kubelet-auth-recovery/activities.ts';
 import { certificateFault } from '../../../domain/runbooks/kubelet-auth-recovery/postconditions.ts';
+import { poll, sleep } from '../../../lib/wait.ts';
 import { conditionOf, parseCsr } from '../../cluster/parse-objects.ts';
 import { type ClusterAccess, withApi } from '../../connections/api/cluster-api.ts';
 import { isConflict } from '../../connections/api/kubernetes-errors.ts';
@@ -13,7 +14,7 @@ import type { Condition, CsrObject } from '../../connections/objects/objects.ts'
 import { readCsr } from '../../connections/objects/reads.ts';
 import { putApproval } from '../../connections/objects/writes.ts';
 import { failure, isFailure } from '../../failure.ts';
-import { pause, reportWaiting } from '../../heartbeat.ts';
+import { reportWaiting } from '../../heartbeat.ts';
 import { observeNode } from '../observe-kubelet.ts';
 import { listParsedClientCsrs } from './read-csrs.ts';
 
@@ -93,7 +94,7 @@ async function findCsr(
     if (found.match === 'one') {
       if (found.csr.uid === previousUid || found.csr.state === 'Approved') return found.csr;
       previousUid = found.csr.uid;
-      await pause(settleMs, signal);
+      await sleep(settleMs, signal);
       continue;
     }
     const [closed] = found.closed;
@@ -102,7 +103,7 @@ async function findCsr(
       throw failure('CsrNotYetThere', `no new CSR for ${input.commonName} since the restart`);
     }
     reportWaiting([`${input.commonName} has not created a CSR since the restart`]);
-    await pause(POLL_MS, signal);
+    await sleep(POLL_MS, signal);
   }
 }
 
@@ -170,23 +171,20 @@ export async function waitUntilIssued(
   { name, uid }: CsrRef,
   signal: AbortSignal,
 ): Promise<void> {
-  const deadline = Date.now() + WAIT_FOR_CERTIFICATE_MS;
-  for (;;) {
+  const isIssued = async () => {
     const csr = await readCsr(api, name);
     if (csr?.metadata?.uid !== uid)
       throw failure('PreconditionFailed', `CSR ${name} was deleted or replaced`);
     const { state, issued } = parseCsr(csr);
-    if (issued) return;
-    if (state === 'Denied' || state === 'Failed') {
+    if (!issued && (state === 'Denied' || state === 'Failed'))
       throw failure('CsrDenied', `CSR ${name} was approved, but is now ${state}`);
-    }
-    if (Date.now() >= deadline) {
-      throw failure(
-        'CsrNotIssued',
-        `CSR ${name} is approved but not signed: check that the controller manager is running`,
-      );
-    }
+    return issued;
+  };
+  const onWait = () =>
     reportWaiting([`CSR ${name} is approved, but the controller manager has not signed it`]);
-    await pause(POLL_MS, signal);
-  }
+  if (await poll(isIssued, { onWait, timeoutMs: WAIT_FOR_CERTIFICATE_MS, everyMs: POLL_MS, signal })) return;
+  throw failure(
+    'CsrNotIssued',
+    `CSR ${name} is approved but not signed: check that the controller manager is running`,
+  );
 }

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
+import { sleepUnlessAborted } from '../../../lib/wait.ts';
 import type { Context } from '../../context.ts';
 import { commandFolder } from '../../installation.ts';
-import { sleep } from '../../terminal/interruptible.ts';
 import type { DemoEnvironment } from './environment.ts';
 import { FAULT } from './incident.ts';
 import type { Narrator } from './narrator.ts';
@@ -26,5 +26,5 @@ export async function keepRunning(
       ...(lab ? ['   If this process is killed, run `cpr lab down` to remove the lab.'] : []),
     ].join('\n'),
   );
-  while (!context.io.signal.aborted) await sleep(3_600_000, context.io.signal);
+  while (!context.io.signal.aborted) await sleepUnlessAborted(3_600_000, context.io.signal);
 }

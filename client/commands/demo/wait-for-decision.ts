@@ -1,6 +1,7 @@
+import { sleepUnlessAborted } from '../../../lib/wait.ts';
 import type { Context } from '../../context.ts';
 import type { Gateway, RunRef } from '../../gateway.ts';
-import { cancelled, sleep } from '../../terminal/interruptible.ts';
+import { cancelled } from '../../terminal/interruptible.ts';
 
 type Decision = 'a key' | 'elsewhere';
 
@@ -33,7 +34,7 @@ async function respondedElsewhere(
   signal: AbortSignal,
 ): Promise<Decision> {
   while (!signal.aborted) {
-    await sleep(pollMs, signal);
+    await sleepUnlessAborted(pollMs, signal);
     // Ignore a failed query: the next poll may succeed.
     const state = await gateway.state(run).catch(() => undefined);
     if (state && state.phase !== 'waiting-for-approval') return 'elsewhere';

@@ -1,9 +1,9 @@
 import type { AbortRequest, RunState } from '../../../domain/run/run.ts';
+import { sleepUnlessAborted } from '../../../lib/wait.ts';
 import { buildStatement, SHORT_EXPIRY_MS } from '../../approvals/statement.ts';
 import type { Context } from '../../context.ts';
 import { failure } from '../../failure.ts';
 import type { Gateway, RunSummary } from '../../gateway.ts';
-import { sleep } from '../../terminal/interruptible.ts';
 import { printNote } from '../../terminal/output.ts';
 
 const CLOSE_TIMEOUT_MS = 10_000;
@@ -49,7 +49,7 @@ async function waitUntilClosed(context: Context, gateway: Gateway, run: RunSumma
   while (!signal.aborted) {
     const newest = await gateway.newestRun(run.cluster);
     if (newest?.runId !== run.runId || newest.status !== 'RUNNING') return;
-    await sleep(context.pollMs, signal);
+    await sleepUnlessAborted(context.pollMs, signal);
   }
   throw failure('TimedOut', {
     what: `Timed out waiting for the superseded recovery of ${run.cluster} to close.`,

@@ -1,5 +1,5 @@
 import { type Agent, request } from 'node:https';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { retry } from '../../../lib/wait.ts';
 import { addressOf, apiIntName, INFRA, type LabSettings } from '../../settings.ts';
 import type { ClusterPki } from '../certificates/cluster-pki.ts';
 
@@ -83,16 +83,11 @@ export async function untilReady<T>(
   call: () => Promise<T>,
   { attempts = 60, everyMs = 500 } = {},
 ): Promise<T> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await call();
-    } catch (error) {
-      const shouldRetry =
-        error instanceof ApiError && error.status === TOO_MANY_REQUESTS && attempt < attempts;
-      if (!shouldRetry) throw error;
-    }
-    await sleep(everyMs);
-  }
+  return retry(call, {
+    when: (error) => error instanceof ApiError && error.status === TOO_MANY_REQUESTS,
+    maxTries: attempts,
+    everyMs,
+  });
 }
 
 /** Creates an object unless it already exists. */

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleep } from '../../../lib/wait.ts';
 import { ETCD_SECRETS, MANIFESTS } from '../../cluster/node-files/paths.ts';
 import type { Lab } from '../../handle.ts';
 import { during } from '../../host/progress.ts';
@@ -78,7 +78,7 @@ export async function rebootAs(
   });
   if (downMs > 0) {
     const text = `${node}: powered off until the outage is detected`;
-    await during(progress, text, () => sleep(downMs, undefined, { signal }), {
+    await during(progress, text, () => sleep(downMs, signal), {
       usually: `${downMs / 1000} s`,
     });
   }

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleep } from '../../../lib/wait.ts';
 import { CLIENT_SIGNER, listCsrs } from '../../cluster/api/signing-requests.ts';
 import { BOOTSTRAPPER_USER } from '../../cluster/certificates/cluster-pki.ts';
 import type { Lab } from '../../handle.ts';
@@ -32,7 +32,7 @@ export const kubeletRequestsPending: Fault = {
         const now = (await pending(lab, node)).filter(({ uid }) => !before.has(uid)).length;
         return now >= round || `${now} are pending`;
       };
-      if (round > 1) await sleep(APART_MS, undefined, { signal });
+      if (round > 1) await sleep(APART_MS, signal);
       await restartKubelet(lab, node);
       await showWaiting(progress, text, isSubmitted, { withinMs: 60_000, signal });
     }

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleep } from '../../../lib/wait.ts';
 import type { Lab } from '../../handle.ts';
 import { membersWithout, peerUrlOf, survivorOf, untilEtcdHealthy } from './etcd-members.ts';
 import { type ManifestFault, removeManifest, restoreManifest } from './manifest.ts';
@@ -37,6 +37,6 @@ async function replaceMember(lab: Lab, node: string, signal?: AbortSignal): Prom
     );
     if (error === undefined) return;
     if (attempt === 20) throw error;
-    await sleep(1000, undefined, { signal });
+    await sleep(1000, signal);
   }
 }
