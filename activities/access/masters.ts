@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Check, good, wrong } from '../../domain/check.ts';
+import type { CommandResult } from '../../lib/command-limits.ts';
 import type { ClusterAccess } from '../connections/api/cluster-api.ts';
-import { type CommandResult, lastLine, runBounded } from '../connections/bounded-command.ts';
+import { lastLine, runBounded } from '../connections/bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../connections/cluster.ts';
 import { sshArguments } from '../connections/node/ssh-arguments.ts';
 import { messageOf } from '../failure.ts';

@@ -2,7 +2,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { signatureNamespace } from '../../domain/approvals/signed-fields.ts';
-import { type CommandResult, runBounded } from '../connections/bounded-command.ts';
+import type { CommandResult } from '../../lib/command-limits.ts';
+import { runBounded } from '../connections/bounded-command.ts';
 import { messageOf } from '../failure.ts';
 
 /** Paths of the files that ssh-keygen reads to check one signature. */

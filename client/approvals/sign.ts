@@ -9,7 +9,11 @@ import { withSigningKey } from './signing-key.ts';
 export function sign(context: Context, statement: Statement, key: string | undefined): Promise<string> {
   return withSigningKey(context, key, async (file) => {
     const argv = ['-Y', 'sign', '-n', signatureNamespace, '-f', file];
-    const { code, out, err } = await runOpenSsh(context, 'ssh-keygen', argv, canonicalize(statement) ?? '');
+    const {
+      code,
+      stdout: out,
+      stderr: err,
+    } = await runOpenSsh(context, 'ssh-keygen', argv, canonicalize(statement) ?? '');
     if (code === 0 && out.startsWith('-----BEGIN SSH SIGNATURE-----')) return out;
     throw failure('NotSigned', {
       what: `ssh-keygen failed to sign with ${file}${lastMessage(err)}.`,

@@ -56,8 +56,8 @@ async function readable(file: string): Promise<string> {
 }
 
 async function onlyAgentKey(context: Context): Promise<string> {
-  const { code, out } = await runOpenSsh(context, 'ssh-add', ['-L']);
-  const keys = code === 0 ? out.split('\n').filter((line) => line !== '') : [];
+  const { code, stdout } = await runOpenSsh(context, 'ssh-add', ['-L']);
+  const keys = code === 0 ? stdout.split('\n').filter((line) => line !== '') : [];
   const [only] = keys;
   if (only !== undefined && keys.length === 1) return only;
   throw failure('NoSigningKey', {

@@ -1,4 +1,5 @@
-import { type CommandLimits, type CommandResult, lastLine } from '../bounded-command.ts';
+import type { CommandResult } from '../../../lib/command-limits.ts';
+import { type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
 import type { FindAddresses } from './find-addresses.ts';
 

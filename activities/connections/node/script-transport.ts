@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
+import type { CommandResult } from '../../../lib/command-limits.ts';
 import { failure, failureTypeOf } from '../../failure.ts';
 import { codeOf, codeWithHash, scriptText } from '../../node-scripts/scripts.ts';
 import { redact } from '../../redact.ts';
-import { type CommandLimits, type CommandResult, lastLine } from '../bounded-command.ts';
+import { type CommandLimits, lastLine } from '../bounded-command.ts';
 import { type ClusterConnection, masterOf } from '../cluster.ts';
 import { type Marker, readResult, type ScriptVerdict } from './script-result.ts';
 import { createStreamParts } from './script-stream.ts';

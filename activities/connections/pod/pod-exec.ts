@@ -1,8 +1,9 @@
 import { PassThrough, Writable } from 'node:stream';
 import { Exec, type KubeConfig, type V1Status } from '@kubernetes/client-node';
+import { type CommandResult, watchLimits } from '../../../lib/command-limits.ts';
 import { messageOf } from '../../failure.ts';
 import { loadKubeconfig } from '../api/kubeconfig.ts';
-import type { CommandLimits, CommandResult } from '../bounded-command.ts';
+import { type CommandLimits, STDERR_LENGTH } from '../bounded-command.ts';
 
 export interface ExecTarget {
   kubeconfig: string;
@@ -15,7 +16,6 @@ export interface ExecTarget {
   command: readonly string[];
 }
 
-const STDERR_BYTES = 8 * 1024;
 /** The exit code that ssh uses when the command did not start or the connection was lost. */
 const NO_CONNECTION = 255;
 
@@ -77,37 +77,26 @@ interface ExecSession {
 function createSession(limits: CommandLimits): ExecSession {
   const { promise: ended, resolve, reject } = Promise.withResolvers<CommandResult>();
   const output: Buffer[] = [];
-  let errors = '';
-  let bytes = 0;
   let socket: Socket | undefined;
   let isFinished = false;
   let queue = Promise.resolve();
   const finish = (end: () => void) => {
     if (isFinished) return;
     isFinished = true;
-    clearTimeout(timer);
-    clearTimeout(firstOutputTimer);
-    limits.signal?.removeEventListener('abort', onAbort);
+    watcher[Symbol.dispose]();
     socket?.close();
     end();
   };
   const endWith = (code: number | undefined, more: { cut?: string; why?: string } = {}) => {
-    const all = `${errors}${more.why ?? ''}`.slice(-STDERR_BYTES);
+    const all = `${watcher.stderr()}${more.why ?? ''}`.slice(-STDERR_LENGTH);
     const end = { code, stdout: Buffer.concat(output).toString('utf8'), stderr: all };
     finish(() => resolve(more.cut === undefined ? end : { ...end, cut: more.cut }));
   };
-  const cut = (why: string) => endWith(undefined, { cut: why });
   const fail = (error: unknown) =>
     finish(() => reject(error instanceof Error ? error : new Error(String(error))));
-  const onAbort = () => fail(limits.signal?.reason);
-  const timer = setTimeout(cut, limits.timeoutMs, `timed out after ${limits.timeoutMs / 1000} s`);
-  const firstOutputTimeout = limits.silentMs ?? limits.timeoutMs;
-  const firstOutputTimer = setTimeout(
-    cut,
-    firstOutputTimeout,
-    `no output within ${firstOutputTimeout / 1000} s`,
+  const watcher = watchLimits({ ...limits, stderrLength: STDERR_LENGTH }, (cut) =>
+    cut === undefined ? fail(limits.signal?.reason) : endWith(undefined, { cut }),
   );
-  limits.signal?.addEventListener('abort', onAbort, { once: true });
 
   /** Delivers chunks in order, and pauses the socket while the consumer runs. */
   function take(data: Buffer): void {
@@ -135,14 +124,9 @@ function createSession(limits: CommandLimits): ExecSession {
       if (isFinished) opened.close();
     },
     takeOutput(chunk) {
-      clearTimeout(firstOutputTimer);
-      bytes += chunk.length;
-      if (bytes > limits.stdoutBytes) cut(`more than ${limits.stdoutBytes} bytes of output`);
-      else if (chunk.length > 0) take(chunk);
+      if (watcher.admit(chunk) && chunk.length > 0) take(chunk);
     },
-    takeError(chunk) {
-      errors = (errors + chunk.toString('utf8')).slice(-STDERR_BYTES);
-    },
+    takeError: (chunk) => watcher.addStderr(chunk),
     end(status) {
       const { code, why } = exitOf(status);
       void queue.then(() => endWith(code, { why }), fail);

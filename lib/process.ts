@@ -1,0 +1,103 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import type { Readable } from 'node:stream';
+import { type CommandResult, type Limits, watchLimits } from './command-limits.ts';
+
+export interface ProcessOptions extends Limits {
+  /** Written to stdin, which is /dev/null otherwise. */
+  input?: string | Uint8Array;
+  cwd?: string;
+  /** Added to this process's environment. */
+  env?: NodeJS.ProcessEnv;
+  /** Lets the command prompt the user: it keeps the terminal and stderr, and gets no process group of its own. */
+  attended?: boolean;
+  /**
+   * Receives stdout as it arrives, instead of it being collected. Reading pauses while the callback runs. If it throws,
+   * the command is killed.
+   */
+  take?: (chunk: Buffer) => Promise<void>;
+  onSpawn?: (child: ChildProcess) => void;
+  /** How to stop the command. By default, its process group gets SIGKILL. */
+  kill?: (child: ChildProcess) => void;
+}
+
+/**
+ * Runs a command in its own process group, and stops it when it exceeds a limit or `signal` aborts. Throws if it cannot
+ * be started, and with the signal's reason after an abort; never because of its exit code.
+ */
+export async function runProcess(
+  [command = '', ...args]: readonly string[],
+  options: ProcessOptions,
+): Promise<CommandResult & { killedBy?: NodeJS.Signals }> {
+  const { input, attended, take, signal, kill = ({ pid }) => killGroup(pid) } = options;
+  signal?.throwIfAborted();
+  const child = spawn(command, args, {
+    cwd: options.cwd,
+    env: { ...process.env, ...options.env },
+    detached: !attended,
+    stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', attended ? 'inherit' : 'pipe'],
+  });
+  let cut: string | undefined;
+  const watcher = watchLimits(options, (why) => {
+    cut ??= why;
+    kill(child);
+  });
+  const consumer = createConsumer(child.stdout, take, () => kill(child));
+  child.stdout?.on('data', (chunk: Buffer) => watcher.admit(chunk) && consumer.push(chunk));
+  child.stderr?.on('data', (chunk: Buffer) => watcher.addStderr(chunk));
+  // If the command exits without reading its input, its exit code matters, not the broken pipe.
+  child.stdin?.on('error', () => {}).end(input);
+  options.onSpawn?.(child);
+  const closed = once(child, 'close').finally(() => watcher[Symbol.dispose]());
+  const [code, killedBy] = (await closed) as [number | null, NodeJS.Signals | null];
+  const { stdout, error } = await consumer.settled();
+  if (signal?.aborted) throw asError(signal.reason);
+  if (error !== undefined) throw asError(error);
+  return {
+    code: code ?? undefined,
+    stdout,
+    stderr: watcher.stderr(),
+    ...(cut && { cut }),
+    ...(killedBy && { killedBy }),
+  };
+}
+
+/** Delivers chunks in order. When a process exits, its remaining output arrives even if the stream is paused. */
+function createConsumer(stdout: Readable | null, take: ProcessOptions['take'], kill: () => void) {
+  const collected: Buffer[] = [];
+  let error: unknown;
+  let queue = Promise.resolve();
+  const consume = async (chunk: Buffer) => {
+    if (error !== undefined) return;
+    try {
+      await take?.(chunk);
+      stdout?.resume();
+    } catch (thrown) {
+      error = thrown ?? new Error('refused');
+      kill();
+    }
+  };
+  return {
+    push(chunk: Buffer): void {
+      if (!take) return void collected.push(chunk);
+      stdout?.pause();
+      queue = queue.then(() => consume(chunk));
+    },
+    /** Resolves after the last chunk, with the error that `take` threw, if any. */
+    settled: () => queue.then(() => ({ stdout: Buffer.concat(collected).toString('utf8'), error })),
+  };
+}
+
+/** Signals a detached process and everything it started. */
+export function killGroup(pid: number | undefined, signal: NodeJS.Signals = 'SIGKILL'): void {
+  if (pid === undefined) return;
+  try {
+    process.kill(-pid, signal);
+  } catch {
+    // Already exited.
+  }
+}
+
+function asError(reason: unknown): Error {
+  return reason instanceof Error ? reason : new Error('aborted');
+}
