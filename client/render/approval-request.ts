@@ -4,7 +4,8 @@ import {
   type RecordedResponse,
 } from '../../domain/approvals/approval.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { cut, PAGE_WIDTH, printable, wrap } from './text.ts';
+import { cut } from '../../domain/text.ts';
+import { PAGE_WIDTH, printable, wrap } from './text.ts';
 import { formatDuration, formatTime } from './time.ts';
 import { SHORT_DIGEST, type View } from './view.ts';
 

@@ -1,4 +1,5 @@
-import { cut, PAGE_WIDTH, type Style, wrap, wrapKeepingCode } from './text.ts';
+import { cut } from '../../domain/text.ts';
+import { PAGE_WIDTH, type Style, wrap, wrapKeepingCode } from './text.ts';
 
 const INDENT = ' '.repeat(11);
 /**

@@ -1,21 +1,12 @@
+import { cut } from '../../domain/text.ts';
+import { type Style, styleFor } from '../../lib/style.ts';
+
+export { type Style, styleFor };
+
 /** The default width of a terminal, and of a ticket. */
 export const PAGE_WIDTH = 80;
 /** For the tables of `-o wide`. */
 export const WIDE = 200;
-
-export interface Style {
-  bold: (text: string) => string;
-  dim: (text: string) => string;
-  red: (text: string) => string;
-  green: (text: string) => string;
-  yellow: (text: string) => string;
-}
-
-export function styleFor(color: boolean): Style {
-  const paint = (code: number) => (text: string) =>
-    color && text !== '' ? `\u001b[${code}m${text}\u001b[0m` : text;
-  return { bold: paint(1), dim: paint(2), red: paint(31), green: paint(32), yellow: paint(33) };
-}
 
 export const plain: Style = styleFor(false);
 
@@ -88,10 +79,6 @@ export function table(
         .trimEnd(),
     )
     .join('\n');
-}
-
-export function cut(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, Math.max(0, length - 1))}…`;
 }
 
 /** "41 kB", "1.2 MB", "4.8 GB". */

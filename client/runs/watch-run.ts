@@ -1,5 +1,6 @@
 import { mayHaveMadeChanges } from '../../domain/run/run-effects.ts';
 import type { RunState } from '../../domain/run/run.ts';
+import { liveLine } from '../../lib/live-line.ts';
 import type { Context } from '../context.ts';
 import { failure } from '../failure.ts';
 import type { Gateway, RunRef } from '../gateway.ts';
@@ -8,7 +9,6 @@ import { renderProgress, renderRun } from '../render/run.ts';
 import { wrap } from '../render/text.ts';
 import type { View } from '../render/view.ts';
 import { cancelled } from '../terminal/interruptible.ts';
-import { liveLine } from '../terminal/live-line.ts';
 import { isText, printItem } from '../terminal/output.ts';
 import { follow } from './follow.ts';
 import { viewOf } from './run-view.ts';

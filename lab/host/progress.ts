@@ -1,3 +1,7 @@
+import { cut } from '../../domain/text.ts';
+import { liveLine } from '../../lib/live-line.ts';
+import { styleFor } from '../../lib/style.ts';
+
 /** Progress reporter for long-running work. */
 export interface Progress {
   /** Starts a step. `usually` is its typical duration, such as "2 min". */
@@ -39,13 +43,6 @@ interface Active {
   since: number;
 }
 
-interface Style {
-  bold(text: string): string;
-  dim(text: string): string;
-  red(text: string): string;
-  green(text: string): string;
-}
-
 const REDRAW_MS = 200;
 /** Without a terminal, long steps log periodically so that they do not appear hung. */
 const PLAIN_REPEAT_MS = 30_000;
@@ -57,7 +54,45 @@ export function terminalProgress(options: ReporterOptions = {}): Progress {
   const now = options.now ?? Date.now;
   const live = output.isTTY === true && env['TERM'] !== 'dumb';
   const style = styleFor(live && !env['NO_COLOR']);
-  return live ? liveReporter(output, style, now) : plainReporter(output, now);
+  // The last column stays empty, because some terminals wrap as soon as it is filled.
+  const width = () => (output.columns || 80) - 1;
+  const screen = liveLine(
+    { live, columns: Infinity, rows: Infinity, err: (text) => void output.write(text) },
+    true,
+    REDRAW_MS,
+  );
+  const running = new Set<Active>();
+  const draw = () =>
+    [...running].map((step) => style.dim(cut(describeStep(step, now()), width()))).join('\n');
+  let stopDrawing: (() => void) | undefined;
+  const redraw = (permanent?: string) => {
+    stopDrawing?.();
+    if (permanent !== undefined) screen.printAbove(permanent);
+    stopDrawing = running.size > 0 ? screen.redraw(draw) : undefined;
+  };
+  return {
+    say: (text) => screen.printAbove(text),
+    step(text, { usually } = {}) {
+      const step: Active = { text, detail: '', usually, since: now() };
+      const spent = () => elapsed(now() - step.since);
+      let loggedAt = step.since;
+      running.add(step);
+      redraw(live ? undefined : `… ${text}${usually ? ` (usually ${usually})` : ''}`);
+      const end = (line: string) => {
+        if (running.delete(step)) redraw(`${line}${live ? '' : ','} ${style.dim(spent())}`);
+      };
+      return {
+        update(detail) {
+          step.detail = detail;
+          if (live || !running.has(step) || now() - loggedAt < PLAIN_REPEAT_MS) return;
+          loggedAt = now();
+          screen.printAbove(`  ${text}: ${detail}, ${spent()}`);
+        },
+        done: (last = text) => end(`${style.green('✓')} ${last}`),
+        fail: (last = text) => end(`${style.red('✗')} ${style.bold(last)}`),
+      };
+    },
+  };
 }
 
 /** Reports nothing. */
@@ -91,84 +126,8 @@ export function elapsed(ms: number): string {
   return `${Math.floor(seconds / 60)} min ${String(seconds % 60).padStart(2, '0')} s`;
 }
 
-function plainReporter(output: Output, now: () => number): Progress {
-  return {
-    say: (text) => void output.write(`${text}\n`),
-    step(text, { usually } = {}) {
-      const since = now();
-      let lastLine = since;
-      let finished = false;
-      output.write(`… ${text}${usually ? ` (usually ${usually})` : ''}\n`);
-      const end = (mark: string, last: string) => {
-        if (finished) return;
-        finished = true;
-        output.write(`${mark} ${last}, ${elapsed(now() - since)}\n`);
-      };
-      return {
-        update(detail) {
-          if (finished || now() - lastLine < PLAIN_REPEAT_MS) return;
-          lastLine = now();
-          output.write(`  ${text}: ${detail}, ${elapsed(now() - since)}\n`);
-        },
-        done: (last) => end('✓', last ?? text),
-        fail: (last) => end('✗', last ?? text),
-      };
-    },
-  };
-}
-
-function liveReporter(output: Output, style: Style, now: () => number): Progress {
-  const running: Active[] = [];
-  let timer: NodeJS.Timeout | undefined;
-  let drawn = 0;
-  /** Prints `lines` permanently, and redraws the running steps below them. */
-  const redraw = (...lines: string[]) => {
-    const up = drawn > 1 ? `\u001b[${drawn - 1}A` : '';
-    const live = running.map((step) => style.dim(fit(liveLine(step, now()), output.columns || 80)));
-    drawn = live.length;
-    output.write(`${up}\r\u001b[J${[...lines, live.join('\n')].join('\n')}`);
-  };
-  const end = (step: Active, mark: string, last: string) => {
-    const at = running.indexOf(step);
-    if (at < 0) return;
-    running.splice(at, 1);
-    if (running.length === 0) {
-      clearInterval(timer);
-      timer = undefined;
-    }
-    redraw(`${mark} ${last} ${style.dim(elapsed(now() - step.since))}`);
-  };
-  return {
-    say: (text) => redraw(text),
-    step(text, { usually } = {}) {
-      const step: Active = { text, detail: '', usually, since: now() };
-      running.push(step);
-      // The timer must not keep the process alive if an error elsewhere leaves a step open.
-      timer ??= setInterval(redraw, REDRAW_MS).unref();
-      redraw();
-      return {
-        update(detail) {
-          step.detail = detail;
-        },
-        done: (last) => end(step, style.green('✓'), last ?? text),
-        fail: (last) => end(step, style.red('✗'), style.bold(last ?? text)),
-      };
-    },
-  };
-}
-
-function liveLine(step: Active, now: number): string {
+function describeStep(step: Active, now: number): string {
   const detail = step.detail ? `: ${step.detail}` : '';
   const usually = step.usually ? `, usually ${step.usually}` : '';
   return `… ${step.text}${detail}  ${elapsed(now - step.since)}${usually}`;
-}
-
-/** Truncates the line, because a wrapped line cannot be redrawn in place. */
-function fit(text: string, columns: number): string {
-  return text.length < columns ? text : `${text.slice(0, Math.max(1, columns - 2))}…`;
-}
-
-function styleFor(color: boolean): Style {
-  const paint = (code: number) => (text: string) => (color ? `\u001b[${code}m${text}\u001b[0m` : text);
-  return { bold: paint(1), dim: paint(2), red: paint(31), green: paint(32) };
 }

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { cut } from '../../domain/text.ts';
 import { killGroup, type ProcessOptions, runProcess } from '../../lib/process.ts';
 
 export interface RunOptions extends Pick<ProcessOptions, 'input' | 'timeoutMs' | 'signal' | 'cwd' | 'env'> {
@@ -36,7 +37,7 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
   const onSpawn = (child: ChildProcess) => track(child, options);
   const {
     code = -1,
-    cut,
+    cut: exceeded,
     ...output
   } = await runProcess([...wrapper, ...argv], { ...options, onSpawn, kill: terminate }).catch(
     (error: NodeJS.ErrnoException) => {
@@ -46,7 +47,7 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
       throw new Error(`${argv[0]} ${why}`, { cause: error });
     },
   );
-  if (cut !== undefined) throw new Error(`${shorten(argv.join(' '))} ${cut}`);
+  if (exceeded !== undefined) throw new Error(`${cut(argv.join(' '), 200)} ${exceeded}`);
   return { code, ...output };
 }
 
@@ -61,12 +62,8 @@ function commandError(argv: readonly string[], result: RunResult): Error {
   const lastLines = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-STDERR_LINES_IN_ERROR);
   const how = result.killedBy ? `was killed by ${result.killedBy}` : `exited with code ${result.code}`;
   return new Error(
-    [`${shorten(argv.join(' '))} ${how}`, ...lastLines.map((line) => `    ${line}`)].join('\n').trimEnd(),
+    [`${cut(argv.join(' '), 200)} ${how}`, ...lastLines.map((line) => `    ${line}`)].join('\n').trimEnd(),
   );
-}
-
-function shorten(text: string): string {
-  return text.length <= 200 ? text : `${text.slice(0, 199)}…`;
 }
 
 function track(child: ChildProcess, { onLine }: RunOptions): void {

@@ -1,5 +1,5 @@
+import { liveLine } from '../../../lib/live-line.ts';
 import type { Context } from '../../context.ts';
-import { liveLine } from '../../terminal/live-line.ts';
 import { isText, styleOf } from '../../terminal/output.ts';
 import { type Group, renderGroup } from './render.ts';
 

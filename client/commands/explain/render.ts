@@ -1,5 +1,6 @@
+import { cut } from '../../../domain/text.ts';
 import { linkFrom, type Topic } from '../../manual.ts';
-import { cut, oneLine, PAGE_WIDTH, plain, type Style } from '../../render/text.ts';
+import { oneLine, PAGE_WIDTH, plain, type Style } from '../../render/text.ts';
 import { renderMarkdown } from './markdown.ts';
 
 /** Pages whose sections are separate topics, with the label for one topic and the heading for the list. */

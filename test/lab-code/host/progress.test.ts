@@ -64,7 +64,7 @@ describe('progress on a terminal', () => {
       ['first', 'second'],
     );
     first.done();
-    assert.ok(written().join('\n').includes(`${ESC}[1A\r${ESC}[J`));
+    assert.ok(written().join('\n').includes(`\r${ESC}[1A${ESC}[J`));
     assert.match(written().at(-2) ?? '', /✓.* first/);
     assert.match(written().at(-1) ?? '', /second/);
   });

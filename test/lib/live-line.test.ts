@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { liveLine } from '../../../client/terminal/live-line.ts';
-import { fakeConsole } from '../support/console.ts';
+import { liveLine } from '../../lib/live-line.ts';
+import { fakeConsole } from '../client/support/console.ts';
 
 function terminal(size: { columns: number; rows: number }, live = true) {
   const { io, err } = fakeConsole();

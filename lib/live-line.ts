@@ -1,6 +1,13 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Io } from '../context.ts';
-import { cut } from '../render/text.ts';
+import { cut } from '../domain/text.ts';
+
+interface Terminal {
+  /** Whether lines can be redrawn. */
+  live: boolean;
+  columns: number;
+  rows?: number | undefined;
+  err(text: string): void;
+}
 
 /** The last lines on stderr, redrawn while work is in progress. Shown only in a terminal. */
 interface LiveLine {
@@ -10,9 +17,7 @@ interface LiveLine {
   printAbove(text: string): void;
 }
 
-const REDRAW_MS = 250;
-
-export function liveLine(io: Io, wanted: boolean): LiveLine {
+export function liveLine(io: Terminal, wanted: boolean, redrawMs = 250): LiveLine {
   const shown = io.live && wanted;
   let rows = 0;
   let update: (() => void) | undefined;
@@ -30,7 +35,7 @@ export function liveLine(io: Io, wanted: boolean): LiveLine {
         io.err(lines.join('\n'));
         rows = lines.length;
       };
-      const timer = setInterval(update, REDRAW_MS).unref();
+      const timer = setInterval(update, redrawMs).unref();
       update();
       return () => {
         clearInterval(timer);
@@ -50,7 +55,7 @@ export function liveLine(io: Io, wanted: boolean): LiveLine {
  * Fits text to the terminal, because wrapped or scrolled lines cannot be redrawn. If there are too many lines, keeps
  * the last ones, which contain the next step.
  */
-function fitToTerminal(text: string, { columns, rows = 24 }: Io): string[] {
+function fitToTerminal(text: string, { columns, rows = 24 }: Terminal): string[] {
   const lines = text.split('\n').map((line) => {
     const bare = stripVTControlCharacters(line);
     return bare.length <= columns ? line : cut(bare, columns);
