@@ -26,13 +26,27 @@ export function shortListOf(names: readonly string[]): string {
   return names.length <= 4 ? listOf(names) : listOf([...names.slice(0, 3), `${names.length - 3} more`]);
 }
 
-/** `64 MiB`, `8.0 GiB`. */
-export function sizeOf(bytes: number): string {
-  const mebibytes = bytes / 1024 ** 2;
-  return mebibytes < 1024 ? `${Math.round(mebibytes)} MiB` : `${(mebibytes / 1024).toFixed(1)} GiB`;
-}
-
 /** Truncates text to `length`, including the ellipsis. */
 export function cut(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, Math.max(0, length - 1))}…`;
+}
+
+/** `512 B`, `41 KiB`, `64 MiB`, `8.0 GiB`. */
+export function sizeOf(bytes: number): string {
+  if (bytes < 1024) return `${Math.round(bytes)} B`;
+  if (bytes < 1024 ** 2) return `${Math.round(bytes / 1024)} KiB`;
+  return bytes < 1024 ** 3 ? `${Math.round(bytes / 1024 ** 2)} MiB` : `${(bytes / 1024 ** 3).toFixed(1)} GiB`;
+}
+
+/** The two largest units: `41 s`, `3 min 05 s`, `5 min`, `2 h 10 min`, `3 d 04 h`. Padding keeps timers aligned. */
+export function formatDuration(ms: number, { pad = true } = {}): string {
+  const twoUnits = (large: string, small: number, unit: string) =>
+    small === 0 ? large : `${large} ${String(small).padStart(pad ? 2 : 1, '0')} ${unit}`;
+  const seconds = Math.max(0, Math.round(ms / 1000));
+  if (seconds < 60) return `${seconds} s`;
+  const minutes = Math.floor(seconds / 60);
+  if (minutes < 60) return twoUnits(`${minutes} min`, seconds % 60, 's');
+  const hours = Math.floor(minutes / 60);
+  if (hours < 48) return twoUnits(`${hours} h`, minutes % 60, 'min');
+  return twoUnits(`${Math.floor(hours / 24)} d`, hours % 24, 'h');
 }

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { sizeOf } from '../domain/text.ts';
 import { abortOnInterrupt } from '../lab/host/interrupt.ts';
 import { terminalProgress } from '../lab/host/progress.ts';
 import { buildWorkerImage } from './image/build.ts';
@@ -31,7 +32,7 @@ async function build(into: string): Promise<number> {
   try {
     const { file, name, bytes } = await buildWorkerImage({ into, progress: terminalProgress(), signal });
     console.log(`
-${file}, ${Math.round(bytes / 1e6)} MB: ${name}
+${file}, ${sizeOf(bytes)}: ${name}
 
     podman load -i ${file}
     docker load -i ${file}

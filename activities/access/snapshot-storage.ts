@@ -1,6 +1,7 @@
 import { Encrypter } from 'age-encryption';
 import { type Check, good, warning, wrong } from '../../domain/check.ts';
 import { spaceForSnapshot } from '../../domain/runbooks/etcd-recovery/preflight/target.ts';
+import { sizeOf } from '../../domain/text.ts';
 import type { ClusterConnection } from '../connections/cluster.ts';
 import { readCopyDestination } from '../etcd/observe/read-copy-destination.ts';
 import { messageOf } from '../failure.ts';
@@ -39,12 +40,8 @@ export async function checkSnapshotStorage(
   if (needed !== undefined && free < needed)
     return wrong(
       name,
-      `Snapshots: ${inMegabytes(free)} free in ${directory}, ${inMegabytes(needed)} needed`,
+      `Snapshots: ${sizeOf(free)} free in ${directory}, ${sizeOf(needed)} needed`,
       'Free up disk space, or set a different `snapshots.directory`.',
     );
-  return good(name, `Snapshots: ${inMegabytes(free)} free in ${directory}`);
-}
-
-function inMegabytes(bytes: number): string {
-  return `${Math.round(bytes / 1e6)} MB`;
+  return good(name, `Snapshots: ${sizeOf(free)} free in ${directory}`);
 }

@@ -1,3 +1,4 @@
+import { sizeOf } from '../../domain/text.ts';
 import type { CopyCheck, StoredCopy } from '../../worker/storage/snapshots.ts';
 import type { Context } from '../context.ts';
 import { type Declare, examples } from '../declare-command.ts';
@@ -155,7 +156,7 @@ function renderCopies(cluster: string, copies: StoredCopy[]): string {
   const rows = copies.map(({ path, record }) => [
     record.time,
     String(record.revision),
-    `${(record.bytes / 1_048_576).toFixed(1)} MiB`,
+    sizeOf(record.bytes),
     record.node,
     record.run,
     path,

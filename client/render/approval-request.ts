@@ -4,9 +4,9 @@ import {
   type RecordedResponse,
 } from '../../domain/approvals/approval.ts';
 import type { RunState } from '../../domain/run/run.ts';
-import { cut } from '../../domain/text.ts';
+import { cut, formatDuration } from '../../domain/text.ts';
 import { PAGE_WIDTH, printable, wrap } from './text.ts';
-import { formatDuration, formatTime } from './time.ts';
+import { formatTime } from './time.ts';
 import { SHORT_DIGEST, type View } from './view.ts';
 
 export function renderApprovalRequest(state: RunState, view: View): string {

@@ -1,10 +1,9 @@
 import type { RunState } from '../../domain/run/run.ts';
-import { cut } from '../../domain/text.ts';
+import { cut, formatDuration } from '../../domain/text.ts';
 import { timeLeft } from './approval-request.ts';
 import { eventLine } from './run.ts';
 import { titleOfStep, waitingLines } from './steps.ts';
 import { oneLine, PAGE_WIDTH, printable } from './text.ts';
-import { formatDuration } from './time.ts';
 import type { View } from './view.ts';
 
 /** The timeline events added since `before`, or all events if `before` is undefined. */

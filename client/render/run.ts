@@ -1,6 +1,7 @@
 import { doneOf, endOf } from '../../domain/pages/run-summary.ts';
 import { headingOf } from '../../domain/pages/summaries.ts';
 import type { Outcome, RunState, StepState } from '../../domain/run/run.ts';
+import { formatDuration } from '../../domain/text.ts';
 import { outcomeLabel } from '../runs/run-outcome.ts';
 import { renderApprovalRequest } from './approval-request.ts';
 import { labeled } from './labeled.ts';
@@ -9,7 +10,7 @@ import { renderPlanOf } from './plan.ts';
 import { renderRefusal } from './refusal.ts';
 import { renderBlocked, renderSteps, waitingLines, withRight } from './steps.ts';
 import { oneLine, table, WIDE, wrap } from './text.ts';
-import { formatDuration, formatTime, timeOfDay, withLocalTimes } from './time.ts';
+import { formatTime, timeOfDay, withLocalTimes } from './time.ts';
 import type { View } from './view.ts';
 
 /** Shows the plan while the run is waiting for approval, otherwise its steps; then what it is waiting for. */

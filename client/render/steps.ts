@@ -1,7 +1,7 @@
 import { isDangerous, summaryOf } from '../../domain/pages/summaries.ts';
 import type { BlockedStep, RunState, StepState } from '../../domain/run/run.ts';
+import { formatDuration } from '../../domain/text.ts';
 import { oneLine, PAGE_WIDTH, type Style, wrap } from './text.ts';
-import { formatDuration } from './time.ts';
 import type { View } from './view.ts';
 
 /** Aligns text with a step's title, after the mark and number. */

@@ -81,13 +81,6 @@ export function table(
     .join('\n');
 }
 
-/** "41 kB", "1.2 MB", "4.8 GB". */
-export function formatBytes(count: number): string {
-  if (count < 1000) return `${count} B`;
-  if (count < 1e6) return `${Math.round(count / 1000)} kB`;
-  return count < 1e9 ? `${(count / 1e6).toFixed(1)} MB` : `${(count / 1e9).toFixed(1)} GB`;
-}
-
 export function plural(count: number, one: string, many = `${one}s`): string {
   return `${count} ${count === 1 ? one : many}`;
 }

@@ -1,3 +1,4 @@
+import { formatDuration } from '../../domain/text.ts';
 import { oneLine } from './text.ts';
 
 /** "04:05 CET", in the reader's time zone (`TZ`), with the date if it is not the day of `now`. */
@@ -40,22 +41,6 @@ function zoneOf(at: Date): string {
 function zoneIn(locale: string, at: Date): string {
   const parts = new Intl.DateTimeFormat(locale, { timeZoneName: 'short' }).formatToParts(at);
   return parts.find(({ type }) => type === 'timeZoneName')?.value ?? 'UTC';
-}
-
-/** "41 s", "3 min 05 s", "5 min", "2 h 10 min", "3 d 4 h": the two largest units. */
-export function formatDuration(ms: number): string {
-  const seconds = Math.max(0, Math.round(ms / 1000));
-  if (seconds < 60) return `${seconds} s`;
-  const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return twoUnits(minutes, 'min', seconds % 60, 's');
-  const hours = Math.floor(minutes / 60);
-  if (hours < 48) return twoUnits(hours, 'h', minutes % 60, 'min');
-  return twoUnits(Math.floor(hours / 24), 'd', hours % 24, 'h');
-}
-
-function twoUnits(large: number, largeUnit: string, small: number, smallUnit: string): string {
-  const rest = small === 0 ? '' : ` ${String(small).padStart(2, '0')} ${smallUnit}`;
-  return `${large} ${largeUnit}${rest}`;
 }
 
 /** "12 s ago", "in 3 min 05 s". */

@@ -1,8 +1,8 @@
 import type { Check } from '../../domain/check.ts';
+import { formatDuration } from '../../domain/text.ts';
 import { type AccessCheckInput, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { DoctorGateway, WaitOptions } from '../gateway.ts';
-import { formatDuration } from '../render/time.ts';
 import { within } from '../terminal/interruptible.ts';
 import { checkTemporal } from './check-temporal.ts';
 import type { Session } from './connect.ts';

@@ -1,7 +1,7 @@
+import { formatDuration } from '../../domain/text.ts';
 import { type HealthCheckInput, type HealthCheckResult, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { WaitOptions } from '../gateway.ts';
-import { formatDuration } from '../render/time.ts';
 import { within } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';

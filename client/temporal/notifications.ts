@@ -1,9 +1,9 @@
 import { notificationIdPrefix } from '../../domain/notifications/notification.ts';
 import { testNotification } from '../../domain/notifications/text.ts';
+import { formatDuration } from '../../domain/text.ts';
 import { type Delivery, type NotificationInput, runbookQueue } from '../../workflows/messages.ts';
 import { failure } from '../failure.ts';
 import type { Undelivered, WaitOptions } from '../gateway.ts';
-import { formatDuration } from '../render/time.ts';
 import { within } from '../terminal/interruptible.ts';
 import type { Session } from './connect.ts';
 import { translated } from './errors.ts';

@@ -1,6 +1,6 @@
+import { formatDuration } from '../../domain/text.ts';
 import { liveLine } from '../../lib/live-line.ts';
 import type { Context } from '../context.ts';
-import { formatDuration } from '../render/time.ts';
 import { isText } from './output.ts';
 
 /** In a terminal, shows a label and the elapsed time while `work` runs. */

@@ -1,3 +1,5 @@
+import { formatDuration } from '../text.ts';
+
 /**
  * Helpers for embedding untrusted cluster text in Markdown. A log line, reason or name can contain anything, such as a
  * table pipe, a link or a terminal escape sequence.
@@ -66,11 +68,7 @@ export function span(from: string | undefined, to: string | undefined): string {
 export function duration(milliseconds: number): string {
   if (milliseconds < 1_000) return `${Math.round(milliseconds)} ms`;
   if (milliseconds < 59_950) return `${(milliseconds / 1_000).toFixed(1)} s`;
-  const seconds = Math.round(milliseconds / 1_000);
-  if (seconds < 3_600)
-    return `${Math.floor(seconds / 60)} min${seconds % 60 === 0 ? '' : ` ${seconds % 60} s`}`;
-  const minutes = Math.round(seconds / 60);
-  return `${Math.floor(minutes / 60)} h${minutes % 60 === 0 ? '' : ` ${minutes % 60} min`}`;
+  return formatDuration(milliseconds, { pad: false });
 }
 
 // eslint-disable-next-line no-control-regex

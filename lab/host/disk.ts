@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { access, constants, mkdir, rm, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { sizeOf } from '../../domain/text.ts';
 
 /** The disk is full or not writable, so a fallback would fail too. */
 export class DiskError extends Error {}
@@ -38,7 +39,7 @@ export async function requireSpace(
   const free = await freeBytes(path);
   if (free >= needs) return;
   throw new DiskError(
-    `Not enough disk space for ${what}: ${size(needs)} needed at ${path}, ${size(free)} free. ` +
+    `Not enough disk space for ${what}: ${sizeOf(needs)} needed at ${path}, ${sizeOf(free)} free. ` +
       `Free some space, or set ${variable} to a directory on a larger disk.`,
   );
 }
@@ -76,15 +77,9 @@ export function isDiskFull(error: unknown): boolean {
   );
 }
 
-/** "1.4 GB", "350 MB": decimal units, as in `df -H`. */
-function size(bytes: number): string {
-  if (bytes >= 1e9) return `${(bytes / 1e9).toFixed(1)} GB`;
-  return `${Math.ceil(bytes / 1e6)} MB`;
-}
-
 async function diskFullMessage(what: string, path: string, needs: number | undefined): Promise<string> {
-  const amount = needs === undefined ? '' : ` (it needs about ${size(needs)})`;
-  const free = size(await freeBytes(path));
+  const amount = needs === undefined ? '' : ` (it needs about ${sizeOf(needs)})`;
+  const free = sizeOf(await freeBytes(path));
   return (
     `The disk filled up while creating ${what} at ${dirname(path)}${amount}; ${free} free now. ` +
     'The incomplete files were removed. Free some space, or set XDG_CACHE_HOME to a directory on a larger disk, ' +

@@ -1,4 +1,4 @@
-import { cut } from '../../domain/text.ts';
+import { cut, formatDuration } from '../../domain/text.ts';
 import { liveLine } from '../../lib/live-line.ts';
 import { styleFor } from '../../lib/style.ts';
 
@@ -119,11 +119,9 @@ export async function during<T>(
   }
 }
 
-/** Seconds with one decimal below a minute, minutes and seconds above: "3.4 s", "2 min 05 s". */
+/** Like `formatDuration`, with tenths of a second below a minute: "3.4 s", "2 min 05 s". */
 export function elapsed(ms: number): string {
-  if (ms < 60_000) return `${(Math.floor(ms / 100) / 10).toFixed(1)} s`;
-  const seconds = Math.floor(ms / 1000);
-  return `${Math.floor(seconds / 60)} min ${String(seconds % 60).padStart(2, '0')} s`;
+  return ms < 60_000 ? `${(Math.floor(ms / 100) / 10).toFixed(1)} s` : formatDuration(ms);
 }
 
 function describeStep(step: Active, now: number): string {

@@ -2,6 +2,7 @@ import type { Client } from '@temporalio/client';
 import { Worker } from '@temporalio/worker';
 import { DeterminismViolationError } from '@temporalio/workflow';
 import { watchdogId } from '../../domain/overrides/override.ts';
+import { sizeOf } from '../../domain/text.ts';
 import { brakeWorkflowId, recoveryWorkflowId, runbookQueue } from '../../workflows/messages.ts';
 import type { WorkflowBundle } from '../bundle.ts';
 
@@ -123,7 +124,7 @@ async function withoutReplay(
   if (info?.mostRecentWorkerVersionStamp?.buildId === codeId) return 'fine';
   const bytes = Number(info?.historySizeBytes ?? 0);
   if (bytes <= historyBytes) return undefined;
-  return `its history of ${Math.round(bytes / 1e6)} MB is too large to replay at startup`;
+  return `its history of ${sizeOf(bytes)} is too large to replay at startup`;
 }
 
 /** Distinguishes incompatible code from a task that timed out on a busy machine. */

@@ -1,11 +1,10 @@
 import { diagnose } from '../../../domain/diagnosis/diagnose.ts';
-import { sentenceCase } from '../../../domain/text.ts';
+import { sentenceCase, sizeOf } from '../../../domain/text.ts';
 import { type Gap, gapsIn } from '../../../must-gather/gaps.ts';
 import { readMustGather } from '../../../must-gather/read-must-gather.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { Context } from '../../context.ts';
 import { labeled } from '../../render/labeled.ts';
-import { formatBytes } from '../../render/text.ts';
 import { formatTime } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { showWaiting } from '../../terminal/show-waiting.ts';
@@ -28,8 +27,7 @@ export async function diagnoseMustGather(context: Context, path: string): Promis
   const since = io.now();
   let done = '';
   const progress = (bytes: number, of: number) => {
-    done =
-      of === 0 ? `, ${formatBytes(bytes)}` : `, ${Math.floor((bytes / of) * 100)} % of ${formatBytes(of)}`;
+    done = of === 0 ? `, ${sizeOf(bytes)}` : `, ${Math.floor((bytes / of) * 100)} % of ${sizeOf(of)}`;
   };
   const gathered = await showWaiting(
     context,

@@ -1,8 +1,8 @@
 import { type Check, good, warning, wrong } from '../../../domain/check.ts';
+import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { CommandFailure } from '../../failure.ts';
 import type { Gateway, RunningWorker, ScheduleView } from '../../gateway.ts';
-import { formatDuration } from '../../render/time.ts';
 import { checkFromError } from './check-site.ts';
 
 /** Longer than the worker needs to check a completely unreachable cluster. */

@@ -1,6 +1,7 @@
+import { formatDuration } from '../../../domain/text.ts';
 import type { ScheduleView } from '../../gateway.ts';
 import { oneLine, type Style, wrap } from '../../render/text.ts';
-import { formatDuration, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
+import { formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 
 export function renderSchedule(schedule: ScheduleView, now: number, style: Style): string {
   const { cluster, everyMs, paused, note, recent, next, said } = schedule;

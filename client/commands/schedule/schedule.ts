@@ -1,9 +1,9 @@
+import { formatDuration } from '../../../domain/text.ts';
 import type { Context } from '../../context.ts';
 import { type Declare, durationOption, examples } from '../../declare-command.ts';
 import { exitCodes } from '../../exit-codes.ts';
 import type { ScheduleGateway } from '../../gateway.ts';
 import { connectFor } from '../../inventory/require-known.ts';
-import { formatDuration } from '../../render/time.ts';
 import { printResult, type Result, styleOf } from '../../terminal/output.ts';
 import { hostUser } from '../../user-name.ts';
 import { renderSchedule } from './render.ts';

@@ -1,9 +1,9 @@
 import { watchdogId } from '../../../domain/overrides/override.ts';
 import { followUpWorkflowId } from '../../../domain/runbooks/kubelet-auth-recovery/follow-up.ts';
+import { formatDuration } from '../../../domain/text.ts';
 import type { Step } from '../../../setup/step.ts';
 import { CommandFailure, failure } from '../../failure.ts';
 import type { Gateway } from '../../gateway.ts';
-import { formatDuration } from '../../render/time.ts';
 
 /** Same default as `cpr schedule set`. */
 const DEFAULT_INTERVAL_MS = 5 * 60_000;

@@ -1,9 +1,10 @@
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { RunState } from '../../../domain/run/run.ts';
+import { formatDuration } from '../../../domain/text.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { currentActivity } from '../../render/new-events.ts';
 import { PAGE_WIDTH, plural, type Style, WIDE, wrapKeepingCode } from '../../render/text.ts';
-import { formatDuration, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
+import { formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { outcomeLabel } from '../../runs/run-outcome.ts';
 import { needsPerson, type StatusRow, worstFirst } from './health.ts';

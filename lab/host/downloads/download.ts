@@ -5,6 +5,7 @@ import * as https from 'node:https';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { getCACertificates } from 'node:tls';
+import { sizeOf } from '../../../domain/text.ts';
 import { exists } from '../../../lib/files.ts';
 import { digestOf } from '../cache.ts';
 import { isDiskFull } from '../disk.ts';
@@ -56,14 +57,14 @@ export async function download(file: PinnedFile, path: string, options: Download
 
 async function fetchAll(url: string, part: string, options: DownloadOptions): Promise<void> {
   for (let stalledAttempts = 0; ;) {
-    const before = await sizeOf(part);
+    const before = await bytesIn(part);
     try {
       return await fetchRest(url, part, before, options);
     } catch (error) {
       options.signal?.throwIfAborted();
       if (isDiskFull(error)) await rm(part, { force: true });
       if (error instanceof PermanentFailure || isDiskFull(error)) throw error;
-      stalledAttempts = (await sizeOf(part)) > before ? 0 : stalledAttempts + 1;
+      stalledAttempts = (await bytesIn(part)) > before ? 0 : stalledAttempts + 1;
       if (stalledAttempts === MAX_STALLED_ATTEMPTS)
         throw new Error(networkErrorMessage(url, error), { cause: error });
     }
@@ -135,17 +136,16 @@ function trustedCas(): string[] {
   return [...getCACertificates('default'), ...getCACertificates('system')];
 }
 
-async function sizeOf(path: string): Promise<number> {
+async function bytesIn(path: string): Promise<number> {
   return stat(path).then(
     ({ size }) => size,
     () => 0,
   );
 }
 
-/** "120 of 350 MB", or "120 MB" if the server does not report the size. */
+/** "120 MiB of 334 MiB", or "120 MiB" if the server does not report the size. */
 function progressText(received: number, total: number): string {
-  const megabytes = Math.floor(received / 1e6);
-  return Number.isNaN(total) ? `${megabytes} MB` : `${megabytes} of ${Math.floor(total / 1e6)} MB`;
+  return Number.isNaN(total) ? sizeOf(received) : `${sizeOf(received)} of ${sizeOf(total)}`;
 }
 
 function networkErrorMessage(url: string, error: unknown): string {

@@ -24,7 +24,7 @@ describe('progress without a terminal', () => {
     step.fail();
     assert.deepEqual(written().slice(1, -1), [
       '  Building kubelet: package 30, 30.0 s',
-      '  Building kubelet: package 60, 1 min 00 s',
+      '  Building kubelet: package 60, 1 min',
       '✗ Building kubelet, 1 min 10 s',
     ]);
   });
@@ -101,8 +101,8 @@ describe('a time', () => {
     [0, '0.0 s'],
     [3449, '3.4 s'],
     [59_999, '59.9 s'],
-    [60_000, '1 min 00 s'],
-    [3_725_000, '62 min 05 s'],
+    [60_000, '1 min'],
+    [3_725_000, '1 h 02 min'],
   ] as const) {
     it(`of ${ms} ms is "${text}"`, () => assert.equal(elapsed(ms), text));
   }
