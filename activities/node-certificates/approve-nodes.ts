@@ -3,11 +3,11 @@ import type {
   NodeCertificateActivities,
   UnrecoveredNode,
 } from '../../domain/runbooks/node-certificates/activities.ts';
+import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
 import type { ClusterRegistry } from '../cluster-registry.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import { isNotFound } from '../connections/api/kubernetes-errors.ts';
 import { failureTypeOf, messageOf } from '../failure.ts';
-import { forEachConcurrently } from '../for-each-concurrently.ts';
 import { ensureClientCertificate } from './client-certificate.ts';
 import { createCsrPoller } from './csrs.ts';
 import { accessNodes } from './nodes.ts';

@@ -1,12 +1,12 @@
 import { isLeaseFresh } from '../../domain/cluster/kubelet/identity.ts';
 import type { NodeCertificateActivities } from '../../domain/runbooks/node-certificates/activities.ts';
+import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
 import type { ClusterRegistry } from '../cluster-registry.ts';
 import { parseNode } from '../cluster/parse-objects.ts';
 import { type ClusterAccess, withApi } from '../connections/api/cluster-api.ts';
 import type { Kubernetes } from '../connections/api/kubernetes.ts';
 import { listNodeLeases, listNodes } from '../connections/objects/reads.ts';
 import { failure, messageOf } from '../failure.ts';
-import { forEachConcurrently } from '../for-each-concurrently.ts';
 import { waitUntilStable } from '../wait-until-stable.ts';
 import { accessNodes } from './nodes.ts';
 import { queryNode } from './query-node.ts';

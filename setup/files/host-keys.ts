@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lastLine, runBounded } from '../../activities/connections/bounded-command.ts';
-import { forEachConcurrently } from '../../activities/for-each-concurrently.ts';
 import { redact } from '../../activities/redact.ts';
+import { forEachConcurrently } from '../../lib/for-each-concurrently.ts';
 import { setupError } from '../error.ts';
 import { hopsIn, sshConfigText, type SshSettings } from './ssh-config.ts';
 

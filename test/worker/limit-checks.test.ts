@@ -3,13 +3,14 @@ import { describe, it } from 'node:test';
 import { CancelledFailure } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import { createSemaphore, limitChecks } from '../../worker/interceptors/limit-checks.ts';
+import pLimit from 'p-limit';
+import { limitChecks } from '../../worker/interceptors/limit-checks.ts';
 
 const logger = new DefaultLogger('ERROR');
 
 /** A worker with room for two looks; each look lasts until it is told to end. */
 function worker() {
-  const places = createSemaphore(2);
+  const places = pLimit(2);
   const begun: string[] = [];
   return {
     begun,

@@ -1,8 +1,8 @@
+import pLimit from 'p-limit';
 import type { Context } from '../../context.ts';
 import { type ExitCode, exitCodes } from '../../exit-codes.ts';
 import { requireKnown } from '../../inventory/require-known.ts';
 import { printResult, styleOf } from '../../terminal/output.ts';
-import { mapConcurrently } from '../status/partial-reader.ts';
 import { checkCluster } from './check-cluster.ts';
 import { checkInventory, checkServer } from './check-site.ts';
 import { type Group, renderSummary } from './render.ts';
@@ -32,7 +32,7 @@ export async function runDoctor(context: Context, named?: string): Promise<ExitC
         const waiting = new Set(clusters);
         screen.wait(waiting);
         // Show results as they arrive, so that an unreachable cluster does not delay the others.
-        await mapConcurrently(clusters, CLUSTER_CONCURRENCY, async (cluster) => {
+        await pLimit(CLUSTER_CONCURRENCY).map(clusters, async (cluster) => {
           const found = await checkCluster(context, gateway, cluster, workers);
           waiting.delete(cluster);
           add({ title: cluster, cluster, checks: found });

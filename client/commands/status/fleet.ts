@@ -1,9 +1,10 @@
+import pLimit from 'p-limit';
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import type { RunState } from '../../../domain/run/run.ts';
 import type { HealthCheckResult } from '../../../workflows/messages.ts';
 import type { ClusterChecks, Gateway, RunSummary } from '../../gateway.ts';
 import { stateOf } from '../../runs/find-run.ts';
-import { createPartialReader, mapConcurrently, type PartialReader } from './partial-reader.ts';
+import { createPartialReader, type PartialReader } from './partial-reader.ts';
 
 /** The status of one cluster, as recorded in Temporal. */
 export interface ClusterStatus {
@@ -38,7 +39,7 @@ export async function readFleet(gateway: Gateway, known: readonly string[]): Pro
   ]);
   const scheduled = [...checks].flatMap(([cluster, { schedule }]) => (schedule ? [cluster] : []));
   const names = new Set([...known, ...open.map((run) => run.cluster), ...scheduled]);
-  const clusters = await mapConcurrently([...names], CLUSTER_CONCURRENCY, (cluster) => {
+  const clusters = await pLimit(CLUSTER_CONCURRENCY).map(names, (cluster) => {
     const run = open.find((each) => each.cluster === cluster);
     return readCluster(gateway, reader, { cluster, run, checks: checks.get(cluster) });
   });

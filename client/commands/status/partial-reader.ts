@@ -34,18 +34,3 @@ export function createPartialReader(withinMs: number): PartialReader {
     },
   };
 }
-
-/** Runs `work` on `width` items at a time: unbounded concurrency would hit Temporal's rate limit. */
-export async function mapConcurrently<T, R>(
-  items: readonly T[],
-  width: number,
-  work: (item: T) => Promise<R>,
-): Promise<R[]> {
-  const results: R[] = [];
-  const left = items.entries();
-  const drain = async () => {
-    for (const [index, item] of left) results[index] = await work(item);
-  };
-  await Promise.all(Array.from({ length: width }, drain));
-  return results;
-}
