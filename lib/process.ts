@@ -26,17 +26,12 @@ export interface ProcessOptions extends Limits {
  * be started, and with the signal's reason after an abort; never because of its exit code.
  */
 export async function runProcess(
-  [command = '', ...args]: readonly string[],
+  argv: readonly string[],
   options: ProcessOptions,
 ): Promise<CommandResult & { killedBy?: NodeJS.Signals }> {
-  const { input, attended, take, signal, kill = ({ pid }) => killGroup(pid) } = options;
+  const { input, take, signal, kill = ({ pid }) => killGroup(pid) } = options;
   signal?.throwIfAborted();
-  const child = spawn(command, args, {
-    cwd: options.cwd,
-    env: { ...process.env, ...options.env },
-    detached: !attended,
-    stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', attended ? 'inherit' : 'pipe'],
-  });
+  const child = start(argv, options);
   let cut: string | undefined;
   const watcher = watchLimits(options, (why) => {
     cut ??= why;
@@ -50,9 +45,7 @@ export async function runProcess(
   options.onSpawn?.(child);
   const closed = once(child, 'close').finally(() => watcher[Symbol.dispose]());
   const [code, killedBy] = (await closed) as [number | null, NodeJS.Signals | null];
-  const { stdout, error } = await consumer.settled();
-  if (signal?.aborted) throw asError(signal.reason);
-  if (error !== undefined) throw asError(error);
+  const stdout = await consumer.settled(signal);
   return {
     code: code ?? undefined,
     stdout,
@@ -60,6 +53,18 @@ export async function runProcess(
     ...(cut && { cut }),
     ...(killedBy && { killedBy }),
   };
+}
+
+function start(
+  [command = '', ...args]: readonly string[],
+  { input, attended, cwd, env }: ProcessOptions,
+): ChildProcess {
+  return spawn(command, args, {
+    cwd,
+    env: { ...process.env, ...env },
+    detached: !attended,
+    stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', attended ? 'inherit' : 'pipe'],
+  });
 }
 
 /** Delivers chunks in order. When a process exits, its remaining output arrives even if the stream is paused. */
@@ -83,8 +88,13 @@ function createConsumer(stdout: Readable | null, take: ProcessOptions['take'], k
       stdout?.pause();
       queue = queue.then(() => consume(chunk));
     },
-    /** Resolves after the last chunk, with the error that `take` threw, if any. */
-    settled: () => queue.then(() => ({ stdout: Buffer.concat(collected).toString('utf8'), error })),
+    /** Returns the collected output after the last chunk. Throws after an abort, or if `take` threw. */
+    async settled(signal: AbortSignal | undefined): Promise<string> {
+      await queue;
+      if (signal?.aborted) throw asError(signal.reason);
+      if (error !== undefined) throw asError(error);
+      return Buffer.concat(collected).toString('utf8');
+    },
   };
 }
 

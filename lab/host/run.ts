@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { cut } from '../../domain/text.ts';
@@ -35,18 +35,14 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
   if (argv.length === 0) throw new Error('run: no command given');
   const wrapper = options.dieWithParent && existsSync(SETPRIV) ? [SETPRIV, '--pdeathsig', 'KILL', '--'] : [];
   const onSpawn = (child: ChildProcess) => track(child, options);
-  const {
-    code = -1,
-    cut: exceeded,
-    ...output
-  } = await runProcess([...wrapper, ...argv], { ...options, onSpawn, kill: terminate }).catch(
-    (error: NodeJS.ErrnoException) => {
-      if (!error.syscall?.startsWith('spawn')) throw error;
-      const why =
-        error.code === 'ENOENT' && !options.cwd ? 'is not installed' : `cannot be started: ${error.message}`;
-      throw new Error(`${argv[0]} ${why}`, { cause: error });
-    },
-  );
+  const explainSpawnError = (error: NodeJS.ErrnoException) => {
+    if (!error.syscall?.startsWith('spawn')) throw error;
+    const why =
+      error.code === 'ENOENT' && !options.cwd ? 'is not installed' : `cannot be started: ${error.message}`;
+    throw new Error(`${argv[0]} ${why}`, { cause: error });
+  };
+  const ending = runProcess([...wrapper, ...argv], { ...options, onSpawn, kill: terminate });
+  const { code = -1, cut: exceeded, ...output } = await ending.catch(explainSpawnError);
   if (exceeded !== undefined) throw new Error(`${cut(argv.join(' '), 200)} ${exceeded}`);
   return { code, ...output };
 }

@@ -1,4 +1,4 @@
-import { poll, sleep } from '../../../lib/wait.ts';
+import { poll } from '../../../lib/wait.ts';
 import { failure } from '../../failure.ts';
 import { isNotFound } from '../api/kubernetes-errors.ts';
 import type { Kubernetes } from '../api/kubernetes.ts';
