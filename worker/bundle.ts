@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
-import { access, glob, mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { glob, mkdir, readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { bundleWorkflowCode, DefaultLogger, type Logger } from '@temporalio/worker';
+import { replaceFile } from '../lib/atomic-file.ts';
+import { exists } from '../lib/files.ts';
 
 const root = resolve(import.meta.dirname, '..');
 /** Only an installed package has a prebuilt bundle here. */
@@ -35,9 +37,7 @@ export async function workflowBundle(
     }),
   });
   await mkdir(directory, { recursive: true });
-  const unfinished = `${codePath}.tmp-${process.pid}`;
-  await writeFile(unfinished, code);
-  await rename(unfinished, codePath);
+  await replaceFile(codePath, code);
   return { codePath };
 }
 
@@ -57,13 +57,6 @@ async function sourcesDigest(): Promise<string> {
 function cachedBundles(): string {
   const cache = process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache');
   return join(cache, 'control-plane-recovery', 'bundles');
-}
-
-async function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
 }
 
 if (import.meta.main) console.log((await workflowBundle()).codePath);

@@ -3,14 +3,15 @@ import { describe, it } from 'node:test';
 import { CancelledFailure } from '@temporalio/common';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import { createSemaphore, limitChecks } from '../../worker/interceptors/limit-checks.ts';
+import pLimit from 'p-limit';
+import { limitChecks } from '../../worker/interceptors/limit-checks.ts';
 
 const logger = new DefaultLogger('ERROR');
 
 /** A worker with two health check slots. Each activity runs until the test ends it. */
 function worker() {
-  const places = createSemaphore(2);
   const started: string[] = [];
+  const places = pLimit(2);
   return {
     started,
     start: (name: string, workflowType = 'HealthCheck') => {

@@ -1,10 +1,11 @@
 import type { PauseReading } from '../../../domain/approvals/pause.ts';
 import { labelOf } from '../../../domain/pages/labels.ts';
 import type { RunState } from '../../../domain/run/run.ts';
+import { formatDuration } from '../../../domain/text.ts';
 import type { RunSummary } from '../../gateway.ts';
 import { currentActivity } from '../../render/new-events.ts';
 import { PAGE_WIDTH, plural, type Style, WIDE, wrapKeepingCode } from '../../render/text.ts';
-import { formatDuration, formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
+import { formatRelative, formatTime, withLocalTimes } from '../../render/time.ts';
 import type { View } from '../../render/view.ts';
 import { needsPerson, type StatusRow, worstFirst } from './health.ts';
 

@@ -24,7 +24,7 @@ describe('progress without a terminal', () => {
     step.fail();
     assert.deepEqual(written().slice(1, -1), [
       '  Building kubelet: package 30, 30.0 s',
-      '  Building kubelet: package 60, 1 min 00 s',
+      '  Building kubelet: package 60, 1 min',
       '✗ Building kubelet, 1 min 10 s',
     ]);
   });
@@ -64,7 +64,7 @@ describe('progress on a terminal', () => {
       ['first', 'second'],
     );
     first.done();
-    assert.ok(written().join('\n').includes(`${ESC}[1A\r${ESC}[J`));
+    assert.ok(written().join('\n').includes(`\r${ESC}[1A${ESC}[J`));
     assert.match(written().at(-2) ?? '', /✓.* first/);
     assert.match(written().at(-1) ?? '', /second/);
   });
@@ -101,8 +101,8 @@ describe('a duration', () => {
     [0, '0.0 s'],
     [3449, '3.4 s'],
     [59_999, '59.9 s'],
-    [60_000, '1 min 00 s'],
-    [3_725_000, '62 min 05 s'],
+    [60_000, '1 min'],
+    [3_725_000, '1 h 02 min'],
   ] as const) {
     it(`of ${ms} ms is "${text}"`, () => assert.equal(elapsed(ms), text));
   }
